@@ -15,7 +15,8 @@ ARGS ?=
 
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/.build
 export ANSIBLE_HOME ?= $(CURDIR)/.cache/ansible
-export PYTHONDONTWRITEBYTECODE := 1
+# Container images often set this, and every test process would then compile the collection again.
+unexport PYTHONDONTWRITEBYTECODE
 # ansible-core refuses to start under a locale that is not UTF-8.
 ifeq (,$(filter %.UTF-8 %.utf8 %.UTF8 %.utf-8,$(or $(LC_ALL),$(LC_CTYPE),$(LANG))))
 export LC_ALL := C.UTF-8
@@ -101,8 +102,9 @@ sanity: sanity-oldest sanity-newest ## ansible-test sanity with the oldest and t
 sanity-newest: .venv/.lint
 	tools/sanity.sh .venv
 
+# Style is checked once, by the newest. `make matrix` runs every sanity test with every version.
 sanity-oldest: .venv-oldest
-	tools/sanity.sh .venv-$(oldest)
+	tools/sanity.sh .venv-$(oldest) --skip-test pylint --skip-test pep8 --skip-test yamllint
 
 artefact: artefact-oldest artefact-newest ## build, install and use the tarball with the oldest and the newest ansible-core
 
@@ -117,8 +119,8 @@ artefact-oldest: .venv/.run
 
 units: units-oldest units-newest ## unit tests with the newest ansible-core, and the Ansible-dependent ones with the oldest too
 
-# The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of every other room.
-meets_ansible := tests/unit/controller tests/unit/docs tests/unit/modules tests/playbooks
+# The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.
+meets_ansible := tests/unit/controller/actions tests/unit/controller/report/test_html.py tests/unit/modules tests/playbooks
 
 units-newest: .venv/.lint
 	.venv/bin/python -m pytest -n 2 $(ARGS)

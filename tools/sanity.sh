@@ -1,7 +1,7 @@
 #!/bin/sh
 # Run ansible-test sanity on a clean copy of the project, with the ansible-core of a virtual environment.
 #
-# usage: sanity.sh VIRTUAL_ENVIRONMENT
+# usage: sanity.sh VIRTUAL_ENVIRONMENT [ANSIBLE_TEST_OPTION…]
 #
 # ansible-test wants to stand in a real ansible_collections tree (no links), makes its environments under the home directory,
 # and downloads get-pip.py from a server that is no package registry. Here its home is .cache/ansible-test, with a stand-in
@@ -10,6 +10,7 @@
 set -eu
 
 environment=$(cd "$1" && pwd)
+shift
 name=$(basename "$environment")
 root=$PWD
 collection=$root/.cache/sanity/$name/ansible_collections/midonet/diagnostics
@@ -33,4 +34,4 @@ export PATH="$environment/bin:$PATH"
 unset ANSIBLE_COLLECTIONS_PATH ANSIBLE_CONFIG
 python=$("$environment/bin/python" -c 'import sys; print("%d.%d" % sys.version_info[:2])')
 cd "$collection"
-exec ansible-test sanity --python "$python" --requirements --color no
+exec ansible-test sanity --python "$python" --requirements --color no "$@"

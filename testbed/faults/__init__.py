@@ -26,7 +26,7 @@ class FaultError(ValueError):
     """A fault file that cannot be used, or a fault that does not exist. One line."""
 
 
-class _Loader(yaml.SafeLoader):
+class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
     """YAML 1.1 without two surprises: the word "on" is no boolean, and a key that is given twice is an error."""
 
     yaml_implicit_resolvers: ClassVar = {

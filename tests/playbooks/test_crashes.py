@@ -22,7 +22,7 @@ def broken(shop):
     for name in ("meta", "plugins", "roles", "playbooks", "galaxy.yml"):
         source = ROOT / name
         if source.is_dir():
-            shutil.copytree(source, copy / name, ignore=shutil.ignore_patterns("__pycache__"))
+            shutil.copytree(source, copy / name)
         else:
             shutil.copy(source, copy / name)
     shop.collections = shop.path / "collections"
@@ -78,6 +78,8 @@ def test_the_report_is_still_written(shop, broken, path, after):
     assert "Traceback" not in ended.output
     (record,) = shop.records()
     assert json.loads((record / "diagnosis.json").read_text())["verdict"]["tool_failed"] is True
+    if path.endswith("judge.py"):
+        assert "Traceback" in (record / "errors.log").read_text()
 
 
 @pytest.mark.parametrize(("path", "after"), ENDS)
@@ -97,13 +99,6 @@ def test_it_ends_with_one_line(shop, broken, path, after):
 def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, broken, path):
     broken(path)
     assert shop.play("smoke", *LITTLE).code not in (0, 2)
-
-
-def test_the_traceback_is_in_the_record(shop, broken):
-    broken("plugin_utils/_controller/actions/judge.py", "def act(")
-    shop.play("smoke", *LITTLE)
-    (record,) = shop.records()
-    assert "Traceback" in (record / "errors.log").read_text()
 
 
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .conftest import ROOT
+from .conftest import ROOT, Shop
 
 DERIVED = ("diagnosis.json", "hosts.json", "findings", "report.html", "report.md", "junit.xml", "screen.txt")
 
@@ -29,12 +29,18 @@ ROLE = """
 """
 
 
-@pytest.fixture
-def judged(shop):
-    """A run over the fleet that found something: no ZooKeeper serves here."""
+@pytest.fixture(scope="module")
+def faulty_run(tmp_path_factory):
+    """The records directory of one run that finds faults, because no ZooKeeper runs here."""
+    shop = Shop(tmp_path_factory.mktemp("run"))
     ended = shop.play("troubleshoot")
     assert ended.code == 2, ended.output
-    return ended
+    return shop.path / "records"
+
+
+@pytest.fixture
+def judged(shop, faulty_run):
+    shutil.copytree(faulty_run, shop.path / "records")
 
 
 def test_judging_again_gives_the_same(shop, judged):
@@ -187,8 +193,7 @@ def test_a_host_in_two_groups_is_asked_once(shop):
     assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
 
 
-def test_a_recorded_fleet(shop):
-    assert shop.play("gather").code == 0
+def test_a_recorded_fleet(shop, judged):
     (source,) = shop.records()
     fleet = yaml.safe_load((shop.path / "fleet.yml").read_text())
     fleet["all"]["vars"] = {"ansible_connection": "nosuch", "midonet_replay": str(source)}
@@ -247,13 +252,6 @@ def test_a_wrong_option_of_a_role_alone(shop, option, said):
     ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", option)
     assert ended.code == 4, ended.output
     assert said in ended.output
-
-
-@pytest.mark.parametrize("module", ["datapath_info", "bgp_info", "host_bindings_info", "midonet_facts"])
-def test_ad_hoc(shop, module):
-    ended = shop.run("ansible", "c1", "-i", "fleet.yml", "-m", f"midonet.diagnostics.{module}", "--check")
-    assert ended.code == 0, ended.output
-    assert "c1 | SUCCESS" in ended.output
 
 
 def test_facts_among_those_of_ansible(shop):

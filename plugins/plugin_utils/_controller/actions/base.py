@@ -10,7 +10,9 @@ from __future__ import annotations
 
 import contextlib
 import importlib
-from collections.abc import Mapping
+import sys
+from collections.abc import Mapping, Sequence
+from importlib.machinery import FileFinder, ModuleSpec, SourceFileLoader
 from typing import Any
 
 from ansible import constants as C
@@ -126,15 +128,28 @@ class InfoAction(BaseAction):
         return {"failed": True, "changed": False, "msg": errors.crashed(error)["msg"]}
 
 
+class _BytecodeFinder:
+    """Imports our private packages with Python's own loader, which caches bytecode. Ansible's loader compiles them at every start."""
+
+    _PACKAGES = tuple(f"{__name__.partition('.plugin_utils.')[0]}.{name}." for name in ("module_utils._host", "plugin_utils._controller"))
+
+    def find_spec(self, name: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
+        if path and name.startswith(self._PACKAGES):
+            return FileFinder(path[0], (SourceFileLoader, [".py"])).find_spec(name)
+        return None
+
+
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:
     """The class ActionModule of actions/NAME.py.
 
-    When it cannot be imported: a class that raises the import's error when the task runs. Ansible would end with 2, the exit code of
-    findings; ours ends with 4.
+    If the import fails, returns a class that raises that error when the task runs, so that the run exits with 4. Ansible itself would
+    exit with 2, which means that faults were found.
 
-    base        the base class that decides then what becomes of the error
+    base        the base class that handles the import error
     attributes  set on the class
     """
+    finder = _BytecodeFinder()
+    sys.meta_path.insert(0, finder)
     try:
         found: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
     except (Exception, SystemExit) as error:
@@ -144,4 +159,6 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
             raise failure
 
         found = type("ActionModule", (base,), {"act": act})
+    finally:
+        sys.meta_path.remove(finder)
     return type("ActionModule", (found,), attributes)
