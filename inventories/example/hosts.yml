@@ -1,7 +1,7 @@
 ---
 # To describe your own cloud, copy this directory, add your hosts and run
 #
-#   ansible-playbook midonet.diagnostics.troubleshoot -i inventories/mine
+#   ansible-playbook midonet.diagnostics.troubleshoot -i inventories/mine --become
 #
 # The playbooks use these five groups. Leave out any you don't have; a host can be in several. If your groups have other names, add
 # them as children (see zookeeper below) or map them with -e midonet_compute_group=… and so on.

@@ -37,9 +37,9 @@ class ActionModule(OrdinaryModule):
         if program:
             result.pop("exception", None)
             result["msg"] = (
-                f"flows_info needs Python on the host, and {program} cannot be run there. Without it: let the host print its flows"
-                " (ansible HOST -b -m ansible.builtin.raw -a 'mm-dpctl datapath --dump midonet' > flows.txt) and read them where there is"
-                " Python (flows_info with path=flows.txt); datapath_info needs none."
+                f"flows_info needs Python on the host, and {program} cannot be run there. Instead, save the flows"
+                " (ansible HOST -b -m ansible.builtin.raw -a 'mm-dpctl datapath --dump midonet' > flows.txt) and read them on a host with"
+                " Python (flows_info with path=flows.txt); datapath_info works without Python."
             )
         return result
 

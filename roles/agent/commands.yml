@@ -4,7 +4,7 @@ commands:
   - id: agent.processes
     describes: MidoNet and related processes, with age and command line.
     command: >-
-      [ -r /proc/1/stat ] || echo 'the processes of others are hidden from this user (hidepid)' >&2;
+      [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2;
       { ps -e -o pid= -o ppid= -o etime= -o args= 2>/dev/null ||
       ps -o pid,ppid,args | sed 's/^ *\([0-9]*\) *\([0-9]*\) */\1 \2 - /'; } | grep -v -F "$key" |
       grep -E -e '[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'

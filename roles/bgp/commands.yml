@@ -7,7 +7,7 @@ commands:
     groups: [gateway]
     command: |
       ip netns list
-      [ "$(id -u)" = 0 ] || echo 'only root is told which processes are in a namespace' >&2
+      [ "$(id -u)" = 0 ] || echo 'only root can list the processes in a namespace' >&2
       for router in $(bgp_routers); do
         section "$router"
         for pid in $(bgp_pids "$router"); do

@@ -115,7 +115,7 @@ commands:
       asked=
       if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
         asked=yes
-        echo 'only root is told which tables of iptables are loaded' >&2
+        echo 'only root can list the loaded iptables tables' >&2
       elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
         asked=yes
         if command -v iptables-legacy-save >/dev/null 2>&1
@@ -157,7 +157,7 @@ commands:
       then ss -tulpn
       else netstat -tulpen
       fi
-      [ "$(id -u)" = 0 ] || echo 'only root is told which processes hold sockets' >&2
+      [ "$(id -u)" = 0 ] || echo 'only root can see which processes own sockets' >&2
       for namespace in $(bgp_namespaces); do
         section "$namespace"
         if command -v ss >/dev/null 2>&1
@@ -177,7 +177,7 @@ commands:
         /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_recycle \
         /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max
       section swapped
-      [ -r /proc/1/stat ] || echo 'the processes of others are hidden from this user (hidepid)' >&2
+      [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2
       grep -s -H '^VmSwap:.*[1-9]' /proc/[0-9]*/status
       for bond in /proc/net/bonding/*; do
         [ -r "$bond" ] || continue

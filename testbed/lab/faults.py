@@ -88,7 +88,7 @@ def take(fleet: Fleet, step: Step) -> None:
         # What a step starts in the background may keep its output open: that goes nowhere.
         ran = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=STEP_SECONDS, check=False)
     except subprocess.TimeoutExpired as error:
-        raise LabError(f"on {step.on}: {step.run}: did not end within {STEP_SECONDS} s") from error
+        raise LabError(f"on {step.on}: {step.run}: still running after {STEP_SECONDS} s") from error
     if ran.returncode:
         said = " ".join((ran.stderr or ran.stdout).decode("utf-8", "replace").split())
         raise LabError(f"on {step.on}: {step.run}: exit code {ran.returncode}{said and f': {said[-300:]}'}")

@@ -73,7 +73,7 @@ def test_the_report_is_still_written(shop, broken, path, after):
     broken(path, after)
     ended = shop.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
-    assert "midonet.diagnostics failed itself" in ended.output
+    assert "midonet.diagnostics hit an internal error" in ended.output
     assert "planted" in ended.output
     assert "Traceback" not in ended.output
     (record,) = shop.records()
@@ -87,7 +87,7 @@ def test_it_ends_with_one_line(shop, broken, path, after):
     broken(path, after)
     ended = shop.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
-    assert "midonet.diagnostics failed itself" in ended.output
+    assert "midonet.diagnostics hit an internal error" in ended.output
     assert "planted" in ended.output
     assert "Traceback" not in ended.output
 

@@ -56,7 +56,7 @@ def test_a_limit_that_leaves_no_host_of_ours(shop):
     (shop.path / "fleet.yml").write_text("all: {children: {web: {hosts: {w1: }}, compute: {hosts: {c1: }}}}")
     ended = shop.play("troubleshoot", "--limit", "w1")
     assert ended.code == 4
-    assert "--limit w1 leaves no host of the groups" in ended.output
+    assert "--limit w1 matches no host in the groups" in ended.output
 
 
 def test_a_limit_that_matches_nothing(shop):
@@ -99,7 +99,7 @@ def test_a_waiver_of_a_check_that_does_not_exist(shop):
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
-        ([], "no record is given"),
+        ([], "no record specified"),
         (["-e", "midonet_record=nowhere"], "nowhere does not exist"),
         (["-e", "midonet_record=/"], "is not a record"),
     ],
@@ -128,16 +128,16 @@ def test_records_to_compare(shop, arguments, said):
 def test_debug_is_refused(shop):
     ended = shop.play("troubleshoot", ANSIBLE_DEBUG="1")
     assert ended.code == 4
-    assert "ANSIBLE_DEBUG prints what hosts answer" in ended.output
+    assert "ANSIBLE_DEBUG prints host output" in ended.output
     assert not shop.records()
 
 
 def test_records_to_merge(shop):
     (shop.path / "text").write_text("nonsense")
     for arguments, said in (
-        ([], "no records are given"),
+        ([], "no records specified"),
         (["-e", "midonet_records=text,text"], "text is named twice"),
-        (["-e", "midonet_records=text"], "text is neither a directory nor an archive"),
+        (["-e", "midonet_records=text"], "text is neither a directory nor a readable archive"),
     ):
         ended = shop.run("ansible-playbook", "midonet.diagnostics.merge", *arguments)
         assert ended.code == 4, ended.output
@@ -159,7 +159,7 @@ def test_what_ansible_cannot_do_is_no_finding(shop, playbook):
 def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(shop, playbook, option):
     ended = shop.play(playbook, "--become", "-e", option)
     assert ended.code not in (0, 2), ended.output
-    assert "Ansible could not ask any host: " in ended.output
+    assert "Ansible could not query any host: " in ended.output
 
 
 @pytest.mark.parametrize("more", [[], ["--tags", "overlay"]])

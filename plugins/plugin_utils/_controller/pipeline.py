@@ -338,7 +338,7 @@ def _one_by_one(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterat
         try:
             yield from list(_at_once([check], facts, rules))
         except Exception as error:
-            reason = f"the check itself broke: {_reason(error)}"
+            reason = f"the check crashed: {_reason(error)}"
             yield Finding(check.id, Subject(check.naming.kind), "error", check.layer, check.asserts, reason=reason)
 
 

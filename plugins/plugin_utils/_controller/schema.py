@@ -156,7 +156,7 @@ def _problem_list(value: list[Any], schema: Schema, document: Schema, place: str
     if len(value) < schema.get("minItems", 0):
         return f"{place or 'the list'}: is empty"
     if schema.get("uniqueItems") and any(one in value[:index] for index, one in enumerate(value)):
-        return f"{place or 'the list'}: says something twice"
+        return f"{place or 'the list'}: has duplicate entries"
     for number, inner in enumerate(value, 1):
         found = problem(inner, schema.get("items", {}), document, f"{place}[{number}]")
         if found:

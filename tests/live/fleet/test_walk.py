@@ -208,7 +208,7 @@ def test_analyse_judges_what_is_left_of_a_record(walk: Walk, shop: Shop, cut: st
                 path.unlink()
     ended = analyse(shop, copy)
     if cut == "manifest":
-        assert ended.code in (2, 4) and "failed itself" not in ended.output and "Traceback" not in ended.output, ended.output
+        assert ended.code in (2, 4) and "hit an internal error" not in ended.output and "Traceback" not in ended.output, ended.output
     else:
         assert ended.code in (0, 2), ended.output
 

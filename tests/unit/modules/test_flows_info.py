@@ -152,7 +152,7 @@ def test_a_kept_dump_plain_compressed_and_damaged(tmp_path):
     cut = flows_info.from_file(params(path=str(packed)), None)
     assert 0 < cut["flows"] < 200
     assert cut["complete"] is False
-    assert cut["note"].startswith("the file cannot be read any further: ")
+    assert cut["note"].startswith("cannot read the rest of the file: ")
     for path in (tmp_path, tmp_path / "none"):
         with pytest.raises(source.SourceError, match="no such file"):
             flows_info.from_file(params(path=str(path)), None)

@@ -716,7 +716,7 @@ c_rest() {
   case $rest_url in
     http://*) c_host=${rest_url#http://} ;;
     *)
-      echo "c_rest: there is no curl, and $rest_url is not plain HTTP" >&2
+      echo "curl is not installed, and $rest_url is not plain HTTP" >&2
       return 69
       ;;
   esac
@@ -767,14 +767,14 @@ c_answers() {
 rest_login() {
   c_file=$HOME/.midonetrc
   if [ ! -r "$c_file" ]; then
-    echo "rest_login: $c_file cannot be read, which tells midonet-cli where the API is and who asks" >&2
+    echo "$c_file cannot be read (it holds the API URL and credentials)" >&2
     return 1
   fi
   rest_url=$(c_setting api_url)
   rest_url=${rest_url%/}
   case $rest_url in
     *[!A-Za-z0-9:/._~@%\[\]-]* | '')
-      echo "rest_login: $c_file has no api_url that can be used" >&2
+      echo "$c_file has no valid api_url" >&2
       return 1
       ;;
   esac
@@ -787,7 +787,7 @@ rest_login() {
       return
       ;;
     *"${nl}login"*)
-      echo "rest_login: the first attempt failed, and no second one is made" >&2
+      echo "login failed and was not retried" >&2
       return 1
       ;;
   esac
@@ -919,7 +919,7 @@ log_records() {
   shift 2
   if [ -n "$log_age_s" ]; then
     c_since=$(date -d "@$(($(date +%s) - log_age_s))" '+%Y-%m-%d %H:%M:%S') ||
-      echo "log_records: this date cannot tell what time it was $log_age_s seconds ago" >&2
+      echo "the date command cannot compute the time $log_age_s seconds ago" >&2
   fi
   for c_file in "$@"; do
     [ -f "$c_file" ] || continue

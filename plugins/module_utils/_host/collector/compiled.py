@@ -211,10 +211,10 @@ SCRIPT: str = (
     '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
     'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
     "#g'\n"
-    "c_0='[ -r /proc/1/stat ] || echo '\\''the processes of others are hidden from this user (hidepid)'\\'' >&2; { ps -e -o pid= -o ppid= -"
-    "o etime= -o args= 2>/dev/null || ps -o pid,ppid,args | sed '\\''s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /'\\''; } | grep -v -F "
-    '"$key" | grep -E -e \'\\\'\'[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'
-    "'\\'' -e '\\''[A]gentServicesNode|[n]eutron-openvswitch'\\'' | cut -c1-4000'\n"
+    "c_0='[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2; { ps -e -o pid= -o ppid= -o etime= -o ar"
+    'gs= 2>/dev/null || ps -o pid,ppid,args | sed \'\\\'\'s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /\'\\\'\'; } | grep -v -F "$key" | gr'
+    "ep -E -e '\\''[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'\\'' -e '\\''"
+    "[A]gentServicesNode|[n]eutron-openvswitch'\\'' | cut -c1-4000'\n"
     "c_1='if command -v dpkg-query >/dev/null 2>&1\nthen dpkg-query -W -f '\\''${Package} ${Version} ${db:Status-Abbrev}\\n'\\'' '\\''midol"
     "man*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nelse rpm -qa --qf '\\''%{NAME} %{VERSION}-%{RELEASE} installed\\n'\\'' '"
     "\\''midolman*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nfi'\n"
@@ -251,9 +251,9 @@ SCRIPT: str = (
     "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''event[.]api[.]Nsdb'\\'' /var/log/midonet-cluster/midonet-cluster"
     '.log /var/log/midonet-cluster/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomca'
     't*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
-    'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root is told which processes are in a namespace\'\\\'\' >&2\nfor router '
-    'in $(bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr '
-    '\'\\\'\'\\000\'\\\'\' \'\\\'\' \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
+    'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
+    'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
+    '\'\\000\'\\\'\' \'\\\'\' \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
     'c_13=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
     'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
     'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
@@ -332,26 +332,25 @@ SCRIPT: str = (
     'll 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn\nsection ntpctl\ncommand -v ntpctl >/dev/null'
     " 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|phc2sys'\\'' | s"
     "ort -u\nsection timedatectl\ncommand -v timedatectl >/dev/null 2>&1 && timedatectl status'\n"
-    "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root is t"
-    "old which tables of iptables are loaded'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\n  asked=yes\n  if comman"
-    'd -v iptables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then ipt'
-    'ables-save -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n   '
-    ' # Without tables it prints nothing, and so it does for who is not root; the exit code tells.\n    tables=$(iptables-save -c) && print'
-    'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n    ;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not lo'
-    'aded\'\\\'\'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r'
-    ')/modules.builtin"\nthen echo \'\\\'\'# nf_tables is not loaded\'\\\'\'\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset &&'
-    " echo '\\''# these are all rules'\\''\nfi'\n"
-    'c_45=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root is tol'
-    'd which processes hold sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if command -v ss >/dev/n'
-    'ull 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone\'\n'
+    "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root can "
+    "list the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\n  asked=yes\n  if command -v ipt"
+    'ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then iptables-sa'
+    've -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n    # Witho'
+    "ut tables it prints nothing, and so it does for who is not root; the exit code tells.\n    tables=$(iptables-save -c) && printf '\\''%"
+    's\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n    ;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded\'\\\''
+    '\'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r)/modules.'
+    'builtin"\nthen echo \'\\\'\'# nf_tables is not loaded\'\\\'\'\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo \'\\'
+    "''# these are all rules'\\''\nfi'\n"
+    'c_45=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can se'
+    'e which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if command -v ss >/dev/nu'
+    'll 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone\'\n'
     "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n  /proc/sys/n"
     'et/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n  /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_fi'
     'lter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n  /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc'
     '/sys/net/ipv4/ip_no_pmtu_disc \\\n  /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tc'
     'p_tw_recycle \\\n  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ '
-    "-r /proc/1/stat ] || echo '\\''the processes of others are hidden from this user (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'"
-    '\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n  [ -r "$bond" ] || continue\n  section "bond ${bond##*/}"\n  cat "$b'
-    'ond"\ndone\'\n'
+    "-r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9"
+    ']*/status\nfor bond in /proc/net/bonding/*; do\n  [ -r "$bond" ] || continue\n  section "bond ${bond##*/}"\n  cat "$bond"\ndone\'\n'
     'c_47=\'command -v ethtool >/dev/null 2>&1 || exit 127\nfor link in /sys/class/net/*/device; do\n  [ -e "$link" ] || continue\n  link=$'
     '{link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "${link##*/}"\ndone\'\n'
     "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\n  "
@@ -542,7 +541,7 @@ SCRIPT: str = (
     'st = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "${rest_seconds:-10}" "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n'
     '\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'header = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || print'
     'f \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncase $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho'
-    ' "c_rest: there is no curl, and $rest_url is not plain HTTP" >&2\nreturn 69\n;;\nesac\n'
+    ' "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn 69\n;;\nesac\n'
     'c_base=/${c_host#*/}\n[ "/$c_host" != "$c_base" ] || c_base=\n'
     "c_host=${c_host%%/*}\ncase $c_host in *:*[0-9]) ;; *) c_host=$c_host:80 ;; esac\nfor c_path in $c_paths; do\n{\nprintf '%s %s%s HTTP/1"
     '.0\\r\\nHost: %s\\r\\n\' "$c_method" "$c_base" "$c_path" "$c_host"\nfor c_header in "$@"; do printf \'%s\\r\\n\' "$c_header"; done\n[ '
@@ -554,11 +553,11 @@ SCRIPT: str = (
     '}:\\)/#\\1\\\\/#g\ns#\\\\"http#\\\\u0022http#g\ns#"https\\{0,1\\}://[^"\\\\]*"#""#g\ns#\\("password" *: *"\\)[^"\\\\]*\\(\\\\.[^"\\\\]'
     '*\\)*"#\\1***REDACTED***"#g\ns#\\(/tokens/\\|find token: \\)[^",} \\\\]*#\\1***REDACTED***#g\'\n}\n'
     'rest_login() {\n'
-    'c_file=$HOME/.midonetrc\nif [ ! -r "$c_file" ]; then\necho "rest_login: $c_file cannot be read, which tells midonet-cli where the API '
-    'is and who asks" >&2\nreturn 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\'
-    ']-]* | \'\')\necho "rest_login: $c_file has no api_url that can be used" >&2\nreturn 1\n;;\nesac\ncase $c_notes in\n*"${nl}token "*)\n'
+    'c_file=$HOME/.midonetrc\nif [ ! -r "$c_file" ]; then\necho "$c_file cannot be read (it holds the API URL and credentials)" >&2\nreturn'
+    ' 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | \'\')\necho "$c_file '
+    'has no valid api_url" >&2\nreturn 1\n;;\nesac\ncase $c_notes in\n*"${nl}token "*)\n'
     'c_text=${c_notes##*"${nl}token "}\nrest_token=${c_text%% *}\nsection login\nprintf \'%s\\n\' "${c_text#* }"\nreturn\n;;\n*"${nl}login"'
-    '*)\necho "rest_login: the first attempt failed, and no second one is made" >&2\nreturn 1\n;;\nesac\necho "$nonce+login" >&2\n'
+    '*)\necho "login failed and was not retried" >&2\nreturn 1\n;;\nesac\necho "$nonce+login" >&2\n'
     'c_text=$(printf \'%s:%s\' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d \'\\n\')\n'
     'c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \\\n"X-Auth-Project: $(c_setting project_id | tr -d \'\\\\"'
     '\')" \'Accept: */*\') || [ $? -ne 69 ] || return 69\nrest_token=$(printf \'%s\\n\' "$c_text" | sed -n \'s/.*"key"[[:blank:]]*:[[:blank'
@@ -588,8 +587,8 @@ SCRIPT: str = (
     'ect $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\'\n}\n'
     'log_records() {\n'
     'c_bytes=$1 c_words=$2 c_text=\'\' c_since=\'\'\nshift 2\nif [ -n "$log_age_s" ]; then\n'
-    'c_since=$(date -d "@$(($(date +%s) - log_age_s))" \'+%Y-%m-%d %H:%M:%S\') ||\necho "log_records: this date cannot tell what time it wa'
-    's $log_age_s seconds ago" >&2\nfi\nfor c_file in "$@"; do\n[ -f "$c_file" ] || continue\n'
+    'c_since=$(date -d "@$(($(date +%s) - log_age_s))" \'+%Y-%m-%d %H:%M:%S\') ||\necho "the date command cannot compute the time $log_age_'
+    's seconds ago" >&2\nfi\nfor c_file in "$@"; do\n[ -f "$c_file" ] || continue\n'
     'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\ntail -c "${log_bytes:-1000000}" "$c_file" '
     '|\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v since="$c_since" -v budget="$c_bytes" -v words="$c_words" \'\nfunction ti'
     'me(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9][0-'

@@ -172,7 +172,7 @@ def _words(name: str, value: object) -> str:
     words = [str(word) for word in value] if isinstance(value, (list, tuple)) else [str(value)]
     for word in words:
         if not is_word(word):
-            raise ScriptError(f"parameter {name} holds {word[:80]!r}, which is no address, host:port or integer")
+            raise ScriptError(f"parameter {name} holds {word[:80]!r}, which is not an address, host:port or integer")
     return " ".join(words)
 
 

@@ -16,7 +16,7 @@ from datetime import datetime, timedelta, timezone
 from .command import Command, Output, State
 
 # How the reason begins when a host was reached and its shell ended without running the collector.
-NOT_RUN = "the shell there did not run the collector"
+NOT_RUN = "the remote shell did not run the collector"
 
 _NOISE_LIMIT = 2000
 # head and whoever writes to it end with SIGPIPE when the cap is reached: that is no failure of the command.
@@ -169,8 +169,8 @@ def _escapes(text: str) -> bool:
 def _why_skipped(megabytes: list[bytes]) -> str:
     free = _int(megabytes[0]) if megabytes else None
     if free is None:
-        return "the deadline of the call came before its turn"
-    return f"not asked: it starts a Java program, and the host has only {free} MB of memory left"
+        return "the host deadline passed before it started"
+    return f"it needs a JVM, and the host has only {free} MB of memory left"
 
 
 def _keep(found: dict[int, _Found], frame: tuple[str, int] | None, piece: bytes, noise: list[bytes]) -> None:
@@ -185,14 +185,14 @@ def _keep(found: dict[int, _Found], frame: tuple[str, int] | None, piece: bytes,
 def _reason(hellos: int, found: dict[int, _Found]) -> str:
     if not hellos:
         return "the host's shell did not run the collector"
-    return "the answer broke off" if found else "the answer broke off before the first item"
+    return "the output was cut off" if found else "the output was cut off before the first command"
 
 
 def _output(item: Command, round: int, entry: _Found | None, complete: bool, reason: str, epoch: float | None) -> Output:
     if entry is None or entry.stdout is None:
         if entry is not None and entry.skipped:
             reason = entry.skipped
-        return Output(item.id, round, "not_run", reason=reason or "the collector left it out")
+        return Output(item.id, round, "not_run", reason=reason or "the collector skipped it")
     stdout = entry.stdout
     truncated = len(stdout) > item.cap_bytes
     state, why = _state(item, entry, truncated, reason)
@@ -212,9 +212,9 @@ def _output(item: Command, round: int, entry: _Found | None, complete: bool, rea
 
 def _state(item: Command, entry: _Found, truncated: bool, reason: str) -> tuple[State, str]:
     if entry.abandoned:
-        return "abandoned", "did not end when killed (uninterruptible sleep?) and was left behind"
+        return "abandoned", "it could not be killed (uninterruptible sleep?)"
     if not entry.ended and entry.exit_code is None:
-        return "killed", reason or "its frame has no end"
+        return "killed", reason or "its output has no end marker"
     code = entry.exit_code
     if truncated and code in (0, _SIGPIPE):
         return "ok", ""
@@ -224,10 +224,10 @@ def _state(item: Command, entry: _Found, truncated: bool, reason: str) -> tuple[
     limit_ms = timeout_ms if entry.limit_ms is None else entry.limit_ms
     if (code is None or code > 128) and (entry.duration_ms or 0) >= limit_ms:
         if limit_ms < timeout_ms:
-            return "timeout", "the deadline of the call came while it ran"
-        return "timeout", f"did not end within {item.timeout_s:g} s"
+            return "timeout", "the host deadline passed while it was running"
+        return "timeout", f"still running after {item.timeout_s:g} s"
     if code is None:
-        return "killed", "was ended before its time by something else"
+        return "killed", "another process stopped it"
     return "failed", _because(entry.stderr) or f"exit code {code}"
 
 

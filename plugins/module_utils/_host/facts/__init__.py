@@ -151,14 +151,14 @@ def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
     evidence = Evidence(outputs, host)
     try:
         if _not_asked(module, outputs, evidence):
-            raise NotApplicable(f"asked only of hosts in {', '.join(module.GROUPS)}")
+            raise NotApplicable(f"only collected from hosts in {', '.join(module.GROUPS)}")
         data = module.build(evidence)
     except NotApplicable as why:
         return None, _about(evidence, "not_applicable", str(why))
     except Missing as why:
         return None, _about(evidence, "unknown", _unreached(host) or str(why))
     except Exception as crash:  # our own fault: it must neither look like the host's nor take the other subsystems along
-        return None, _about(evidence, "unknown", "the tool itself failed here", _crash(crash))
+        return None, _about(evidence, "unknown", "internal error", _crash(crash))
     return data, _about(evidence, "partial" if evidence.gaps or evidence.unread else "known", "; ".join(evidence.gaps))
 
 
@@ -186,7 +186,7 @@ def _unreached(host: Mapping[str, Any]) -> str:
     """Why nothing at all is known of a host; empty when it answered."""
     if host.get("state") not in ("not_reached", "failed"):
         return ""
-    words = "the host was not reached" if host["state"] == "not_reached" else "the host could not be asked"
+    words = "the host was not reached" if host["state"] == "not_reached" else "the host could not be queried"
     return f"{words}: {host['reason']}" if host.get("reason") else words
 
 

@@ -28,9 +28,10 @@ _STATES = {
     "killed": "was killed",
     "abandoned": "hung and was abandoned",
     "not_run": "was not run",
-    "missing_command": "command not found",
 }
 
+# Shells put their name and a line number of our script in front of this error.
+_NOT_FOUND = re.compile(r"(?:\S*sh|main|environment)(?:\[\d+\])?: (?:.*: )?(\S+): (?:command |inaccessible or )?not found.*")
 _ISO = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
 _VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.(\d+)", re.MULTILINE)
 
@@ -75,13 +76,13 @@ class Evidence:
         """
         output = self.output(item, number)
         if output is None:
-            raise Missing(not_collected(item) + (f" in round {number}" if number != 1 else ""))
+            raise Missing(not_collected(item) if number == 1 else f"{item} was not collected in round {number}")
         text: str = output.stdout or ""
-        problem = _problem(output, accept)
+        problem = _problem(item, output, accept)
         if problem and not text.strip():
-            raise Missing(f"{item} {problem}")
+            raise Missing(problem)
         if problem:
-            self.note_missing(f"{item} {problem}")
+            self.note_missing(problem)
         if output.truncated:
             self.note_missing(f"{item} was truncated at its size limit")
         if number == 1 and self.ended_early(item):
@@ -257,17 +258,19 @@ def _stdout(outputs: Outputs, item: str) -> str:
     return (output.stdout or "") if output is not None else ""
 
 
-def _problem(output: Output, accept: Optional[Collection[int]]) -> str:
-    """What was wrong with an output, as the end of a sentence that begins with the item's id; empty when nothing was."""
+def _problem(item: str, output: Output, accept: Optional[Collection[int]]) -> str:
+    """Why the command failed; empty if it succeeded."""
     words = _STATES.get(output.state)
     if words:
-        return f"{words}: {output.reason}" if output.reason else words
+        return f"{item} {words}: {output.reason}" if output.reason else f"{item} {words}"
     code = output.exit_code
     if accept is None or code is None or code in accept:
         return ""
-    words = _COULD_NOT_START.get(code, f"failed with exit code {code}")
     said = first_line(output.stderr)
-    return f"{words}: {said}" if said else words
+    if code == 127:
+        return f"{item}: {said or _COULD_NOT_START[code]}"
+    problem = f"{item} {_COULD_NOT_START[code]}" if code == 126 else f"{item} failed with exit code {code}"
+    return f"{problem}: {said}" if said else problem
 
 
 def _not_obtained(output: Output) -> bool:
@@ -275,12 +278,13 @@ def _not_obtained(output: Output) -> bool:
 
 
 def first_line(text: Optional[str]) -> str:
-    """The first line that says something, cut to a readable length and free of control characters."""
+    """The first non-blank line, shortened, without control characters or shell noise."""
     for line in (text or "").splitlines():
         printable = line if line.isprintable() else "".join(char if char.isprintable() else "?" for char in line)
         clean = printable.strip()
         if clean:
-            return clean[:160]
+            missing = _NOT_FOUND.fullmatch(clean[:160])
+            return f"command not found: {missing[1]}" if missing else clean[:160]
     return ""
 
 

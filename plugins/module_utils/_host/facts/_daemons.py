@@ -109,7 +109,7 @@ def takes_connections(evidence: Evidence, item: str, runs: Optional[bool], port:
     nowhere = listed is not None and _SOCKETS not in evidence.cut and (port or not any(_may_be_java(one) for one in listed))
     if runs is False or nowhere:
         return False
-    evidence.note_missing(f"{item} was refused, and it is not known where the service listens")
+    evidence.note_missing(f"{item} was refused, and the service's listen address is unknown")
     return None
 
 

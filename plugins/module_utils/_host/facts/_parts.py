@@ -42,7 +42,7 @@ def resources(evidence: Evidence) -> Dict[str, str]:
 def _files(evidence: Evidence, item: str, text: str) -> Dict[str, str]:
     """The lines by path; those without one are told, because what they held may be missed."""
     if _WITHOUT_PATH.search("\n" + text):
-        evidence.note_missing(f"{item}: a line belongs to no file")
+        evidence.note_missing(f"{item}: a line has no file name")
     return files(text)
 
 

@@ -138,7 +138,7 @@ class Answers:
                 found += [{**row, **owner} for row in rows]
         if asked >= _AT_MOST:
             kind = re.findall(r"[a-z_]+", pattern)[0]
-            self._evidence.note_missing(f"{DETAILS} asked for no more than {_AT_MOST} {kind}")
+            self._evidence.note_missing(f"{DETAILS} is limited to {_AT_MOST} {kind}")
         return found
 
     def one(self, path: str, parse: Callable[[str], Parsed[Any]]) -> Optional[Any]:

@@ -18,7 +18,7 @@ ARGUMENTS: Dict[str, Any] = {
 
 
 # What a single host cannot be asked without knowing more, and who can.
-_ELSEWHERE = {"probes": "which hosts to probe is not known here; midonet.diagnostics.ping_info takes their addresses"}
+_ELSEWHERE = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
 
 
 def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> Dict[str, Any]:

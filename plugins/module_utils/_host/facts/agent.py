@@ -247,7 +247,7 @@ def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
             read = evidence.try_take("agent.config", placed(_shared.parse_midolman_conf(part.text), part))
             values, configured = {**(read or {}), **values}, True
     if not configured:
-        evidence.note_missing("agent.config: there is neither midolman.conf nor midonet.conf")
+        evidence.note_missing("agent.config: midolman.conf and midonet.conf are both missing")
     if not files:
         return None
     variables = environment or {}
@@ -301,7 +301,8 @@ def _settings(evidence: Evidence) -> Optional[Dict[str, Any]]:
         values = evidence.try_take(_SETTINGS, placed(_shared.parse_mn_conf(part.text), part))
     if part is None or values is None:
         complaint = first_line(output.stderr) if output is not None else ""
-        evidence.note_missing(f"{_SETTINGS}: {complaint or 'the tool printed nothing'}")
+        if not evidence.ended_early(_SETTINGS):
+            evidence.note_missing(f"{_SETTINGS}: {complaint or 'the tool printed nothing'}")
         return None
     servers = _text(values, "cassandra.servers")
     return {
@@ -340,7 +341,7 @@ def _restarts(evidence: Evidence) -> Dict[str, Any]:
     statuses = [event["status"] for event in log["events"] if event["event"] == "died"]
     now = log["now_s"]
     if now is None or any(event["time_s"] is None for event in log["events"]):
-        evidence.note_missing("agent.watchdog_log: the times of restarts could not be read")
+        evidence.note_missing("agent.watchdog_log: restart times could not be read")
         restarts = None
     elif _log.cut(evidence, "agent.watchdog_log"):
         restarts = None

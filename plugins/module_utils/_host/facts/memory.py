@@ -44,7 +44,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     text = _parts.resources(evidence).get("/proc/meminfo")
     if text is None:
-        raise Missing("underlay.resources does not hold /proc/meminfo")
+        raise Missing("underlay.resources does not include /proc/meminfo")
     memory = evidence.take("underlay.resources", meminfo.parse(text), empty_is_known=False)
     total, available = memory["total_bytes"], memory["available_bytes"]
     if available is None and memory["free_bytes"] is not None and memory["cached_bytes"] is not None:

@@ -62,7 +62,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         **_events(evidence),
     }
     if all(value is None for name, value in data.items() if name != "event_log"):
-        raise Missing("; ".join(evidence.gaps) or "nothing was collected about the connections to the network state database")
+        raise Missing("; ".join(evidence.gaps) or "no data on NSDB connections was collected")
     return data
 
 

@@ -52,7 +52,7 @@ _Key = Tuple[Any, ...]
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     if evidence.output(_ITEM, _ROUND) is None:
-        raise NotApplicable("the flows between the machines were not asked for")
+        raise NotApplicable("the flows between the VMs were not requested")
     parts = [part for part in sections(evidence.text(_ITEM, _ROUND)) if part.name.startswith(_PART)]
     # Of a dump that failed not even the number of its flows is there.
     if len(parts) != 2 or not all(part.text.strip() for part in parts):

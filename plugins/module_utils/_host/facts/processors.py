@@ -50,7 +50,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     first = _stat(evidence, _parts.activity(evidence))
     if first is None:
-        raise Missing("underlay.activity does not hold /proc/stat")
+        raise Missing("underlay.activity does not include /proc/stat")
     read_second_sample = _parts.activity_again(evidence)
     second = _stat(evidence, read_second_sample) if read_second_sample is not None else None
     return {

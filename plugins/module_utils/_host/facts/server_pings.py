@@ -34,7 +34,7 @@ def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object for each server."""
     output = evidence.output(_ITEM, 2)
     if output is None:
-        raise NotApplicable("no packets were sent to servers from here")
+        raise NotApplicable("this host did not ping any servers")
     full = {one["peer"]: one for one in evidence.read(_ITEM, ping.parse, 2, accept=None)}
     small = {
         part.name.partition(" ")[0]: ping.parse_one(part.text).data

@@ -99,7 +99,7 @@ def _sample(evidence: Evidence, number: int) -> tunnel_flows.TunnelFlows:
         raise Missing(f"{_ITEM}: the flows could not be read")
     seen, announced = found["seen"], found["announced"]
     if announced is not None and announced > seen == 0:
-        raise Missing(f"there are {announced} flows, too many to sum them")
+        raise Missing(f"there are {announced} flows, too many to count")
     if announced is None or seen < announced:
         raise Missing(f"{_ITEM}: {seen} of {'?' if announced is None else announced} flows were read")
     return found

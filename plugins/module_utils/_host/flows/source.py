@@ -186,7 +186,7 @@ class File:
         try:
             return (self._packed or self._file).read(size)
         except (IOError, OSError, zlib.error) as problem:
-            self.reason = "the file cannot be read any further: %s" % problem
+            self.reason = "cannot read the rest of the file: %s" % problem
             return b""
 
     def close(self):

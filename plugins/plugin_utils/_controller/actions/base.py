@@ -20,6 +20,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..texts import t, translated
 from . import display as terminal
 from . import errors
 
@@ -44,7 +45,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         variables = task_vars or {}
         try:
             if C.DEFAULT_DEBUG:
-                raise errors.UserError("ANSIBLE_DEBUG prints what hosts answer before secrets are taken out: unset it and use -vvv")
+                raise errors.UserError("ANSIBLE_DEBUG prints host output before secrets are removed: unset it and use -vvv")
             try:
                 result: dict[str, Any] = super().run(tmp, task_vars)
             except AnsibleError as error:  # asynchronous use
@@ -85,6 +86,10 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         """Print lines for people, whatever callback is in use."""
         display.display(text)
 
+    def note(self, text: str, label: str = "note") -> None:
+        """Print one labelled line in the current language."""
+        self.say(f"{t(f'word.{label}'):<7} {translated(text)}")
+
     @property
     def loader(self) -> Any:
         """Ansible's file loader."""
@@ -100,7 +105,7 @@ class FleetAction(BaseAction):
             return super().on_crash(error, task_vars)
         action = str(self._task.action).rpartition(".")[2]
         errors.log_internal_error(record, f"{action} for {task_vars.get('inventory_hostname', '?')}", error)
-        reason = f"{errors.NAME} failed itself: {errors.reason_of(error)}"
+        reason = f"{errors.NAME} hit an internal error: {errors.reason_of(error)}"
         self.note_crash(record, reason, task_vars)
         return {"changed": False, "state": "failed", "reason": reason}
 

@@ -103,7 +103,7 @@ class ActionModule(HostAction):
             except RecordError as error:
                 return {
                     "state": "failed",
-                    "reason": one_line(f"its answer could not be kept: {error}"),
+                    "reason": one_line(f"its output could not be saved: {error}"),
                     "asked": len(wanted),
                     "answered": 0,
                 }
@@ -168,7 +168,7 @@ def replay(source: str, host: str, wanted: Iterable[Command], number: int) -> Ho
     """The same from a record that was made before: states, reasons and clock as they were then."""
     record = common.open_record(source)
     if host not in record.hosts():
-        return HostAnswer("not_reached", f"{source} has no host of this name")
+        return HostAnswer("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
     recorded = record.outputs(host)
     outputs = tuple(recorded[item.id, number] for item in wanted if (item.id, number) in recorded)

@@ -48,7 +48,7 @@ def commands_of_run(skip: Sequence[str]) -> list[Command]:
 def open_record(path: object) -> Record:
     """The record at `path`. Raises UserError when there is none."""
     if not path:
-        raise UserError("no record is given: name one with -e midonet_record=PATH")
+        raise UserError("no record specified: use -e midonet_record=PATH")
     return as_user_error(lambda: Record.open(str(path)))
 
 

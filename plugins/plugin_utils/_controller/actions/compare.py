@@ -30,7 +30,7 @@ class ActionModule(BaseAction):
             rules, note = settings.rules_for(record)
             record.manifest["judged_by"] = rules
             if note:
-                self.say(f"note    {display.short_path(record.path)}: {note}")
+                self.note(f"{display.short_path(record.path)}: {note}")
         compared = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"]))
         text = comparison_screen(compared, display.width(), display.coloured(options["color"]))
         where = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
@@ -48,5 +48,5 @@ def _opened(arguments: Mapping[str, Any], options: Mapping[str, Any], name: str)
     path = arguments.get(name) or options[name]
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"
-        raise errors.UserError(f"midonet_{name} is missing: name two records with {example}")
+        raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}")
     return common.open_record(path)

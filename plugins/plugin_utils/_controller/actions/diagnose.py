@@ -30,19 +30,21 @@ class ActionModule(FleetAction):
         diagnosis, note = with_makers(common.as_user_error(lambda: pipeline.diagnose(record)))
         report = display.short_path(record.path / "report.html")
         text = screen(diagnosis, display.width(), display.coloured(options["color"]), report)
-        self.say("\n" + text.rstrip("\n") + "\n" + (f"note    {note}\n" if note else ""))
+        self.say("\n" + text.rstrip("\n") + "\n")
+        if note:
+            self.note(note)
         told = summary(diagnosis)
         if record.manifest.get("recheck"):
             try:
                 told = f"{self._since(record)} ({told})"
             except UserError as error:
-                self.say(f"note    not compared with the earlier run: {one_line(error)}")
+                self.note(f"not compared with the earlier run: {one_line(error)}")
         # Only now: neither a full disk nor a slow one keeps the result from whoever waits for it.
         failed = list(diagnosis["tool_errors"])
         try:
             failed += pipeline.render(record, diagnosis)
         except RecordError as error:
-            self.say(f"note    there is no report: {error}")
+            self.note(f"there is no report: {error}")
         # Going back to a record must not delete its neighbours: other slices, or the one that is being rechecked.
         if not options["record"] and record.path.parent == public.record_dir(options["record_dir"]):
             prune(record.path, options["keep_records"])

@@ -15,6 +15,8 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
+from ..texts import translated
+
 NAME = "midonet.diagnostics"
 
 # The file of a record in which crashes of our own code are kept, with their tracebacks.
@@ -43,7 +45,7 @@ def without_secrets(text: str) -> str:
 
         return Pseudonymiser(os.urandom(32)).scrub_text(text)
     except Exception:
-        return "(not shown, because what takes secrets out of it failed)"
+        return "(hidden because secrets could not be removed)"
 
 
 def reason_of(error: BaseException) -> str:
@@ -69,12 +71,12 @@ def internal_error_result(message: str, **more: Any) -> dict[str, Any]:
 
 def refused(error: UserError) -> dict[str, Any]:
     """The result for something that the user can put right."""
-    return internal_error_result(one_line(without_secrets(str(error))), midonet_error="refused")
+    return internal_error_result(one_line(translated(without_secrets(str(error)))), midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:
     """The result for a crash of our own code, when no report can be written any more."""
-    return internal_error_result(f"{NAME} failed itself: {reason_of(error)}", midonet_error="crashed")
+    return internal_error_result(f"{NAME} hit an internal error: {reason_of(error)}", midonet_error="crashed")
 
 
 def log_internal_error(record: str, where: str, error: BaseException) -> None:

@@ -136,7 +136,7 @@ def _servers(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
     named = {name: addresses for name, addresses in servers.items() if addresses}
     if not named:
         why = next((reason for reason in facts["about"]["agent"]["reason"].split("; ") if reason.startswith("agent.config")), "")
-        raise host_facts.Missing("which servers to ask is not known" + (f": {why}" if why else ": the configuration of MidoNet names none"))
+        raise host_facts.Missing("no servers to test" + (f": {why}" if why else ": the MidoNet configuration lists none"))
     return named
 
 
@@ -147,7 +147,7 @@ def _probes(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
         raise UserError("ping_info: peers is empty")
     source = _address("source", arguments["source"]) if arguments.get("source") else _source(facts, peers[0])
     if source is None:
-        raise host_facts.Missing(f"this host has no usable route to {peers[0]}, or no address on the way there")
+        raise host_facts.Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
     size = arguments.get("payload_bytes") or _payload(facts, source)
     params: dict[str, Any] = {"tunnel_address": str(source), "tunnel_peers": [str(peer) for peer in peers]}
     return {**params, "tunnel_payload": str(size)} if size else params
@@ -262,7 +262,7 @@ def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec:
 def host_facts_of(
     action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], named: bool = True
 ) -> HostFacts | str:
-    """All facts that the query's commands give, or why the host could not be asked.
+    """All facts that the query's commands give, or why the host could not be queried.
 
     named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
     """

@@ -53,7 +53,7 @@ class ActionModule(FleetAction):
 
 def progress(role: str, hosts: int, counts: Mapping[str, int]) -> str:
     """One line: what was judged, and how it went."""
-    return f"{role:<10} {count(hosts, 'host'):>10}  {', '.join(_told(counts)) or t('progress.nothing')}"
+    return f"{role:<10} {count(hosts, 'host') if hosts else '':>10}  {', '.join(_told(counts)) or t('progress.nothing')}"
 
 
 def _told(counts: Mapping[str, int]) -> list[str]:

@@ -76,7 +76,7 @@ def _layers(value: Any) -> list[str]:
     names = _list(value)
     for name in names:
         if name not in LAYERS:
-            raise _Wrong(f"a list of layers: {name!r} is none of {', '.join(LAYERS)}{did_you_mean(name, LAYERS)}")
+            raise _Wrong(f"a list of layers: {name!r} is not one of {', '.join(LAYERS)}{did_you_mean(name, LAYERS)}")
     return names
 
 
@@ -152,26 +152,26 @@ OPTIONS: dict[str, Option] = {
     option.name: option
     for option in (
         *(
-            Option(f"midonet_{group}_group", _name, group, f"The inventory group that holds the {group} hosts. Give it with -e.")
+            Option(f"midonet_{group}_group", _name, group, f"The inventory group of the {group} hosts. Pass it with -e.")
             for group in GROUPS
         ),
         Option("midonet_record_dir", _path, "", "Where records are written, one directory per run."),
         Option("midonet_keep_records", _maybe_whole(1, 100_000, "a number of records"), None, "How many records to keep; all when empty."),
-        Option("midonet_slice", _slice, None, "The slice of the fleet that the playbook gather collects, such as 2/7."),
+        Option("midonet_slice", _slice, None, "The slice of the fleet to gather, such as 2/7."),
         Option("midonet_plan", _path, "", "A record of the servers, from which a slice without an API host plans its probes."),
-        Option("midonet_record", _path, "", "The record that the playbook analyse judges, and recheck checks again."),
-        Option("midonet_records", _paths, [], "The records, directories or tar archives, that the playbook merge makes one of."),
-        Option("midonet_before", _path, "", "The earlier record that the playbook compare looks at."),
-        Option("midonet_after", _path, "", "The later record that the playbook compare looks at."),
-        Option("midonet_vm", _text, "", "The machine that the playbook locate finds: address, port, hardware address, tap or name."),
-        Option("midonet_from", _text, "", "From which machine the playbook trace follows packets; named like midonet_vm, or external."),
-        Option("midonet_to", _text, "", "To which machine; named like midonet_from."),
+        Option("midonet_record", _path, "", "The record to analyse or recheck."),
+        Option("midonet_records", _paths, [], "The records to merge, as directories or tar archives."),
+        Option("midonet_before", _path, "", "The earlier record to compare."),
+        Option("midonet_after", _path, "", "The later record to compare."),
+        Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
+        Option("midonet_from", _text, "", "The source VM of a trace, or external."),
+        Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), or external."),
         Option("midonet_service", _service, None, "The protocol or port that trace follows, such as tcp/22; all when empty."),
         Option("midonet_probe", _switch, False, "Let trace make both VMs send packets to each other."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
         Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),
-        Option("midonet_debug_minutes", _maybe_whole(1, 60, "a number of minutes"), None, "Let the agent of a VM log at DEBUG this long."),
-        Option(OF_HOST, _path, "", "Of a host: a record from which its evidence is read instead of asking it."),
+        Option("midonet_debug_minutes", _maybe_whole(1, 60, "a number of minutes"), None, "Minutes of DEBUG logging on the VM's agent."),
+        Option(OF_HOST, _path, "", "Read this host's evidence from a record instead of connecting to it."),
         Option(
             "midonet_fail_on",
             _one_of("fail", "warn", "never", none="never"),
@@ -182,24 +182,24 @@ OPTIONS: dict[str, Option] = {
             "midonet_accept_incomplete",
             _switch,
             False,
-            "Let a run without faults end with 0 although hosts or essential checks are missing.",
+            "Exit with 0 if no fault was found, even if the run is incomplete.",
         ),
         Option("midonet_layers", _layers, [], "Check only these layers; all by default."),
-        Option("midonet_waivers", _path, "", "A file of findings that are not acted upon, each with a reason and a last day."),
+        Option("midonet_waivers", _path, "", "A file of accepted findings, each with a reason and an expiry date."),
         Option(
             "midonet_rules",
             _one_of("ours", "record"),
             "ours",
-            "Whose thresholds, waivers, checks and layers judge a record of old: those given now, or those that came with it.",
+            "Whether an existing record is checked with the current thresholds, waivers, checks and layers, or its own.",
         ),
-        Option("midonet_anonymise", _switch, False, "Let analyse work on a copy without names and addresses, to give away."),
+        Option("midonet_anonymise", _switch, False, "Analyse a copy without names and addresses, for sharing."),
         Option("midonet_check_paths", _paths, [], "Files or directories with your own checks."),
         Option("midonet_host_deadline", _seconds, 30.0, "Seconds to wait for a host in each round."),
-        Option("midonet_skip_evidence", _list, [], "Commands that are not run on hosts: ids, or patterns such as cassandra.*."),
-        Option("midonet_log_bytes", _maybe_whole(1000, 100_000_000, "a number of bytes"), None, "How much of the end of each log is read."),
-        Option("midonet_log_age_s", _maybe_whole(1, 31_536_000, "a number of seconds"), None, "How old records of logs may be."),
-        Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether the screen is coloured."),
-        Option(SECRET, _text, "", "Keeps pseudonyms of secrets equal between runs; at random for each run when empty."),
+        Option("midonet_skip_evidence", _list, [], "Commands to skip: IDs, or patterns such as cassandra.*."),
+        Option("midonet_log_bytes", _maybe_whole(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
+        Option("midonet_log_age_s", _maybe_whole(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
+        Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether to use colours."),
+        Option(SECRET, _text, "", "Keeps pseudonyms stable across runs; random by default."),
     )
 }
 

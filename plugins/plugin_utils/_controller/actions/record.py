@@ -34,7 +34,7 @@ from ..record.files import Directory
 from ..record.names import safe_name
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
-from ..texts import count, t
+from ..texts import count, t, translated
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -102,7 +102,7 @@ class ActionModule(FleetAction):
         )
         scripts = common.as_user_error(lambda: write_scripts(record, commands, hosts.values(), options["host_deadline"]))
         if arguments.get("kind") == "plan":
-            self.say("\n".join([*scripts, "Nothing was run. Each host reads its script from standard input, with its values put in."]))
+            self.say("\n".join([*scripts, t("progress.planned")]))
         result = _result(record.path, len(hosts), facts=arguments.get("kind") != "role")
         if arguments.get("kind") == "gather":
             result["ansible_facts"]["midonet_run"]["hosts"] = list(hosts if options["slice"] else common.group_names(options).values())
@@ -135,7 +135,7 @@ class ActionModule(FleetAction):
         hosts = sorted(concerned & set(hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)))
         if not hosts:
             why = "none of the hosts concerned is in this run" if concerned else "it has no causes: run troubleshoot"
-            raise UserError(f"there is nothing to ask again for {before.path}: {why}")
+            raise UserError(f"there is nothing to recheck in {before.path}: {why}")
         now = datetime.now(timezone.utc)
         path = free_path(self._with_room(public.record_dir(settings.options["record_dir"]), len(before.hosts())), now)
         record, _notes = common.as_user_error(lambda: merge.merge({str(before.path): before}, path, without=hosts))
@@ -156,8 +156,7 @@ class ActionModule(FleetAction):
         planned = [record.manifest["hosts"][host] for host in hosts]
         common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
         left = concerned - set(hosts)
-        not_asked = f"; not asked, because this run leaves them out: {plain.hosts(left)}" if left else ""
-        self.say(f"recheck {count(len(hosts), 'host')} of {len(before.hosts())}: {plain.hosts(hosts)}{not_asked}")
+        self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left)))
         result = _result(path, len(hosts))
         result["ansible_facts"]["midonet_run"]["hosts"] = hosts
         return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"]}
@@ -169,8 +168,8 @@ class ActionModule(FleetAction):
         key = f"{target.name}.aliases.json"
         with contextlib.suppress(OSError):
             Directory(directory).write(key, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
-        self.say(f"record  {display.short_path(target)} contains none of your names or addresses")
-        self.say(f"note    {display.short_path(directory / key)} translates them back: keep it to yourself")
+        self.note(f"{display.short_path(target)} contains none of your names or addresses", "record")
+        self.note(f"{display.short_path(directory / key)} translates them back: keep it to yourself")
         # Patterns of host names would fit no alias.
         waivers = [
             {**waiver, "host": host}
@@ -182,7 +181,7 @@ class ActionModule(FleetAction):
     def _rules_for(self, settings: Settings, record: Record) -> dict[str, Any]:
         rules, note = settings.rules_for(record)
         if note:
-            self.say(f"note    {note}")
+            self.note(note)
         return rules
 
     def _with_room(self, directory: Path, hosts: int) -> Path:
@@ -192,7 +191,7 @@ class ActionModule(FleetAction):
         for other in ("/dev/shm", tempfile.gettempdir()):
             if has_room(Path(other), hosts):
                 own = Path(tempfile.mkdtemp(prefix="midonet-", dir=other))
-                self.say(f"note    {directory} is full or read-only; the record is kept in {own}{' (in memory)' if 'shm' in other else ''}")
+                self.note(f"{directory} is full or read-only; the record is kept in {own}{' (in memory)' if 'shm' in other else ''}")
                 return own
         return directory
 
@@ -201,7 +200,7 @@ class ActionModule(FleetAction):
         settings = Settings(self, task_vars)
         paths = [str(one) for path in arguments.get("records") or settings.options["records"] for one in records_in(Path(path)) or [path]]
         if not paths:
-            raise UserError("no records are given: name them with -e midonet_records=PATH,PATH,…")
+            raise UserError("no records specified: use -e midonet_records=PATH,PATH,…")
         for path in paths:
             if paths.count(path) > 1:
                 raise UserError(f"midonet_records: {path} is named twice")
@@ -213,10 +212,10 @@ class ActionModule(FleetAction):
 
         record, notes = common.as_user_error(work)
         for note in notes[:_NOTES]:
-            self.say(f"note    {one_line(note)}")
+            self.note(one_line(note))
         if len(notes) > _NOTES:
-            self.say(f"note    … and {len(notes) - _NOTES} more")
-        self.say(f"record  {display.short_path(record.path)}")
+            self.note(f"… and {len(notes) - _NOTES} more")
+        self.note(display.short_path(record.path), "record")
         record.update_manifest({"judged_by": self._rules_for(settings, record)})
         return _result(record.path, len(record.hosts()))
 
@@ -228,7 +227,7 @@ class ActionModule(FleetAction):
         servers = record_of_servers(public.read(task_vars, self.template, ("midonet_plan",))["plan"]) if gather else None
         plan = pipeline.plan(record, servers)
         for title in plan.certain[:_NOTES]:
-            self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
+            self.say(f"{t('progress.found'):<10} {plain.plain(one_line(translated(title)))}")
         count = 0
         for host in record.hosts():
             asked = {**plan.params.get(host, {}), **flows_to_follow(record, host)}
@@ -250,7 +249,7 @@ class ActionModule(FleetAction):
             if not options["plan"]:  # a slice must not delete the other slices
                 prune(record.path, options["keep_records"])
         if arguments.get("tell"):
-            self.say(f"record  {display.short_path(record.path)}")
+            self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
 
 
@@ -284,12 +283,12 @@ def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
         with contextlib.suppress(Exception):  # the variables of this host are what is wrong
             said = task_vars["hostvars"].raw_get(host).get("midonet_collected")
         if isinstance(said, dict) and (said.get("failed") or said.get("unreachable")):
-            reasons[host] = one_line(said.get("msg") or "Ansible does not say why")
+            reasons[host] = one_line(said.get("msg") or "Ansible gave no reason")
     if reasons and len(reasons) == len(hosts):
-        raise UserError(f"Ansible could not ask any host: {next(iter(reasons.values()))}")
+        raise UserError(f"Ansible could not query any host: {next(iter(reasons.values()))}")
     for host, reason in reasons.items():
         with contextlib.suppress(RecordError):
-            record.write_answer(host, hosts[host].get("groups", ()), 1, "not_reached", f"Ansible could not ask it: {reason}", ())
+            record.write_answer(host, hosts[host].get("groups", ()), 1, "not_reached", f"Ansible could not query it: {reason}", ())
 
 
 def doubt_ourselves(record: Record) -> None:
@@ -340,10 +339,10 @@ def hosts_of_run(
     if not chosen:
         limit = task_vars.get("ansible_limit")
         if limit and any(members.values()):
-            raise UserError(f"--limit {limit} leaves no host of the groups {', '.join(names.values())}")
+            raise UserError(f"--limit {limit} matches no host in the groups {', '.join(names.values())}")
         raise UserError(
-            f"the inventory has no host in any of the groups {', '.join(names.values())}: put your hosts into groups of these names, "
-            "or name yours with -e midonet_compute_group=… (see inventories/example)"
+            f"the inventory has no host in any of the groups {', '.join(names.values())}: pass -i INVENTORY with these groups, "
+            "or map your own with -e midonet_compute_group=… (see inventories/example)"
         )
     return {host: {"groups": groups, **place_of(task_vars, host)} for host, groups in sorted(chosen.items())}
 

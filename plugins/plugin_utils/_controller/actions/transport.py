@@ -109,9 +109,9 @@ class Transport:
 
     def _refuse(self) -> None:
         if C.DEFAULT_DEBUG:
-            raise UserError("ANSIBLE_DEBUG prints everything that hosts answer, secrets included: unset it, or replay a record")
+            raise UserError("ANSIBLE_DEBUG prints all host output, including secrets: unset it, or replay a record")
         if getattr(self._action._task, "async_val", 0):
-            raise UserError("async cannot be used here: the answer of a host comes down the open connection")
+            raise UserError("async cannot be used here: output is read from the open connection")
 
     def _takes_input(self) -> bool:
         connection = self._action._connection
@@ -144,7 +144,7 @@ class Transport:
             replies.append(reply)
         answer = self._answer(replies, nonce, items, round)
         if len(replies) < len(chunks):
-            return replace(answer, complete=False, reason=answer.reason or "the deadline of the call came before all items were sent")
+            return replace(answer, complete=False, reason=answer.reason or "the host deadline passed before all commands were sent")
         return answer
 
     def _call(self, command: str, data: bytes | None) -> _Reply | HostFailed:
@@ -162,7 +162,7 @@ class Transport:
             if isinstance(error, AnsibleAuthenticationFailure):
                 text = "ssh: the password is wrong"  # not tried twice: accounts get locked
             elif "censored" in text:
-                text = self._uncensored() or "ssh did not reach it"
+                text = self._uncensored() or "ssh could not connect"
             raise NotReached(_last_line(_AFTER_PREAMBLE.sub("", text))) from error
         except AnsibleError as error:
             return HostFailed(_become_reason(self._become_name(), _message(error)))
@@ -291,7 +291,7 @@ def _become_failure(text: str) -> str:
     if re.search(r"missing .*password|password is required|no password was provided", low):
         return "a password is needed and none was given"
     if _NEEDS_TERMINAL.search(text):
-        return "must have a tty, which this connection does not give"
+        return "must have a tty, which this connection does not provide"
     refusal = re.compile(r"(sudo|su|doas|runuser):|.*not (in the sudoers|allowed to)|.*may not run")
     return _last_line("\n".join(line for line in text.splitlines() if refusal.match(line)))
 
@@ -300,5 +300,5 @@ def _become_reason(name: str, text: str) -> str:
     """The same when it is certain that becoming failed."""
     why = _become_failure(text)
     if not why and re.search(r"timeout|timed out", text, re.IGNORECASE):
-        why = "did not ask for a password in time, nor begin"
+        why = "timed out before starting or asking for a password"
     return f"{name}: {why or _last_line(text)}"

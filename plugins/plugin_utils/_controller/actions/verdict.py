@@ -30,8 +30,8 @@ class ActionModule(BaseAction):
         if arguments.get("kind") == "gather":
             if own:
                 log = Path(record) / errors.ERRORS
-                return errors.internal_error_result(f"{errors.NAME} failed itself: {own[0]}; see {log}", midonet_error="crashed")
-            return {"msg": "nothing failed in the collection itself"}
+                return errors.internal_error_result(f"{errors.NAME} hit an internal error: {own[0]}; see {log}", midonet_error="crashed")
+            return {"msg": "no internal errors"}
         diagnosed = arguments.get("diagnosed") or {}
         failures = list(dict.fromkeys([*own, *diagnosed.get("tool_errors", ())]))
         if "outcome" not in diagnosed or failures:
@@ -39,7 +39,7 @@ class ActionModule(BaseAction):
             reason = failures[0] if failures else "the diagnosis is missing"
             more = f" (and {len(failures) - 1} more)" if len(failures) > 1 else ""
             where = f"; see {Path(record) / errors.ERRORS}" if own else ""
-            message = f"{errors.NAME} failed itself: {reason}{more}; {written}{where}"
+            message = f"{errors.NAME} hit an internal error: {reason}{more}; {written}{where}"
             return errors.internal_error_result(message, midonet_error="crashed")
         return {"failed": diagnosed["exceeded"], "verdict": diagnosed["outcome"], "msg": diagnosed["summary"]}
 
@@ -47,7 +47,7 @@ class ActionModule(BaseAction):
 def _of_role(arguments: Mapping[str, Any], own: list[str], host: str) -> dict[str, Any]:
     """The verdict of a role that works alone, for one host: findings about it, or about no host in particular."""
     if own:
-        return errors.internal_error_result(f"{errors.NAME} failed itself: {own[0]}", midonet_error="crashed")
+        return errors.internal_error_result(f"{errors.NAME} hit an internal error: {own[0]}", midonet_error="crashed")
     threshold = str(arguments.get("fail_on") or "never")
     counting = {"fail": ("fail",), "warn": ("fail", "warn")}.get(threshold, ())
     mine = [

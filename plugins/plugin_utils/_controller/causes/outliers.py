@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ..model import Cause, Difference
+from ..texts import t
 
 MOST_PEERS = 50
 _FEW = 8  # with fewer hosts of its own groups, a host is compared with others, too
@@ -114,7 +115,8 @@ def _since(place: Place, mine: Features, once: Features, bits: float, has_peers:
     """What was the same when all was well is hardly the cause; what has changed may be one where nobody can be compared."""
     if place.around not in once:
         return bits
-    if once.get(place) == mine.get(place):
+    before, now = once.get(place, ""), mine.get(place, "")
+    if before == now or (isinstance(before, float) and isinstance(now, float) and math.isclose(before, now, rel_tol=0.1)):
         return bits / 2
     lasting = kind_of(f"{place.path}.{place.name}" if place.name else place.path) in ("setting", "state")
     return max(bits, _CHANGED) if lasting and (bits >= 1 or not has_peers) else bits
@@ -260,4 +262,4 @@ def _summary(theirs: Sequence[Any], unit: str) -> str:
 def _value(value: Any, unit: str = "") -> str:
     if _is_number(value):
         return f"{value:,} {unit}".strip()
-    return {None: "none", True: "yes", False: "no"}.get(value, str(value))
+    return {None: t("word.none"), True: t("word.yes"), False: t("word.no")}.get(value, str(value))

@@ -40,6 +40,8 @@ def title(one: FindingGroup, rules: Rules, seen: Mapping[str, Mapping[str, Itera
     if one.rule == "path":
         return _of_path("path_title", one) or t("title.more", title=f"{one.group}: {message}", n=more)
     if one.rule == "host":
+        if more and (names := _other_names(one.findings)):
+            return t("title.also", title=placed(first, one.group), names=names)
         return t("title.more", title=placed(first, one.group), n=more)
     if one.rule == "fleet":
         return t("title.fleet", share=one.group, hosts=listed(one.hosts), message=t("title.more", title=message, n=more))
@@ -58,7 +60,7 @@ def remedy(one: FindingGroup) -> str:
     alike: dict[str, list[Finding]] = {}
     for finding in one.findings:
         if finding.remedy:
-            alike.setdefault(_without_names(finding), []).append(finding)
+            alike.setdefault(_without_names(finding, finding.remedy), []).append(finding)
     several = len(alike) > 1
     parts = [_remedy(same, several) for same in list(alike.values())[:NAMES]]
     if len(alike) > NAMES:
@@ -84,14 +86,21 @@ def _remedy(same: Sequence[Finding], several: bool) -> str:
     hosts = sorted({finding.subject.host for finding in same} - {""})
     if len(texts) > 1:
         others = [host for host in hosts if host != first.subject.host]
-        return t("title.fix_likewise", fix=text, hosts=listed(others), n=len(same) - 1)
+        return t("title.fix_likewise", fix=text, hosts=listed(others), names=_other_names(same), n=len(same) - 1)
     where = listed([host for host in hosts if not mentions(text, host)])
     return t("title.fix_on", hosts=where if several else "", fix=text)
 
 
-def _without_names(finding: Finding) -> str:
-    """A remedy with the names of its own subject left out."""
-    subject, text = finding.subject, finding.remedy
+def _other_names(findings: Sequence[Finding]) -> str:
+    """The names of all subjects but the first, if they are few and their messages differ only in names."""
+    names = list(dict.fromkeys(one.subject.name for one in findings))
+    alike = len({_without_names(one, one.message) for one in findings}) == 1
+    return listed(names[1:]) if alike and all(names) and len(names) <= NAMES else ""
+
+
+def _without_names(finding: Finding, text: str) -> str:
+    """`text` without the names of the finding's subject."""
+    subject = finding.subject
     others = finding.values.get("others")
     names = {subject.host, subject.peer, subject.name, subject.key, *(others if isinstance(others, list) else ())}
     for own in sorted((name for name in names if isinstance(name, str) and name), key=lambda name: (-len(name), name)):
@@ -118,7 +127,7 @@ def placed(finding: Finding, host: str = "") -> str:
     where = host or subject.host
     if not where or mentions(message, where):
         return message
-    if subject.peer and not host and not mentions(message, subject.peer):
+    if subject.peer not in ("", where) and not host and not mentions(message, subject.peer):
         return t("title.pair", host=where, peer=subject.peer, message=message)
     return f"{where}: {message}"
 

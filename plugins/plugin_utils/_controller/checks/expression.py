@@ -144,13 +144,13 @@ def _constant(node: ast.Constant, _scope: Scope) -> Typed:
         return Typed(lambda _frame: value, _NUMBER, literals=(value,))
     if isinstance(value, str):
         return Typed(lambda _frame: value, _STRING, literals=(value,))
-    raise _error(node, f"{value!r} is not part of the check language; ask known(…) about missing values")
+    raise _error(node, f"{value!r} is not part of the check language; use known(…) to test for missing values")
 
 
 def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Typed:
     parts = [_compile(element, scope) for element in node.elts]
     if any(part.literals is None for part in parts):
-        raise _error(node, "a list in an expression holds literal values only")
+        raise _error(node, "lists can only contain literals")
     values = tuple(value for part in parts for value in part.literals or ())
     return Typed(lambda _frame: values, frozenset({"array"}), literals=values)
 
@@ -329,7 +329,7 @@ def _known(node: ast.Call, scope: Scope) -> Typed:
 
 def _path_argument(node: ast.Call, scope: Scope) -> Typed:
     if not isinstance(node.args[0], (ast.Name, ast.Attribute)):
-        raise _error(node.args[0], "this function asks about a field")
+        raise _error(node.args[0], "this function takes a field")
     return _path(node.args[0], scope)
 
 

@@ -194,7 +194,7 @@ class _Compiler:
         if not verdicts:
             raise self._error("fails_when", "is missing, and so are warns_when and info_when")
         if ("skip_when" in raw) != ("skip_reason" in raw):
-            raise self._error("skip_when", "goes together with skip_reason")
+            raise self._error("skip_when", "must be used with skip_reason")
         statuses = [status for status, _unused in verdicts]
         word = str(raw["id"]).split(".", 1)[0]
         return Check(

@@ -129,5 +129,5 @@ def _why(fleet: Fleet, host: Host, end: Endpoint, given: list[int | None] | None
     if given is None:
         return fleet.topology_reason or f"{_ITEM} returned no subnets"
     if not _all_asked(fleet):
-        return f"{_ITEM} asked for the first {_ASKED} bridges only"
+        return f"{_ITEM} covers only the first {_ASKED} bridges"
     return f"the agent's DHCP MTU is unknown: {host.reason('agent') or 'dhcp_mtu is not configured'}" if default is None else None

@@ -152,7 +152,7 @@ def _tunnels(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mapping
     kinds = {str(zone["type"]).lower() for zone in tunnels.overlay_zones(fleet).values()}
     if len(kinds) != 1:
         kinds = {kind for kind, name in tunnels.PORT_OF_TYPE.items() if _counts(host.tunnel_ports.get(name) or {})}
-    why = fleet.topology_reason or "it is in no tunnel zone"
+    why = fleet.topology_reason or "it is not in a tunnel zone"
     doubt = cut if len(kinds) == 1 else f"its tunnel protocol is unknown: {why}"
     senders = {address: address for address in _near(fleet, host, ("compute", "gateway"))}
     for kind in sorted(kinds or tunnels.PORT_OF_TYPE):

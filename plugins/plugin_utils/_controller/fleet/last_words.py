@@ -48,11 +48,11 @@ _REMEDIES = (
     ("No space left on device", "Free space on the disk"),
     ("Read-only file system", "Repair the file system, which the kernel made read-only after a disk error"),
     ("Too many open files", "Raise the service's open file limit"),
-    ("unable to create (?:new )?native thread", "Raise the limit of processes of the service (ulimit -u, TasksMax)"),
+    ("unable to create (?:new )?native thread", "Raise the service's process limit (ulimit -u, TasksMax)"),
     ("Could not reserve enough space|There is insufficient memory", "Free memory on the host, or give the service a smaller heap"),
     (
         "Unrecognized (?:VM )?option|UnsupportedClassVersionError|AbstractMethodError|NoSuchMethodError",
-        "Use the version of Java that the service and its options were made for (java -version)",
+        "Use a Java version that supports the service and its options (java -version)",
     ),
     ("OutOfMemoryError", "Give the service a larger heap, or find out what filled it"),
     ("Address already in use|is in use by another process", "Stop the other program that is using the port (ss -tlnp)"),

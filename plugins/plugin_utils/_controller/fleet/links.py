@@ -217,7 +217,7 @@ def _has_address(host: Host, own: Entry) -> bool:
     return any(row.get("address") == own["address"] and row.get("link") == own["link"] for row in host.rows("addresses"))
 
 
-_OTHER_TABLES = "routing rules lead to tables that are not known"
+_OTHER_TABLES = "routing rules refer to unknown tables"
 
 
 def _routing(host: Host) -> Entry:

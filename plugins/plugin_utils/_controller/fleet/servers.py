@@ -159,7 +159,7 @@ def _voter(host: Host, results: dict[str, str]) -> Entry:
         "closed_for": closed if results else None,
         "closed_count": len(closed) if results else None,
         "results": sorted({result for result in results.values() if result != "open"}),
-        "reason": host.why("zookeeper") if running is None else None if results else "no voter that reaches another one tried it",
+        "reason": host.why("zookeeper") if running is None else None if results else "no connected voter tested it",
     }
 
 

@@ -44,7 +44,7 @@ _ENDS = (
         "Correct what the peer announces or raise the limit here (neighbor … maximum-prefix), then clear the session",
     ),
     End("", BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
-    End("", "Bad BGP Identifier", "the router ID is not valid, or both ends have the same", "Give each end a router ID of its own"),
+    End("", "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
     End("", "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
     End(
         "", "Unsupported Capability|Role Mismatch", "the ends do not agree on capabilities", "Compare the neighbor's settings at both ends"
@@ -65,7 +65,7 @@ _ENDS = (
         "",
         "No path to specified Neighbor|Waiting for NHT",
         "there is no route to the peer",
-        "Bring back the uplink or the route to the peer",
+        "Restore the uplink or the route to the peer",
     ),
     End("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
 )

@@ -18,7 +18,7 @@ from .hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, hos
 from .packet_filter import Stopped, stopped_pings
 from .routing import Networks, RouteTable
 
-_OTHER_RUN = "hosts that were asked in different runs have not probed each other"
+_OTHER_RUN = "hosts from different runs did not probe each other"
 
 
 class Overlay(TypedDict):

@@ -70,7 +70,7 @@ def _unpack(archive: Path, directory: Path) -> None:
         nonlocal room
         room -= abs(size)
         if room < 0:
-            raise RecordError(f"{archive} unpacks to more than {most} bytes, or than half of what is free in {directory.parent}")
+            raise RecordError(f"{archive} unpacks to more than {most} bytes, or more than half of the free space in {directory.parent}")
 
     try:
         with tarfile.open(archive, "r|*", tarinfo=Counted) as stream:
@@ -82,14 +82,14 @@ def _unpack(archive: Path, directory: Path) -> None:
                     continue
                 tops.add(top)
                 if len(tops) > 1:
-                    raise RecordError(f"{archive} holds more than one record: unpack it, and name each of them")
+                    raise RecordError(f"{archive} contains more than one record: unpack it and list them separately")
                 cap = EVIDENCE_CAP if inside[-1].endswith(".evidence") else JSON_CAP
                 content = stream.extractfile(member)
                 files.write(*inside, data=content.read(cap) if content else b"")
     except (tarfile.TarError, EOFError, OSError, ValueError, OverflowError, RecursionError) as error:
         if isinstance(error, RecordError):
             raise
-        raise RecordError(f"{archive} is neither a directory nor an archive that can be read to its end: {error}") from error
+        raise RecordError(f"{archive} is neither a directory nor a readable archive: {error}") from error
     if not tops:
         raise RecordError(f"{archive} holds no record: it has neither manifest.json nor hosts/")
 

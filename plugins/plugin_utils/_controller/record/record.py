@@ -95,10 +95,10 @@ class Record:
             path.mkdir(mode=0o700, exist_ok=True)
             if any(path.iterdir()):
                 what = "already holds a record" if _looks_like_record(path) else "is not empty and not a record"
-                raise RecordError(f"{path} {what}: name another directory for this run")
+                raise RecordError(f"{path} {what}: choose another directory")
             path.chmod(0o700)
         except OSError as error:
-            raise RecordError(f"{path} cannot become a record: {_why(error)}") from error
+            raise RecordError(f"{path} cannot be used for a record: {_why(error)}") from error
         record = cls(path)
         record._manifest = {}
         record.update_manifest(manifest)
@@ -188,7 +188,7 @@ class Record:
         if isinstance(answer, dict):
             state, reason = _state(answer)
         elif any(file.endswith(_SUFFIX) for file in here):
-            answer, state, reason = {}, "partial", "host.json is missing or cannot be read: how the host answered is not known"
+            answer, state, reason = {}, "partial", "host.json is missing or cannot be read, so the host's status is unknown"
         else:
             answer, state, reason = {}, "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
         groups = answer.get("groups") or planned.get("groups") or _groups_from_files(here)
@@ -339,11 +339,11 @@ class Record:
                 if directory in known:
                     continue
                 if not is_safe(directory):
-                    self._problem(f"hosts/{directory[:80]!r}: not a name that this collection gives, left out")
+                    self._problem(f"hosts/{directory[:80]!r}: invalid name, ignored")
                     continue
                 name = self._name_in(directory)
                 if name in found:
-                    self._problem(f"hosts/{directory}: says that it is {name!r}, which hosts/{found[name]} is already")
+                    self._problem(f"hosts/{directory}: {name!r} is already in hosts/{found[name]}")
                     name = name_of(directory)
                 if name not in found:
                     found[name] = directory

@@ -8,7 +8,7 @@
     1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536
     ==== stderr
     ip: something went wrong
-    ==== underlay.routes round=1 state=timeout ms=5000 truncated reason=it did not end within 5 s
+    ==== underlay.routes round=1 state=timeout ms=5000 truncated reason=it still running after 5 s
     ==== end
 
 A section begins with a line "==== ITEM", followed by what is known about it; all of that is optional, so that one
@@ -211,7 +211,7 @@ class _Reader:
             self.by_program = True
             version = line[len(_TITLE) :].strip()
             if version != str(FORMAT):
-                self.problems.append(f"format {version[:20]!r} is not {FORMAT}; read as well as possible")
+                self.problems.append(f"format {version[:20]!r} is not {FORMAT}; some data may be missing")
         elif line.startswith(_HOST):
             try:
                 name = json.loads(line[len(_HOST) :])

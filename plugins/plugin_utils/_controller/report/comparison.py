@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import Finding
+from ..texts import translated_fields
 from .diagnosis import finding_dict
 from .plain import natural
 from .types import Threshold
@@ -70,7 +71,7 @@ def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict
         kind = _kind(pair)
         if kind:
             explained = explained_then if kind in ("cleared", "untold") else explained_now
-            sorted_out[kind].append({**_change(pair), "cause": explained.get(key, "")})
+            sorted_out[kind].append({**translated_fields(_change(pair)), "cause": explained.get(key, "")})
     causes = {
         "new": [one for one in map(_cause(pairs, now=True), after.diagnosis["causes"]) if not one["known"]],
         "still": [one for one in map(_cause(pairs, now=True), after.diagnosis["causes"]) if one["known"]],

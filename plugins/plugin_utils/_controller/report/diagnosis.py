@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
-from ..texts import t, translated
+from ..texts import t, translated, translated_fields
 from . import verdict
 from .confirm import on_host, prove, rerun, trace
 from .plain import hosts as host_list
@@ -114,7 +114,7 @@ def diagnosis(material: Material) -> Diagnosis:
     broken = [finding_dict(one) for one in sorted_out.of("error")]
     tool_errors = sorted({*material.tool_errors, *(f"{one['check']} on {one['subject']['text']}: {one['reason']}" for one in broken)})
     hosts = _hosts(material.hosts, sorted_out)
-    return {
+    result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": material.version},
         "kind": material.kind,
@@ -141,6 +141,7 @@ def diagnosis(material: Material) -> Diagnosis:
         "verdict": _verdict(sorted_out, material, bool(tool_errors)),
         "next": _next(bool(tool_errors), bool(failed_causes), hosts["incomplete"], material),
     }
+    return translated_fields(result)
 
 
 def identity(finding: Finding) -> tuple[str, Subject]:
@@ -173,9 +174,11 @@ def finding_dict(finding: Finding) -> FindingEntry:
 
 
 def _notes(infos: Sequence[Finding]) -> list[Any]:
-    """The notes about the whole fleet, then those about the first hosts that drop traffic."""
+    """Notes on hosts without an agent, on the whole fleet, and on the first hosts that drop traffic."""
     drops = [one for one in infos if one.check == "overlay.flow.drops"]
-    return [_note(one) for one in (*(one for one in infos if one.subject.kind == "fleet"), *drops[:3])]
+    bare = {one.subject.host for one in infos if one.check == "meta.inventory.agent"}
+    notes = [{"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(bare)), "remedy": ""}] if bare else []
+    return notes + [_note(one) for one in (*(one for one in infos if one.subject.kind == "fleet"), *drops[:3])]
 
 
 def _note(finding: Finding) -> Note:
@@ -425,7 +428,7 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
         groups.setdefault((reason, tuple(sorted(checks))), []).append(host)
     entries: list[UnknownGroup] = [
         {
-            "reason": translated(reason),
+            "reason": reason,
             "checks": list(checks),
             "hosts": sorted((host for host in hosts if host), key=natural),
             "count": sum(counted[reason, host] for host in hosts),

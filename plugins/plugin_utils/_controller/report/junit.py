@@ -16,6 +16,7 @@ from html import escape
 from typing import Any
 
 from ..model import LAYERS, Finding
+from ..texts import t, translated
 from .plain import perhaps_from, plain
 
 # What XML 1.0 cannot hold in any form.
@@ -61,9 +62,9 @@ def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapp
         role = roles.get(finding.subject.host, "fleet")
         suites[finding.layer][finding.check, role].add(*_outcome(finding, causes, doubts))
     if diagnosis["tool_errors"]:
-        suites["tool"] = {("runs without an error of its own", "tool"): _Case()}
+        suites["tool"] = {("internal_errors", "tool"): _Case()}
         for error in diagnosis["tool_errors"]:
-            suites["tool"]["runs without an error of its own", "tool"].add("broke", error)
+            suites["tool"]["internal_errors", "tool"].add("broke", error)
     started = diagnosis["times"].get("started")
     stamp = f" timestamp={_attribute(str(started)[:19])}" if started else ""
     total = _totals(case for cases in suites.values() for case in cases.values())
@@ -107,23 +108,23 @@ def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Ma
     """(a kind of _ELEMENTS, a line about it)."""
     if finding.status == "pass":
         return "pass", ""
-    where = str(finding.subject)
+    where = translated(str(finding.subject))
     if finding.status == "error":
-        return "broke", f"{where}: {finding.reason}"
+        return "broke", f"{where}: {translated(finding.reason)}"
     if finding.status == "unknown":
-        return "not checked", f"{where}: {finding.reason}"
+        return "not checked", f"{where}: {translated(finding.reason)}"
     if finding.status == "skipped":
-        return "not applicable", finding.reason
+        return "not applicable", translated(finding.reason)
     if finding.waiver:
-        return "waived", f"{where}: until {finding.waiver.until}: {finding.waiver.reason}"
+        return "waived", t("junit.until", where=where, until=finding.waiver.until, reason=finding.waiver.reason)
     if finding.status == "fail":
         subject = finding.subject
         key = (finding.check, subject.kind, subject.host, subject.name, subject.peer, subject.key)
         if key in causes:
-            return "explained", f"follows from: {causes[key]}"
-        fix = [f"fix: {finding.remedy}"] if finding.remedy else []
-        return "failed", "; ".join([f"{where}: {finding.message}", *fix, *([doubts[key]] if key in doubts else [])])
-    return ("warned", f"{where}: {finding.message}") if finding.status == "warn" else ("pass", "")
+            return "explained", t("junit.follows", cause=causes[key])
+        fix = [f"{t('word.fix')}: {translated(finding.remedy)}"] if finding.remedy else []
+        return "failed", "; ".join([f"{where}: {translated(finding.message)}", *fix, *([doubts[key]] if key in doubts else [])])
+    return ("warned", f"{where}: {translated(finding.message)}") if finding.status == "warn" else ("pass", "")
 
 
 def _element(layer: str, check: str, role: str, case: _Case) -> str:
@@ -131,9 +132,8 @@ def _element(layer: str, check: str, role: str, case: _Case) -> str:
     element, number, lines = _ELEMENTS[kind], case.counts[case.kind], case.lines[case.kind]
     if not element:
         return f"<testcase {attributes}/>\n"
-    # Where nothing applies, there may be examples only.
-    share = f"{number:,} of {case.counts.total():,} {kind}: " if kind != "not applicable" else f"{kind}: "
-    body = "\n".join([*map(_text, lines), *([f"… and {number - len(lines):,} more"] if len(lines) == _MOST_LINES < number else [])])
+    share = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
+    body = "\n".join([*map(_text, lines), *([t("word.more", n=number - len(lines))] if len(lines) == _MOST_LINES < number else [])])
     if element == "system-out":
         return f"<testcase {attributes}><system-out>{_text(share)}\n{body}</system-out></testcase>\n"
     return f"<testcase {attributes}><{element} message={_attribute(share + lines[0])}>{body}</{element}></testcase>\n"

@@ -190,10 +190,12 @@ class _Screen(Page):
 
     def _unknown(self, diagnosis: Mapping[str, Any]) -> None:
         shown = [one for one in diagnosis["unknown"] if not one["no_answer"]]
-        for one in shown[:_UNKNOWN]:
+        most = _UNKNOWN + (len(shown) == _UNKNOWN + 1)  # one more reason takes no more room than its summary
+        for number, one in enumerate(shown[:most]):
             what = one["checks"][0] if len(one["checks"]) == 1 else count(len(one["checks"]), "check")
-            self.put(" ?  ", t("gap.not_checked", what=what, hosts=hosts(one["hosts"], 3), reason=plain(one["reason"])), "yellow", most=2)
-        rest = shown[_UNKNOWN:]
+            text = t("gap.not_checked", what=what, hosts=hosts(one["hosts"], 3), reason=plain(one["reason"]))
+            self.put(" ?  ", text, "yellow", most=2 if number < _UNKNOWN else 1)
+        rest = shown[most:]
         if rest:
             names = {host for one in rest for host in one["hosts"]}
             checks = {check for one in rest for check in one["checks"]}

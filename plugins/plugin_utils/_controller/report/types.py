@@ -41,7 +41,7 @@ class StoredFinding(TypedDict, total=False):
 
     check: Annotated[str, "ID of the check."]
     status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check itself broke."
+        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check crashed."
     ]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
     message: Annotated[str, "What was found, one sentence; left out when it is what the check asserts."]
@@ -162,7 +162,7 @@ class FindingEntry(TypedDict):
     check: Annotated[str, "ID of the check."]
     subject: Annotated[Subject, "The one thing that the finding is about."]
     status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check itself broke."
+        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check crashed."
     ]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
     message: Annotated[str, "What was found, one sentence."]
@@ -277,7 +277,7 @@ class Verdict(TypedDict):
     worst: Annotated[Status, "The worst status among the findings that are not waived."]
     threshold: Annotated[Threshold, "The lowest status that makes a run end with exit code 2."]
     exceeded: Annotated[bool, "Whether the run ends with exit code 2."]
-    tool_failed: Annotated[bool, "Whether this program partly failed, which gives exit code 4."]
+    tool_failed: Annotated[bool, "Whether an internal error occurred, which gives exit code 4."]
 
 
 class NextStep(TypedDict):

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from ..model import Finding
-from ..texts import count, t
+from ..texts import count, t, translated
 from .plain import hosts, listed, natural, plain
 from .types import NotChecked, Outcome
 
@@ -57,7 +57,7 @@ def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collect
         names = {one.subject.host for one in several} - {""}
         checks = {one.check for one in open_checks if one.reason == reason}
         what = several[0].check if len(checks) == 1 else count(len(checks), "check")
-        text = reason if several[0].message == reason else t("gap.not_checked", what=what, hosts=hosts(names), reason=reason)
+        text = reason if several[0].message == reason else t("gap.not_checked", what=what, hosts=hosts(names), reason=translated(reason))
         found.append({"text": text, "hosts": sorted(names, key=natural), "fix": fix})
     return found
 
@@ -101,8 +101,7 @@ def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
         return "fail", t("verdict.warnings", n=len(diagnosis["warnings"]))
     if not passed or result == INCOMPLETE:
         return "unknown", t("verdict.incomplete" if passed else "verdict.nothing")
-    total = passed + sum(layer[status] for layer in layers for status in ("info", "warn", "fail"))
-    return "pass", t("verdict.healthy", passed=passed, total=total)
+    return "pass", t("verdict.healthy")
 
 
 def coverage(diagnosis: Mapping[str, Any]) -> list[str]:

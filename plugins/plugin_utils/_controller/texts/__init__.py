@@ -8,19 +8,29 @@ The head of en.yml describes the format.
 from __future__ import annotations
 
 import os
-from functools import cache
+import re
+from functools import cache, lru_cache
 from pathlib import Path
 from string import Formatter
-from typing import Any
+from typing import Any, TypeVar, cast
 
 import yaml
 
+T = TypeVar("T")
+
 _DIRECTORY = Path(__file__).parent
+_PLACEHOLDER = re.compile(r"\{(\d)\}")
+# Where sentences are joined, outermost first.
+_JOINTS = [re.compile(one) for one in (r"(; )", r"(: )", r"( \(|\)$)", r"(, )")]
+_TEXT_FIELDS = frozenset(("title", "message", "remedy", "reason", "because", "text", "unread", "tool_errors"))
+_LONGEST = 600  # characters; this bounds the recursion on hostile text
 
 
 @cache
 def catalogue() -> dict[str, dict[str, Any]]:
     """Texts by section and name in the language of MIDONET_LANGUAGE. Anything that is not translated stays English."""
+    _patterns.cache_clear()
+    _reassembled.cache_clear()
     found: dict[str, dict[str, Any]] = {}
     for language in dict.fromkeys(("en", os.environ.get("MIDONET_LANGUAGE", "en"))):
         path = _DIRECTORY / f"{language}.yml"
@@ -54,5 +64,56 @@ def count(number: int, noun: str) -> str:
 
 
 def translated(english: str) -> str:
-    """A sentence from a checks.yml or from edges.yml in the current language."""
-    return str(catalogue()["sentences"].get(english, english))
+    """`english` in the current language. Parts that the catalogue does not know, such as the output of a tool, are kept.
+
+    Facts are built in English, on hosts too, so their sentences arrive with the values filled in and are recognised by pattern.
+    """
+    sentences = catalogue()["sentences"]
+    if not sentences or english in sentences or " " not in english or "{" in english or len(english) > _LONGEST:
+        return str(sentences.get(english, english))
+    return _reassembled(english)
+
+
+def translated_fields(data: T, is_text: bool = False) -> T:
+    """JSON-like `data` with its titles, messages and reasons in the current language. IDs and values are kept."""
+    if not catalogue()["sentences"]:
+        return data
+    if isinstance(data, dict):
+        return cast("T", {key: one if key == "values" else translated_fields(one, key in _TEXT_FIELDS) for key, one in data.items()})
+    if isinstance(data, list):
+        return cast("T", [translated_fields(one, is_text) for one in data])
+    return cast("T", translated(data)) if is_text and isinstance(data, str) else data
+
+
+@lru_cache(maxsize=4096)
+def _reassembled(english: str) -> str:
+    for pattern, translation in _patterns():
+        found = pattern.fullmatch(english)
+        # A value never ends inside a `command`.
+        if found and not any(value.count("`") % 2 for value in found.groups()):
+            return translation.format(*map(translated, found.groups()))
+    if "`" in english:
+        return english
+    for joint in _JOINTS:
+        parts = joint.split(english)
+        if len(parts) > 1:
+            return "".join(part if number % 2 else translated(part) for number, part in enumerate(parts))
+    for space in re.finditer(" ", english):  # a subject and a known predicate: "agent.log timed out"
+        if predicate := catalogue()["sentences"].get(english[space.end() :]):
+            return f"{translated(english[: space.start()])} {predicate}"
+    return english
+
+
+@cache
+def _patterns() -> list[tuple[re.Pattern[str], str]]:
+    """Sentences with numbered values and their translations, longest first. Atomic groups keep matching linear."""
+    patterns = []
+    for english, translation in sorted(catalogue()["sentences"].items(), key=lambda entry: -len(entry[0])):
+        first, *rest = map(re.escape, _PLACEHOLDER.split(english)[::2])
+        if rest:
+            # "{0} to {1}" would match almost anything, so its values must be single words.
+            value = "." if len(re.findall(r"[A-Za-z]", english)) > 4 else r"\S"
+            lead = value if first or value != "." or "; " in english else "[^;]"
+            groups = [f"(?>({value if n else lead}*?){text}{'$' if n == len(rest) - 1 else ''})" for n, text in enumerate(rest)]
+            patterns.append((re.compile(first + "".join(groups)), translation))
+    return patterns

@@ -1,14 +1,13 @@
 ---
-# The wording of screens and reports. To add a language, copy this file to ja.yml (for example), translate the values, and run with
-# MIDONET_LANGUAGE=ja. Whatever you leave out stays English.
+# The wording of screens and reports. To add a language, save the output of `python tools/extract_texts.py` here, as ja.yml for example.
+# Translate the values and run with MIDONET_LANGUAGE=ja. Whatever you leave out stays English.
 #
 #   {name}       a value
 #   {n:host}     a number with its noun from "nouns": 1 host, 2 hosts
 #   a list       alternative sentences: the first with no empty or zero value is used, and the last is the fallback
 
-# Checks, cause edges and the answers of trace keep their English next to their logic, in roles/*/checks.yml, causes/edges.yml and
-# paths/follow.py. Other languages translate those sentences here, with the English sentence as the key. Technical details that are
-# assembled from facts, such as why a command failed, stay English.
+# Messages of checks, cause edges, reasons and errors are written next to their logic. As with gettext, the English sentence is the key
+# of its translation. tools/extract_texts.py lists them all here; {0} and {1} stand for values.
 sentences: {}
 
 # Singular and plural, or a single form.
@@ -44,6 +43,8 @@ word:
   evidence: evidence
   report: report
   next: next
+  note: note
+  record: record
   fixed: fixed
   fleet: the fleet
   and: "{first} and {last}"
@@ -68,7 +69,7 @@ coverage:
   partial: "{n} partial"
   not_reached: "{n} not reached"
   failed: "{n} gave no usable answer"
-  not_done: "{n} not done"
+  not_done: "{n} not checked"
   not_applicable: "{n} not applicable"
   unread: ["the record could not be read completely: {problem} (and {more} more)", "the record could not be read completely: {problem}"]
   up: "{hosts} can reach it: the host is up, check SSH there"
@@ -90,11 +91,12 @@ progress:
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
   found: found
+  planned: Nothing was run. Each host reads its script from standard input, with its own values filled in.
   interrupted: "interrupted: diagnosing what was collected; press Ctrl-C again to quit"
 
 cause:
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
-  differs: "{host} differs from its peers: {difference}"
+  differs: "{host} stands out: {difference}"
   unchecked:
     - "may be a symptom of {check} on {hosts}, which was not checked: {reason}"
     - "may be a symptom of {check}, which was not checked: {reason}"
@@ -107,6 +109,7 @@ cause:
 
 title:
   more: ["{title} (and {n} more)", "{title}"]
+  also: "{title} (also {names})"
   names: "{names} and {n} more"
   pair: "{host} to {peer}: {message}"
   between: between {one} and {other}
@@ -118,7 +121,7 @@ title:
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect what they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {where}.
-  fix_likewise: ["{fix} (likewise on {hosts})", "{fix} (likewise for {n} more)"]
+  fix_likewise: ["{fix} (likewise on {hosts})", "{fix} (likewise for {names})", "{fix} (likewise for {n} more)"]
   fix_on: ["on {hosts}: {fix}", "{fix}"]
   fix_more: and {n} more
 
@@ -133,10 +136,10 @@ path_fix:
   overlay.tunnel.large: Check the MTU and any size limits for tunnel packets on the switches, routers and firewalls {where}.
 
 verdict:
-  tool_failed: "No verdict: this program itself failed, see below."
+  tool_failed: "No verdict because of an internal error; see below."
   nothing: "Incomplete: nothing could be checked."
   incomplete: "Incomplete: no fault found in what was checked."
-  healthy: "Healthy: no fault found, {passed} of {total} checks passed."
+  healthy: "Healthy: no fault found."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
@@ -152,12 +155,13 @@ gap:
   unconfirmed_fix: run again
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
+  no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
   smoke: traffic between hosts not tested
   layers: only {layers}
   limit: "{n:host} left out by --limit"
 
 next:
-  bug: this program partly failed
+  bug: an internal error occurred
   bug_do: please report the lines under tool_errors
   recheck: after each fix
   silent: to see why {host} does not answer
@@ -171,10 +175,11 @@ screen:
   more_warnings: … and {n:more warning} in the report
   times: "{where} ({n} times)"
   others: others {n}
-  error: "this program failed: {error}"
+  error: "internal error: {error}"
   waived: "{n:finding} waived, the first until {until}"
 
 recheck:
+  hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]
   fixed: ["fixed: {n:cause}, {gone:symptom} gone", "fixed: {n:cause}"]
   still: "not fixed: {n:cause}"
   new: "new: {n:cause}"
@@ -183,7 +188,7 @@ recheck:
 
 page:
   no_symptoms: no symptoms found
-  tool_failed: This program partly failed
+  tool_failed: Internal errors
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.
   more: … and {n} more in {file}
   gaps: Some hosts or essential checks are missing from this run
@@ -270,6 +275,17 @@ ticket:
   hosts: "**Hosts:** {hosts}"
   explains: ["**Explains** {n:failure} on {hosts}", "**Explains** {n:failure}"]
   certainty: "**Certainty:** {certainty}"
+
+junit:
+  failed: "{n} of {total} failed"
+  broke: "{n} of {total} crashed"
+  explained: "{n} of {total} explained"
+  not checked: "{n} of {total} not checked"
+  waived: "{n} of {total} waived"
+  warned: "{n} of {total} warned"
+  not applicable: not applicable
+  until: "{where}: until {until}: {reason}"
+  follows: "follows from: {cause}"
 
 compare:
   title: What changed

@@ -22,7 +22,7 @@ def test_the_result_ends_the_run_with_4():
     assert result["unreachable"] is True
     assert result["changed"] is False
     assert "failed" not in result
-    assert result["msg"].startswith("midonet.diagnostics failed itself: ValueError: several lines")
+    assert result["msg"].startswith("midonet.diagnostics hit an internal error: ValueError: several lines")
     assert "\n" not in result["msg"]
 
 

@@ -254,7 +254,7 @@ def test_servers_that_nobody_names(monkeypatch):
     """Then the answer says why it does not tell more."""
     found = answer("nsdb_info", variables(RECORDS[0], "zk1"))
     assert found["about"]["state"] == "unknown"
-    assert found["about"]["reason"].startswith("which servers to ask is not known: ")
+    assert found["about"]["reason"].startswith("no servers to test: ")
 
 
 def some_facts(subset, host, **more):

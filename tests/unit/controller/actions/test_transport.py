@@ -128,7 +128,7 @@ def test_requiretty_is_answered_by_arguments(how):
             raising(AnsibleConnectionFailure("Timeout (12s) waiting for privilege escalation prompt: ")),
             SUDO,
             HostFailed,
-            "sudo: did not ask for a password in time, nor begin",
+            "sudo: timed out before starting or asking for a password",
         ),
         (
             lambda *_: reply(1, "", "sudo: x is not allowed to run sudo on h.\n"),
@@ -141,10 +141,10 @@ def test_requiretty_is_answered_by_arguments(how):
             lambda *_: reply(127, "", "sh: /bin/sh: not found\n"),
             None,
             HostFailed,
-            "the shell there did not run the collector: sh: /bin/sh: not found",
+            "the remote shell did not run the collector: sh: /bin/sh: not found",
         ),
-        (lambda *_: reply(0, "\x1b[2Jgarbage\n" * 9, ""), None, HostFailed, "the shell there did not run the collector: ?[2Jgarbage"),
-        (lambda *_: reply(3), None, HostFailed, "the shell there did not run the collector: exit code 3 and no output"),
+        (lambda *_: reply(0, "\x1b[2Jgarbage\n" * 9, ""), None, HostFailed, "the remote shell did not run the collector: ?[2Jgarbage"),
+        (lambda *_: reply(3), None, HostFailed, "the remote shell did not run the collector: exit code 3 and no output"),
     ],
 )
 def test_reasons(call, become, kind, reason):

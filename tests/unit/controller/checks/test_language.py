@@ -122,7 +122,7 @@ def test_three_values(text: str, values: dict[str, Any], result: Any) -> None:
         ("mtu < limit(name)", "limit takes the name of a threshold in quotes", 13),
         ("mtu == None", "None is not part of the check language", 8),
         ("len(mtu) > 1", "mtu is a number, not a list or text", 5),
-        ("known(1)", "asks about a field", 7),
+        ("known(1)", "takes a field", 7),
         ("exec('x')", 'no function "exec"', 1),
         ("abs(mtu, 1) > 1", "abs takes 1 argument", 1),
         ("name.__class__", 'no field "__class__" in name', 6),
@@ -214,7 +214,7 @@ def load(tmp_path: Path, text: str) -> list[checks.Check]:
         ("fails_when: mtu < 1500", "fails_when: mtu < limit('x')", 'no threshold "x"'),
         ("fails_when: mtu < 1500", "fails_when: [1]", "is a list, not text"),
         ("id: site.link.mtu", "id: Site Link", "does not look like words of small letters"),
-        ("layer: underlay", "layer: underlay\n    skip_when: up", "goes together with skip_reason"),
+        ("layer: underlay", "layer: underlay\n    skip_when: up", "must be used with skip_reason"),
         ("layer: underlay", "layer: underlay\n    layer: overlay", '"layer" is given twice'),
         ('message: "{name}', "message: {warn: x}\n    asserts: '", "not YAML"),
         ("checks:", "cheks:", 'has no list "checks"'),
@@ -329,7 +329,7 @@ def test_skip_when(tmp_path: Path) -> None:
 def test_a_check_that_breaks_leaves_the_others(tmp_path: Path) -> None:
     found = judge(tmp_path, CHECK, host(links=[link(mtu="wide"), link(), 5]), host("c2", links=7))
     assert [one.status for one in found] == ["error", "pass", "error", "error"]
-    assert "the check itself broke: TypeError" in found[0].reason
+    assert "the check crashed: TypeError" in found[0].reason
 
 
 def test_thresholds(tmp_path: Path) -> None:

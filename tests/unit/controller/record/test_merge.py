@@ -148,9 +148,9 @@ def test_what_is_no_record_is_refused_in_one_line(tmp_path) -> None:
         tar.add(tmp_path / "a", "one")
         tar.add(tmp_path / "a", "two")
     for name, reason in (
-        ("cut.tgz", "to its end"),
-        ("text", "neither a directory nor an archive"),
-        ("empty", "neither a directory nor an archive"),
+        ("cut.tgz", "readable archive"),
+        ("text", "neither a directory nor a readable archive"),
+        ("empty", "neither a directory nor a readable archive"),
         ("other.tgz", "holds no record"),
         ("two.tar", "more than one record"),
         ("nowhere", "does not exist"),

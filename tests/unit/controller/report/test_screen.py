@@ -52,7 +52,7 @@ def silent_fleet() -> Material:
 def failing_tool() -> Material:
     """A fault in the fleet, and one in this program."""
     material = healthy_fleet(("compute1", "compute2"))
-    broken = finding("underlay.time.offset", "compute1", "error", reason="the check itself broke: ZeroDivisionError: division by zero")
+    broken = finding("underlay.time.offset", "compute1", "error", reason="the check crashed: ZeroDivisionError: division by zero")
     findings = [*material.findings, broken]
     return replace(material, findings=findings, tool_errors=["facts of compute2: links: KeyError: 'mtu' (links.py line 12)"])
 

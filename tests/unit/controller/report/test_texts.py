@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import json
 import re
+import runpy
 import shutil
 from dataclasses import asdict
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
-import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.expression import Frame, Scope
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
@@ -21,25 +23,35 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from report_cases import broken_fleet, healthy_fleet
 from test_html import Page
 
+ROOT = Path(__file__).resolve().parents[4]
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 
 
+@pytest.fixture(scope="module")
+def english():
+    return runpy.run_path(str(ROOT / "tools/extract_texts.py"))["texts"]()
+
+
 @pytest.fixture
-def other_language(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+def other_language(english, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     """A language without Latin letters."""
 
     def foreign(value):
         if isinstance(value, dict):
             return {key: foreign(one) for key, one in value.items()}
-        return [*map(foreign, value)] if isinstance(value, list) else re.sub(r"({.*?})|[A-Za-z]+", lambda found: found[1] or "語", value)
+        return [*map(foreign, value)] if isinstance(value, list) else re.sub(r"({.*?}|`.*?`)|[A-Za-z]+", lambda m: m[1] or "語", value)
 
     shutil.copy(Path(texts.__file__).with_name("en.yml"), tmp_path)
-    (tmp_path / "xx.yml").write_text(yaml.safe_dump({**foreign(texts.catalogue()), "sentences": {"{name} is down": "停止: {name}"}}))
+    language = foreign(english)
+    language["sentences"] |= {"{name} is down": "停止: {name}", "{0} was seen by {1}": "{1}は{0}を見た"}
+    (tmp_path / "xx.yml").write_text(json.dumps(language, ensure_ascii=False))
     monkeypatch.setattr(texts, "_DIRECTORY", tmp_path)
     monkeypatch.setenv("MIDONET_LANGUAGE", "xx")
     texts.catalogue.cache_clear()
+    pipeline.collection_checks.cache_clear()
     yield
     texts.catalogue.cache_clear()
+    pipeline.collection_checks.cache_clear()
 
 
 @pytest.mark.usefixtures("other_language")
@@ -54,6 +66,43 @@ def test_no_english_is_left_but_the_data(material) -> None:
     data += str([one.values for one in material.findings]) + " midonet.diagnostics diagnosis.json report.md UTC"
     assert words(f"{screen(made, 500)} {markdown(made)} {page.text}") - words(data) == set()
     assert compile_template("{name} is down", SCOPE).render(Frame({"name": "eth1"}, {})) == "停止: eth1"
+
+
+def english_left(record: Path) -> set[str]:
+    """Pairs of words in the reports of `record` that come from neither its hosts nor a command."""
+
+    def pairs(text: str) -> set[str]:
+        return {*re.findall(r"(?<![\w./-])(?=([A-Za-z][a-z]+ [a-z]{2,})(?![\w./-]))", text)}
+
+    opened = Record.open(record)
+    printed = " ".join(path.read_text(errors="replace") for path in record.glob("hosts/*/*.evidence"))
+    made = pipeline.diagnose(opened)
+    assert pipeline.render(opened, made) == []
+    page = Page(re.sub(r"(?s)<(code|pre|samp)\b.*?</\1>", "", (record / "report.html").read_text()).replace("<", "|<"))
+    cases = [f"{one.get('message')}|{one.text}" for one in ElementTree.parse(record / "junit.xml").iter()]
+    shown = "|".join([screen(made, 2000), markdown(made), page.text, *cases])
+    return pairs(re.sub(r"`.*?`|ansible.*", "", shown)) - pairs(re.sub(r"(?m)^.*reason=.*", "", printed))
+
+
+@pytest.mark.usefixtures("other_language")
+def test_one_file_translates_all_reports_of_a_record(tmp_path: Path) -> None:
+    record = shutil.copytree(ROOT / "inventories/demo-record", tmp_path / "record")
+    for lost in ("api1/topology", "gw1/underlay", "zk1/zookeeper"):
+        (record / f"hosts/{lost}.evidence").unlink()
+    assert english_left(record) == set()
+
+
+@pytest.mark.usefixtures("other_language")
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("a.b timed out; eth0 was seen by gw1", "a.b 語 語; gw1はeth0を見た"),
+        ("a.b failed with exit code 1: Operation not permitted", "a.b 語 語 語 語 1: Operation not permitted"),
+        ("`echo 'x was seen by y'`", "`echo 'x was seen by y'`"),
+    ],
+)
+def test_assembled_reasons_are_translated_and_output_and_commands_are_not(text: str, expected: str) -> None:
+    assert texts.translated(text) == expected
 
 
 def test_every_check_has_a_label_of_its_own() -> None:

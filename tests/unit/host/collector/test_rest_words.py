@@ -168,7 +168,7 @@ def test_no_file_of_the_client_and_a_wrong_password(api, tmp_path):
 def test_an_address_that_is_none_is_not_used(tmp_path, url):
     (tmp_path / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = a\npassword = b\n")
     output = Run([item("rest", "rest_login")], env={"HOME": str(tmp_path)}).outputs["rest"]
-    assert (output.stdout, "no api_url" in output.stderr) == ("", True) or "x" in url
+    assert (output.stdout, "no valid api_url" in output.stderr) == ("", True) or "x" in url
 
 
 def test_identities(tmp_path):

@@ -70,15 +70,15 @@ def test_states():
         output = decode(HELLO + one(1, "x", **more) + mark("bye", 9), NONCE, ITEMS).outputs[1]
         return output.state, output.reason
 
-    assert state(code=143, ms=2100, limit=2000) == ("timeout", "did not end within 2 s")
-    assert state(code="-", ms=2100, limit=2000) == ("timeout", "did not end within 2 s")
-    assert state(code=137, ms=800, limit=700) == ("timeout", "the deadline of the call came while it ran")
+    assert state(code=143, ms=2100, limit=2000) == ("timeout", "still running after 2 s")
+    assert state(code="-", ms=2100, limit=2000) == ("timeout", "still running after 2 s")
+    assert state(code=137, ms=800, limit=700) == ("timeout", "the host deadline passed while it was running")
     assert state(code=143, ms=30, limit=2000) == ("failed", "exit code 143")
     assert state(code="-", ms=30, limit=2000)[0] == "killed"
     assert state(code="-", end="abandoned")[0] == "abandoned"
     assert state(code=1, ms=2500, limit=2000) == ("failed", "exit code 1")
     cut = decode(HELLO + mark("out", 1, 5, 2000) + "half", NONCE, ITEMS)
-    assert (cut.outputs[1].state, cut.outputs[1].stdout, cut.outputs[1].reason) == ("killed", "half", "the answer broke off")
+    assert (cut.outputs[1].state, cut.outputs[1].stdout, cut.outputs[1].reason) == ("killed", "half", "the output was cut off")
     skipped = decode(HELLO + mark("skip", 1) + mark("bye", 9), NONCE, ITEMS)
     assert skipped.complete and "deadline" in skipped.outputs[1].reason
 

@@ -188,7 +188,7 @@ def test_not_collected_empty_refused_and_not_understood_are_told_apart() -> None
     assert reason(with_("underlay.ip_link", stdout="")) == ("unknown", "underlay.ip_link printed nothing")
     assert reason(with_("underlay.ip_link", stdout="", stderr="sh: 1: ip: not found", exit_code=127, state="failed")) == (
         "unknown",
-        "underlay.ip_link command not found: sh: 1: ip: not found",
+        "underlay.ip_link: command not found: ip",
     )
     assert reason(with_("underlay.ip_link", stdout='Device "x" does not exist.\n')) == (
         "unknown",

@@ -113,7 +113,7 @@ def test_the_agents_files_together() -> None:
 def test_a_start_script_alone_is_no_configuration() -> None:
     found = built("compute", agent__config="### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=6144M\n")
     assert found["agent"]["config"]["zookeeper_servers"] is None
-    assert "neither midolman.conf" in found["about"]["agent"]["reason"]
+    assert "midolman.conf and midonet.conf are both missing" in found["about"]["agent"]["reason"]
 
 
 SETTINGS = """### local
@@ -280,7 +280,7 @@ def test_a_tool_that_failed_does_not_hide_what_the_other_said() -> None:
     missing = output("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
     found = built("compute", agent__tracers="", agent__meters=missing, agent__log=LOG)
     assert (found["agent"]["tracers"], found["agent"]["meters"]) == ([], None)
-    assert "agent.meters command not found" in found["about"]["agent"]["reason"]
+    assert "agent.meters: command not found: mm-meter" in found["about"]["agent"]["reason"]
     failed = output("", "[mm-trace] Failed: no agent\n", 1)
     assert built("compute", agent__tracers=failed, agent__log=LOG)["agent"]["tracers"] is None
     assert built("compute", agent__tracers=output("", "[mm-trace] Failed: no agent\n"), agent__log=LOG)["agent"]["tracers"] is None
@@ -375,7 +375,7 @@ def test_details_by_rest() -> None:
     for one in range(100):
         said += f"### /bridges/{one}/mac_table\n{OK_HEAD}[]\n"
     reason = built("api", topology__rest_details=said)["about"]["topology"]["reason"]
-    assert "topology.rest_details asked for no more than 100 bridges" in reason
+    assert "topology.rest_details is limited to 100 bridges" in reason
 
 
 @pytest.mark.parametrize(

@@ -77,7 +77,7 @@ def test_nobody_is_swapped_out() -> None:
     assert build(underlay_resources=under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
 
 
-HIDDEN = "the processes of others are hidden from this user (hidepid)\n"
+HIDDEN = "processes of other users are hidden (hidepid)\n"
 
 
 def test_processes_that_the_kernel_hides_may_be_there() -> None:
@@ -154,9 +154,9 @@ def test_sockets_that_only_root_is_told_of() -> None:
 
 
 def test_a_packet_filter_that_only_root_is_shown() -> None:
-    built = build(underlay_firewall=Output("### nft\n", "only root is told which tables of iptables are loaded\n"))
+    built = build(underlay_firewall=Output("### nft\n", "only root can list the loaded iptables tables\n"))
     assert built["firewall"] is None
-    assert built["about"]["firewall"]["reason"].endswith(": only root is told which tables of iptables are loaded")
+    assert built["about"]["firewall"]["reason"].endswith(": only root can list the loaded iptables tables")
 
 
 def test_no_tool_tells_sockets() -> None:
