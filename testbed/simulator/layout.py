@@ -117,9 +117,9 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
         role = "node" if len(mine) > 1 else {"zookeeper": "zk", "cassandra": "cas", "gateway": "gw"}.get(mine[0], mine[0])
         numbered[role] = numbered.get(role, 0) + 1
         name = f"{role}{numbered[role]:0{width if role == 'compute' else 1}d}"
-        fleet.hosts[name] = _host(fleet, name, mine, number)
-    _services(fleet)
-    _tenant(fleet)
+        fleet.hosts[name] = new_host(fleet, name, mine, number)
+    add_services(fleet)
+    add_tenant(fleet)
     zone = Zone(identity(chance), "tz1", chance.choice(("vxlan", "vxlan", "gre")))
     zone.members = [(host.agent.host_id, host.address) for host in fleet.agents if host.agent]
     fleet.zones.append(zone)
@@ -129,7 +129,7 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
     return fleet
 
 
-def _host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> Host:
+def new_host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> Host:
     chance = random.Random(f"host {fleet.seed} {SEED_LETTERS[fleet.generation]} {name}")
     rack = fleet.racks[number % len(fleet.racks)]
     address = f"{rack.subnet.rsplit('.', 1)[0]}.{11 + number // len(fleet.racks)}"
@@ -224,7 +224,7 @@ def _add_agent(fleet: Fleet, host: Host, chance: random.Random) -> None:
         )
 
 
-def _services(fleet: Fleet) -> None:
+def add_services(fleet: Fleet) -> None:
     chance = random.Random(f"services {fleet.seed} {SEED_LETTERS[fleet.generation]}")
     servers = fleet.of("zookeeper")
     ensemble = [(number, host.address, False) for number, host in enumerate(servers, start=1)]
@@ -243,7 +243,7 @@ def _services(fleet: Fleet) -> None:
             host.agent.cassandra = [node.address for node in nodes]
 
 
-def _tenant(fleet: Fleet) -> None:
+def add_tenant(fleet: Fleet) -> None:
     """One tenant with one network, in which every machine has an address, and one security group."""
     chance = random.Random(f"tenant {fleet.seed} {SEED_LETTERS[fleet.generation]}")
     fleet.bridge_id, fleet.group_id = identity(chance), identity(chance)

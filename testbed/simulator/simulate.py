@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Literal
 
-from simulator.model import Agent, Conversation, Fleet, Host, Link, Route, drawn_between
+from simulator.model import Agent, Conversation, Fleet, Host, Link, Route, drawn_between, network_of
 
 Outcome = Literal["open", "refused", "timeout", "unreachable"]
 
@@ -70,7 +70,8 @@ class World:
             return Way("no_neighbour", route.link, route.via or address)
         hop = route.via or address
         rack = self.fleet.racks[host.rack]
-        if route.link != host.underlay or hop in host.dead_hops:
+        on_link = not route.via and route.destination in map(network_of, link.addresses)
+        if (route.link != host.underlay and not on_link) or hop in host.dead_hops:
             return Way("lost", route.link, hop)
         here = [(owner, on) for owner, on in self.holders.get(address, ()) if owner.powered and on.works]
         if not route.via:

@@ -183,7 +183,7 @@ def _member(host: Host, everywhere: set[str], silent: list[str], strangers: list
     own = {row["address"] for row in host.facts["addresses"] or ()} | {str(host.info["address"]), host.name}
     seen = bool(own & everywhere)
     reason = None
-    if not seen and host.facts["addresses"] is None:
+    if not seen and (host.facts["addresses"] is None or not host.is_complete("addresses")):
         reason = host.why("addresses")
     elif not seen and silent:
         reason = f"{', '.join(silent)} did not list clients"

@@ -189,7 +189,8 @@ def _without_zones(fleet: Fleet) -> list[Entry]:
     for host in fleet.hosts:
         for row in host.rows("addresses"):
             mtu, network = _mtu(host, row), _subnet(row.get("address"), row.get("prefix_length"))
-            if mtu is not None and network:
+            # Every interface has an address in fe80::/64, whatever network it is on.
+            if mtu is not None and network and row.get("scope") != "link":
                 mtus.setdefault(network, []).append(mtu)
     most = {network: _most_agree(found) for network, found in mtus.items()}
     return [{**_no_endpoint(host, fleet.topology_reason), **_below_its_network(host, most)} for host in fleet.agents]

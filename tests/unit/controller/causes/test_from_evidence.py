@@ -1,11 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults put into the evidence of a healthy fleet, through parsers, facts and the shipped checks, to the causes named."""
+"""From edited evidence to the causes: titles, symptoms and cases that the faults in testbed/faults do not cover."""
 
 from __future__ import annotations
 
 import re
-import sys
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -16,10 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import load_edges, name
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
+from simulator import healthy
 
 ROOT = Path(__file__).resolve().parents[4]
-sys.path.insert(0, str(ROOT / "tests" / "unit" / "controller" / "checks"))
-import healthy  # noqa: E402
 
 Hosts = dict[str, dict[tuple[str, int], Any]]
 EDGES = load_edges()
@@ -28,6 +26,10 @@ EDGES = load_edges()
 def recorded(name: str) -> str:
     """What a real API of 5.6.0 said in trouble."""
     return (ROOT / "tests/recorded/midonet-5.6.0/errors" / f"{name}.txt").read_bytes().decode()
+
+
+def tunnel(host: str) -> str:
+    return healthy.host(host)["address"].replace("10.0.", "172.16.")
 
 
 class Broken:
@@ -50,11 +52,8 @@ class Broken:
         self._lose("underlay.ping", 20, host, peer)
         self._lose("underlay.ping_full_size", 2, host, peer)
 
-    def lose_full_size_pings(self, host: str, peer: str) -> None:
-        self._lose("underlay.ping_full_size", 2, host, peer)
-
     def _lose(self, item: str, sent: int, host: str, peer: str) -> None:
-        address = re.escape(healthy.tunnel(peer))
+        address = re.escape(tunnel(peer))
         answered = rf"(--- {address} ping.*\n.*), {sent} received, 0% packet loss.*\nrtt.*\nrc=0"
         self.edit(host, item, answered, r"\1, 0 received, 100% packet loss, time 2002ms\nrc=1")
 
@@ -63,12 +62,12 @@ class Broken:
 
     def connects(self, host: str, server: str, result: str) -> None:
         service = "cassandra" if server.startswith("k") else "zookeeper"
-        self.edit(host, f"nsdb.{service}_connect", rf"(connect {re.escape(healthy.control(server))} \d+) open", rf"\1 {result}")
+        self.edit(host, f"nsdb.{service}_connect", rf"(connect {re.escape(healthy.host(server)['address'])} \d+) open", rf"\1 {result}")
 
     def end_session(self, gateway: str) -> None:
         """A BGP session that has ended because the peer fell silent."""
         self.edit(gateway, "bgp.summary", "01:55:33        2", "00:00:12 Active")
-        self.edit(gateway, "bgp.sessions", "OPEN Message Error/Bad Peer AS", "Hold Timer Expired")
+        self.edit(gateway, "bgp.sessions", "reset never", "reset 00:00:12,  Notification sent (Hold Timer Expired)")
 
     def stop_zookeeper(self, server: str) -> None:
         self.edit(server, "agent.processes", "(?s).+", "")
@@ -112,7 +111,7 @@ def _shipped() -> tuple[list[Any], dict[str, Any]]:
     )
 
 
-LABELS = {host: {"role": groups[0]} for host, groups in healthy.GROUPS.items()}
+LABELS = {host: {"role": healthy.host(host)["groups"][0]} for host in healthy.NAMES}
 
 
 def causes(broken: Broken) -> list[Cause]:
@@ -132,10 +131,6 @@ def broken() -> Broken:
     return Broken()
 
 
-def test_nothing_is_wrong(broken: Broken) -> None:
-    assert causes(broken) == []
-
-
 def test_a_switched_off_tunnel_link(broken: Broken) -> None:
     broken.set_link("c1", "eth1", "BROADCAST,MULTICAST")
     broken.edit("c1", "underlay.ip_route", r"172\.16\.0\.0.*\n", "")
@@ -146,8 +141,8 @@ def test_a_switched_off_tunnel_link(broken: Broken) -> None:
             broken.edit(
                 other,
                 "underlay.ip_neigh",
-                rf"{re.escape(healthy.tunnel('c1'))} dev eth1 lladdr \S+ STALE",
-                f"{healthy.tunnel('c1')} dev eth1  FAILED",
+                rf"{re.escape(tunnel('c1'))} dev eth1 lladdr \S+ STALE",
+                f"{tunnel('c1')} dev eth1  FAILED",
             )
     found = causes(broken)
     assert cards(found) == [["underlay.link.admin_up@c1"]]
@@ -166,33 +161,10 @@ def test_a_pulled_cable(broken: Broken) -> None:
     assert {one.finding.check for one in cause.symptoms} >= {"underlay.link.oper_up", "underlay.route.peers"}
 
 
-def test_a_small_mtu(broken: Broken) -> None:
-    broken.edit("c2", "underlay.ip_link", r"(eth1: .*)mtu 1500", r"\1mtu 1400")
-    for other in healthy.AGENTS:
-        if other != "c2":
-            broken.lose_full_size_pings("c2", other)
-            broken.lose_full_size_pings(other, "c2")
-    assert cards(causes(broken)) == [["underlay.mtu.consistent@c2"]]
-
-
-def test_a_stopped_agent(broken: Broken) -> None:
-    broken.edit("c3", "agent.processes", "(?s).+", "")
-    broken.edit("c3", "nsdb.sessions", "(?s).+", "")
-    broken.edit("a1", "overlay.hosts", "name c3 alive true", "name c3 alive false")
-    assert cards(causes(broken)) == [["agent.process.midolman@c3"]]
-
-
-def test_one_zookeeper_server_stopped(broken: Broken) -> None:
-    broken.stop_zookeeper("z1")
-    found = causes(broken)
-    assert cards(found) == [["zookeeper.process@z1"]]
-    assert cards(found, "warn") == []
-
-
 def lose_quorum(broken: Broken) -> None:
     broken.stop_zookeeper("z1")
     broken.stop_zookeeper("z3")
-    broken.edit("z3", "underlay.filesystems", r"14100642      28%", "0     100%")
+    broken.edit("z3", "underlay.filesystems", r"\d+ +\d\d%(?= /var/lib)", "0     100%")
     for item, text in (
         ("srvr", "This ZooKeeper instance is not currently serving requests\n"),
         ("mntr", "This ZooKeeper instance is not currently serving requests\n"),
@@ -237,63 +209,11 @@ def test_only_a_refused_token_may_be_the_fault_of_a_clock(broken: Broken, said: 
     assert (cards([cause]), cause.certainty) == ([["api.auth@a1"]], certainty)
 
 
-def test_a_lost_quorum_and_a_small_mtu(broken: Broken) -> None:
-    lose_quorum(broken)
-    broken.edit("c2", "underlay.ip_link", r"(eth1: .*)mtu 1500", r"\1mtu 1400")
-    for other in healthy.AGENTS:
-        if other != "c2":
-            broken.lose_full_size_pings("c2", other)
-            broken.lose_full_size_pings(other, "c2")
-    assert cards(causes(broken)) == [["underlay.mtu.consistent@c2"], ["zookeeper.disk@z3", "zookeeper.process@z1"]]
-
-
-def test_a_blocked_port(broken: Broken) -> None:
-    broken.edit("z2", "underlay.firewall", "--dports 2181,2888", "--dports 2888")
-    for client in (*healthy.AGENTS, "a1"):
-        broken.connects(client, "z2", "timeout")
-    found = causes(broken)
-    assert cards(found) == [["underlay.firewall.ports@z2"]]
-    assert cards(found, "warn") == []
-
-
 def test_a_server_that_its_clients_miss_without_a_reason_on_it(broken: Broken) -> None:
     for client in (*healthy.AGENTS, "a1"):
         broken.connects(client, "z2", "timeout")
     [cause] = causes(broken)
     assert (cause.folded, cause.group, len(cause.findings)) == ("server", "z2", 6)
-
-
-def test_a_wrong_as_number(broken: Broken) -> None:
-    broken.edit("g1", "bgp.config", "remote-as 64512", "remote-as 64999")
-    broken.edit("g1", "bgp.summary", r"01:55:33        2", "never    Active")
-    found = causes(broken)
-    assert cards(found) == [["bgp.config@g1"]]
-    assert cards(found, "warn") == []
-
-
-def test_a_bgp_daemon_that_does_not_run(broken: Broken) -> None:
-    broken.edit("g1", "bgp.namespaces", r"\d+ /usr/lib/quagga.*\n", "")
-    broken.end_session("g1")
-    found = causes(broken)
-    assert cards(found) == [["bgp.process@g1"]]
-    assert cards(found, "warn") == []
-
-
-def test_a_missing_tap(broken: Broken) -> None:
-    tap = re.escape(healthy.interface("c1"))
-    broken.edit("c1", "underlay.ip_link", rf"(?s)7: {tap}: .*", "")
-    broken.edit("c1", "overlay.datapath", rf"Port #4 '{tap}'.*\n", "")
-    assert cards(causes(broken)) == [["vm.tap.name@c1"]]
-
-
-def test_a_module_of_another_kernel(broken: Broken) -> None:
-    broken.edit("c1", "underlay.kernel_modules", r"(?s)openvswitch 131072.*?\n", "")
-    broken.edit("c1", "underlay.kernel_modules", r"4\.4\.0-210-generic", "4.4.0-1-generic")
-    broken.edit("c1", "overlay.datapath", "(?s).+", "Datapath midonet does not exist.\n")
-    broken.edit("c1", "agent.processes", "(?s).+", "")
-    broken.edit("c1", "nsdb.sessions", "(?s).+", "")
-    broken.edit("a1", "overlay.hosts", "name c1 alive true", "name c1 alive false")
-    assert cards(causes(broken)) == [["underlay.kernel.ovs_matches@c1"]]
 
 
 def test_a_host_that_is_down(broken: Broken) -> None:
@@ -307,60 +227,3 @@ def test_a_host_that_only_the_controller_misses(broken: Broken) -> None:
     broken.silent.add("c2")
     broken.evidence["c2"] = {}
     assert cards(causes(broken)) == []
-
-
-def test_one_tunnel_address_on_two_hosts(broken: Broken) -> None:
-    broken.edit("c2", "underlay.ip_addr", re.escape(healthy.tunnel("c2")), healthy.tunnel("c1"))
-    for other in healthy.AGENTS:
-        if other not in ("c1", "c2"):
-            broken.lose_pings(other, "c2")
-    assert cards(causes(broken)) == [["underlay.addr.unique@c1", "underlay.addr.unique@c2"]]
-
-
-def test_a_cassandra_node_that_is_down(broken: Broken) -> None:
-    broken.edit("k1", "agent.processes", "(?s).+", "")
-    broken.edit("k1", "cassandra.native_handshake", "(?s).+", "")
-    broken.edit("k1", "cassandra.nodetool_status", "(?s).+", "")
-    broken.edit("k2", "cassandra.nodetool_status", rf"UN  {re.escape(healthy.control('k1'))}", f"DN  {healthy.control('k1')}")
-    for client in healthy.AGENTS:
-        broken.connects(client, "k1", "refused")
-    found = causes(broken)
-    assert cards(found) == [["cassandra.process@k1"]]
-    assert cards(found, "warn") == []
-
-
-def test_a_stopped_api_server(broken: Broken) -> None:
-    broken.edit("a1", "agent.processes", "(?s).+", "")
-    broken.edit("a1", "api.http", "(?s).+", "")
-    broken.edit("a1", "nsdb.sessions", "(?s).+", "")
-    for item in ("overlay.hosts", "overlay.tunnel_zones", "overlay.bindings", "topology.routers"):
-        broken.evidence["a1"][item, 1] = replace(broken.evidence["a1"][item, 1], stdout="", exit_code=1)
-    assert cards(causes(broken)) == [["api.process@a1"]]
-
-
-def test_a_switched_off_uplink(broken: Broken) -> None:
-    broken.set_link("g1", "eth2", "BROADCAST,MULTICAST")
-    broken.edit("g1", "bgp.namespaces", r"\d+ /usr/lib/quagga.*\n", "")
-    broken.end_session("g1")
-    found = causes(broken)
-    assert cards(found) == [["underlay.link.admin_up@g1"]]
-    assert cards(found, "warn") == []
-
-
-def test_a_wrong_address_in_the_tunnel_zone(broken: Broken) -> None:
-    broken.edit("a1", "overlay.tunnel_zones", rf"{re.escape(healthy.tunnel('c1'))}\n", f"{healthy.tunnel('c2')}\n")
-    assert cards(causes(broken)) == [["overlay.zone.address@c1"]]
-
-
-def test_a_zookeeper_server_that_runs_alone(broken: Broken) -> None:
-    broken.edit("z3", "zookeeper.config", r"server\..*\n", "")
-    broken.edit("z3", "zookeeper.srvr", "Mode: follower", "Mode: standalone")
-    broken.edit("z3", "zookeeper.mntr", "follower", "standalone")
-    assert cards(causes(broken)) == [["zookeeper.config.ensemble@z3"]]
-
-
-def test_an_agent_that_restarts_over_and_over(broken: Broken) -> None:
-    lines = "".join(f"[wdog] 2026-11-22 22:{minute:02d}:42 Child died with status 114\n" for minute in range(1, 10))
-    broken.edit("c2", "agent.watchdog_log", r"\[wdog\].*\n", lines)
-    broken.edit("a1", "overlay.hosts", "name c2 alive true", "name c2 alive false")
-    assert cards(causes(broken)) == [["agent.process.uptime@c2"]]

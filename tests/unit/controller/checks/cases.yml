@@ -1,9 +1,10 @@
 ---
 # yamllint disable rule:line-length
-# One change to the evidence of a healthy fleet (healthy.py), and what a check must say of it.
+# One change to the evidence of a healthy fleet (testbed/simulator/healthy.py), and what a check must say of it.
 #   check, expect   the check, and the status of one of its findings on host (or on "at": another host, "" the fleet, "*" any)
 #   host, item      where the text changes; round: in which round only
-#   replace         [old, new] in the text; text: a whole new text; neither: the command timed out
+#   replace         [old, new] in the text; regex: the same with a pattern; append: more text; text: a whole new text;
+#                   with none of these, the command timed out
 #   and             further changes made before
 #   says            words of the message or the reason
 #   vague           the message may show a value that is unknown
@@ -12,47 +13,47 @@
 - {check: meta.host.answered, host: c1, host_state: partial, expect: warn, vague: true}
 - {check: meta.host.answered, host: c1, host_state: null, expect: unknown}
 
-- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 900 s after, text: "1795353942 +0900 JST\n", output: {started: "2026-11-22T13:25:42Z"}}
-- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 1000 s before, text: "1795352042 +0900 JST\n", output: {started: "2026-11-22T12:54:02Z"}}
-- {check: meta.evidence.age, host: c1, item: underlay.clock, clock: {skew_s: 7200.0, skew_error_s: 0.002}, expect: pass, note: its clock is wrong, text: "1795360242 +0900 JST\n", output: {started: "2026-11-22T15:10:42Z"}}
-- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: pass, note: its clock was set while it was asked, replace: ["1795353042 +0900", "1795349442 +0900"]}
+- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 900 s after, text: "1795318147 +0900 JST\n", output: {started: "2026-11-22T03:29:07Z"}}
+- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 1000 s before, text: "1795316247 +0900 JST\n", output: {started: "2026-11-22T02:57:27Z"}}
+- {check: meta.evidence.age, host: c1, item: underlay.clock, clock: {skew_s: 7200.0, skew_error_s: 0.002}, expect: pass, note: its clock is wrong, text: "1795324447 +0900 JST\n", output: {started: "2026-11-22T05:14:07Z"}}
+- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: pass, note: its clock was set while it was asked, replace: ["1795317247 +0900", "1795313647 +0900"]}
 - {check: meta.evidence.age, host: c1, clock: {}, expect: unknown}
 
-- {check: meta.inventory.agent, host: c1, item: agent.files, expect: unknown, says: "c1 has no MidoNet agent", text: "1795353042 2026-11-22 13:10:42 +0000\n",
+- {check: meta.inventory.agent, host: c1, item: agent.files, expect: unknown, says: "c1 has no MidoNet agent", text: "1795317247 2026-11-22 03:14:07 +0000\n",
    and: [{host: c1, item: agent.packages, text: ""}, {host: c1, item: agent.processes, text: ""}]}
 - {check: meta.inventory.agent, host: c1, item: agent.packages, expect: pass, text: "", note: its files are there}
 - {check: meta.inventory.agent, host: c1, item: agent.processes, expect: pass, note: it did not tell}
-- {check: meta.inventory.agent, host: [g1, g2], item: agent.files, at: g1, expect: info, text: "1795353042 2026-11-22 13:10:42 +0000\n",
+- {check: meta.inventory.agent, host: [g1, g2], item: agent.files, at: g1, expect: info, text: "1795317247 2026-11-22 03:14:07 +0000\n",
    and: [{host: [g1, g2], item: agent.packages, text: ""}, {host: [g1, g2], item: agent.processes, text: ""}]}
 
 - {check: meta.inventory.matches, host: a1, item: overlay.hosts, at: "*", expect: unknown, says: c9,
-   replace: ["0e5e0c0b1a11 name c1 alive true addresses 10.0.0.11,172.16.0.11", "0e5e0c0b1aff name c9 alive true addresses 10.0.0.99"]}
+   replace: ["0e5e0c0b1a11 name c1 alive true addresses 127.0.0.1,10.0.0.11,172.16.0.11", "0e5e0c0b1aff name c9 alive true addresses 127.0.0.1,10.0.0.99"]}
 
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, name: eth1, expect: fail, says: tunnel,
-   replace: ["eth1: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq state UP", "eth1: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq state DOWN"]}
+   regex: ['eth1: <\S+>(.*)state UP', 'eth1: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1state DOWN']}
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, name: eth1, expect: skipped, note: admin down,
-   replace: ["eth1: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq state UP", "eth1: <BROADCAST,MULTICAST> mtu 1500 qdisc mq state DOWN"]}
+   regex: ['eth1: <\S+>(.*)state UP', 'eth1: <BROADCAST,MULTICAST>\1state DOWN']}
 - {check: underlay.link.carrier, host: c1, item: underlay.ip_link, expect: unknown, says: timed out}
 
 - {check: underlay.link.admin_up, host: c1, item: underlay.ip_link, name: eth0, expect: fail,
-   replace: ["eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq state UP", "eth0: <BROADCAST,MULTICAST> mtu 1500 qdisc mq state DOWN"]}
+   regex: ['eth0: <\S+>(.*)state UP', 'eth0: <BROADCAST,MULTICAST>\1state DOWN']}
 - {check: underlay.link.admin_up, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.link.oper_up, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: uplink,
-   replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq state UP", "eth2: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq state DOWN"]}
+   regex: ['eth2: <\S+>(.*)state UP', 'eth2: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1state DOWN']}
 - {check: underlay.link.oper_up, host: g1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, expect: fail,
-   replace: ["18000    0 ", "18000    900 "]}
+   regex: [" 18000 +0 ", " 18000 900 "]}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, expect: warn,
-   replace: ["18000    0 ", "18000    3 "]}
-- {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 1, expect: pass, note: history only, replace: ["9000     0 ", "9000     900 "],
-   and: [{host: c1, item: underlay.ip_link, round: 2, replace: ["18000    0 ", "18000    900 "]}]}
+   regex: [" 18000 +0 ", " 18000 3 "]}
+- {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 1, expect: pass, note: history only, regex: [" 9000 +0 ", " 9000 900 "],
+   and: [{host: c1, item: underlay.ip_link, round: 2, regex: [" 18000 +0 ", " 18000 900 "]}]}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, round: 2, text: "", expect: skipped, says: second sample}
 - {check: underlay.link.errors, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.mtu.headroom, host: c1, item: underlay.ip_link, expect: fail, says: "1400", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"]}
-- {check: underlay.mtu.headroom, host: a1, item: overlay.tunnel_zones, at: c1, expect: unknown, says: API}
+- {check: underlay.mtu.headroom, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
 
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: fail, says: "1500", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"]}
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: warn, says: "9000", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 9000"]}
@@ -66,8 +67,8 @@
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, expect: unknown}
 - {check: underlay.mtu.uplink, host: g1, item: overlay.datapath, expect: unknown, note: nobody tells the uplink, says: the API returned, and: [{host: a1, item: [overlay.bindings, topology.rest]}]}
 
-- {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: warn, says: eth2, replace: ["Features for eth2:\ngeneric-receive-offload: on\nlarge-receive-offload: off", "Features for eth2:\ngeneric-receive-offload: on\nlarge-receive-offload: on"]}
-- {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: pass, note: of another link, replace: ["Features for eth1:\ngeneric-receive-offload: on\nlarge-receive-offload: off", "Features for eth1:\ngeneric-receive-offload: on\nlarge-receive-offload: on"]}
+- {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: warn, says: eth2, regex: ["(?s)(Features for eth2:.*?large-receive-offload): off", '\1: on']}
+- {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, name: eth2, expect: pass, note: of another link, regex: ["(?s)(Features for eth1:.*?large-receive-offload): off", '\1: on']}
 - {check: underlay.link.lro_off, host: g1, item: underlay.link_settings, expect: unknown}
 
 - {check: underlay.mtu.path, host: c1, item: underlay.ping_full_size, expect: fail,
@@ -93,9 +94,9 @@
    replace: ["52:54:00:00:03:0c STALE", "00:1b:21:3c:4d:5e REACHABLE\n172.16.0.1 dev eth1 lladdr 00:1b:21:3c:4d:5e STALE"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_addr, expect: unknown}
 
-- {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: warn, replace: ["default via 10.0.0.1 dev eth0\n", ""]}
+- {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: warn, replace: ["default via 10.0.0.1 dev eth0 \n", ""]}
 - {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: fail,
-   replace: ["default via 10.0.0.1 dev eth0\n", "default via 10.0.0.1 dev eth0\ndefault via 172.16.0.1 dev eth1\n"]}
+   replace: ["default via 10.0.0.1 dev eth0 \n", "default via 10.0.0.1 dev eth0 \ndefault via 172.16.0.1 dev eth1\n"]}
 - {check: underlay.route.default, host: c1, item: underlay.ip_route, expect: unknown}
 
 - {check: underlay.route.peers, host: c1, item: underlay.ip_route, expect: warn, says: eth0, replace: ["172.16.0.0/24 dev eth1", "172.17.0.0/24 dev eth1"]}
@@ -123,18 +124,18 @@
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: pass, note: a single packet, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: fail, note: one lost each way, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"],
    and: [{host: c2, item: underlay.ping, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 19 received, 5% packet loss"]}]}
-- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: warn, says: usual, replace: ["0.201/0.305/0.412", "3.201/4.305/6.412"]}
+- {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: warn, says: usual, regex: ['= [\d.]+/[\d.]+/[\d.]+', "= 3.201/4.305/6.412"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: skipped, note: nothing passes, replace: ["20 packets transmitted, 20 received, 0% packet loss", "20 packets transmitted, 0 received, 100% packet loss"]}
 - {check: underlay.ping.quality, host: c1, item: underlay.ping, expect: unknown}
 
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, name: 10.0.0.16, expect: fail, says: 6 of 20, replace: ["20 received, 0%", "14 received, 30%"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: pass, note: a single packet, replace: ["20 received, 0%", "19 received, 5%"]}
-- {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: warn, says: take 60.305 ms, replace: ["0.201/0.305/0.412", "59.201/60.305/61.412"]}
+- {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: warn, says: take 60.305 ms, regex: ['= [\d.]+/[\d.]+/[\d.]+', "= 59.201/60.305/61.412"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: skipped, note: nothing passes, replace: ["20 received, 0%", "0 received, 100%"]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, name: 10.0.0.16, expect: skipped, note: the server limits pings, replace: ["20 received, 0%", "7 received, 65%"],
-   and: [{host: z1, item: underlay.firewall, replace: ["-A INPUT -p icmp -j", "-A INPUT -p icmp -m icmp --icmp-type 8 -m limit --limit 1/sec -j"]}]}
+   and: [{host: z1, item: underlay.firewall, replace: ["DROP [0:0]", "DROP [10:600]"]}, {host: z1, item: underlay.firewall, replace: ["-A INPUT -p icmp -j", "-A INPUT -p icmp -m icmp --icmp-type 8 -m limit --limit 1/sec -j"]}]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, name: 10.0.0.16, expect: fail, note: the server bans a list of addresses, replace: ["20 received, 0%", "14 received, 30%"],
-   and: [{host: z1, item: underlay.firewall, replace: ["[10:800] -A INPUT -p icmp", "[7:420] -A INPUT -m set --match-set banned src -j DROP\n[10:800] -A INPUT -p icmp"]}]}
+   and: [{host: z1, item: underlay.firewall, replace: ["[10:900] -A INPUT -p icmp", "[7:420] -A INPUT -m set --match-set banned src -j DROP\n[10:900] -A INPUT -p icmp"]}]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: unknown}
 
 - {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: fail, says: no packets of 1500 bytes,
@@ -150,11 +151,11 @@
    and: [{host: c1, item: overlay.datapath, round: 2}]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, note: a limit may drop it,
    and: [{host: c1, item: overlay.datapath, round: 2}],
-   replace: ["[10:800] -A INPUT -s 172.16", "[10:800] -A INPUT -p udp -m limit --limit 5/sec -j DROP\n[10:800] -A INPUT -s 172.16"]}
+   replace: ["[10:900] -A INPUT -s 172.16", "[10:900] -A INPUT -p udp -m limit --limit 5/sec -j DROP\n[10:900] -A INPUT -s 172.16"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, note: outgoing, says: "udp/6677 out",
-   replace: ["[10:800] -A INPUT -s 172.16", "[9:900] -A OUTPUT -p udp --dport 6677 -j DROP\n[10:800] -A INPUT -s 172.16"]}
+   replace: ["[10:900] -A INPUT -s 172.16", "[9:900] -A OUTPUT -p udp --dport 6677 -j DROP\n[10:900] -A INPUT -s 172.16"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: pass, note: by another interface, name: tunnel,
-   replace: ["[10:800] -A INPUT -s 172.16", "[0:0] -A OUTPUT -o eth7 -p udp --dport 6677 -j DROP\n[10:800] -A INPUT -s 172.16"]}
+   replace: ["[10:900] -A INPUT -s 172.16", "[0:0] -A OUTPUT -o eth7 -p udp --dport 6677 -j DROP\n[10:900] -A INPUT -s 172.16"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, note: the agent's own questions, name: zookeeper, says: "tcp/2181 out",
    and: [{host: c1, item: nsdb.zookeeper_connect, replace: [open, timeout]}],
    replace: ["COMMIT", "-A OUTPUT -p tcp -m tcp --dport 2181 -j DROP\nCOMMIT"]}
@@ -163,7 +164,7 @@
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: unknown}
 
 - {check: underlay.kernel.ovs_loaded, host: c1, item: underlay.kernel_modules, expect: fail,
-   replace: ["openvswitch 131072 3 - Live 0x0000000000000000\n", ""]}
+   regex: ['^openvswitch .*\n', ""]}
 - {check: underlay.kernel.ovs_loaded, host: c1, item: underlay.kernel_modules, expect: unknown}
 
 - {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: fail, replace: ["4.4.0-210-generic", "4.4.0-186-generic"]}
@@ -171,7 +172,7 @@
 
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: fail, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"]}
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: warn, note: just booted, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"],
-   and: [{host: c1, item: underlay.system, replace: ["864000.12 6900000.00", "300.12 900.00"]}]}
+   and: [{host: c1, item: underlay.system, replace: ["864000.00 6048000.35", "300.12 900.00"]}]}
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: fail, note: one of two sources lies,
    says: "its sources (172.16.1.5, 172.16.2.5) are 90 s apart", text: "### chronyc\nReference ID    : 00000000 ()\nStratum         : 0\nRef time (UTC)  : Thu Jan 01 00:00:00 1970\nSystem time     : 0.000000000 seconds fast of NTP time\nLast offset     : +0.000000000 seconds\nRMS offset      : 0.000000000 seconds\nFrequency       : 0.000 ppm slow\nResidual freq   : +0.000 ppm\nSkew            : 0.000 ppm\nRoot delay      : 1.000000000 seconds\nRoot dispersion : 1.000000000 seconds\nUpdate interval : 0.0 seconds\nLeap status     : Not synchronised\n### chronyc_sources\nMS Name/IP address         Stratum Poll Reach LastRx Last sample               \n===============================================================================\n^x 172.16.1.5                    3   0   377     0  -3019ns[-3019ns] +/-   49us\n^x 172.16.2.5                    3   0   377     0   +90.0s[ +90.0s] +/-   51us\n### ntpq\n### timedatectl\n"}
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: unknown}
@@ -185,33 +186,33 @@
 - {check: underlay.time.fleet, host: c1, clock: {skew_s: 0.5, skew_error_s: 0.4}, expect: pass, note: within the round trip}
 - {check: underlay.time.fleet, host: c1, clock: {}, expect: unknown}
 - {check: underlay.time.fleet, host: c1, item: underlay.clock, expect: fail, note: set while the host was asked, says: "300.00 s behind",
-   replace: ["1795353042 +0900", "1795352742 +0900"]}
+   replace: ["1795317247 +0900", "1795316947 +0900"]}
 
 - {check: underlay.time.timezone, host: c1, item: underlay.clock, expect: warn, replace: ["+0900 JST", "+0000 UTC"]}
 - {check: underlay.time.timezone, host: c1, item: underlay.clock, expect: unknown}
 
-- {check: underlay.resource.disk, host: c1, item: underlay.filesystems, name: /var/log, expect: fail, replace: ["25% /var/log", "97% /var/log"],
-   and: [{host: c1, item: underlay.filesystems, replace: ["10190100  2345678   7303750", "10190100  9884397    305703"]}]}
+- {check: underlay.resource.disk, host: c1, item: underlay.filesystems, name: /var/log, expect: fail, regex: ['\d\d% /var/log', "97% /var/log"],
+   and: [{host: c1, item: underlay.filesystems, regex: ['20511312 +\d+ +\d+', "10190100  9884397    305703"]}]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, name: /, expect: fail, note: inodes,
-   replace: [" 182345 2439095    7% /\n", " 2600000   21440  100% /\n"]}
+   regex: ["2571988 .*", "2621440 2600000   21440  100% /"]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, name: /, expect: fail, note: the percentage contradicts its numbers,
-   says: "100% full", replace: ["32% /\n", "100% /\n"]}
+   says: "100% full", regex: ['\d\d% /$', "100% /"]}
 - {check: underlay.resource.disk, host: c1, item: underlay.filesystems, expect: unknown}
 
 - {check: overlay.zone.exists, host: a1, item: overlay.tunnel_zones, at: "", expect: fail, replace: ["type vxlan", "type vtep"]}
-- {check: overlay.zone.exists, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, says: API}
+- {check: overlay.zone.exists, host: a1, item: [overlay.tunnel_zones, topology.rest], at: "", expect: unknown, says: API}
 
 - {check: overlay.zone.member, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail,
    replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 address 172.16.0.11\n", ""]}
-- {check: overlay.zone.member, host: a1, item: overlay.tunnel_zones, at: c1, expect: unknown, says: API}
+- {check: overlay.zone.member, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
 
 - {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: c2, replace: ["address 172.16.0.11", "address 172.16.0.12"]}
 - {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: warn, says: of its own, replace: ["address 172.16.0.11", "address 10.0.0.11"]}
-- {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: unknown}
+- {check: overlay.zone.address, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown}
 
 - {check: overlay.host.alive, host: a1, item: overlay.hosts, at: c1, expect: fail, replace: ["name c1 alive true", "name c1 alive false"]}
 - {check: overlay.host.alive, host: c1, item: agent.host_id, expect: fail, note: not registered, says: "is not registered", replace: ["0e5e0c0b1a11", "0e5e0c0b1aff"]}
-- {check: overlay.host.alive, host: a1, item: [overlay.hosts, overlay.tunnel_zones, overlay.bindings, topology.routers], at: c1, expect: unknown, says: timed out}
+- {check: overlay.host.alive, host: a1, item: [overlay.hosts, overlay.tunnel_zones, overlay.bindings, topology.routers, topology.rest], at: c1, expect: unknown, says: timed out}
 
 - {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: fail, text: "Could not find datapath: midonet\n", output: {state: failed, exit_code: 1}}
 - {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: unknown}
@@ -228,7 +229,7 @@
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: unknown}
 
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, round: 2, expect: fail,
-   replace: ["'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=0, txBytes=0, rxErrors=0", "'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=0, txBytes=0, rxErrors=8"]}
+   replace: ["'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=0", "'tnvxlan-overlay' VXLan Stats{rxPackets=2000, txPackets=4000, rxBytes=200000, txBytes=400000, rxErrors=8"]}
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, expect: pass, note: history only, replace: ["rxErrors=0", "rxErrors=8"]}
 - {check: overlay.tunnel.errors, host: c1, item: overlay.datapath, expect: unknown}
 
@@ -239,39 +240,39 @@
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, replace: ["org.midonet.midolman.Midolman", "org.example.Other"]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: skipped, says: keeps restarting,
    replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
-   and: [{host: c1, item: agent.watchdog_log, replace: ["[wdog] 2026-11-22 20:10:00 Child started", "[wdog] Sun Nov 22 22:01:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:02:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:03:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:04:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:05:00 2026 Child died with status 114"]}]}
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] Sun Nov 22 12:04:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:05:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:06:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:07:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:08:25 2026 Child died with status 114\n"}]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: unknown}
 
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: warn,
-   replace: ["[wdog] 2026-11-22 20:10:00 Child started\n", "[wdog] 2026-11-22 22:01:07 Child died with status 2\n[wdog] 2026-11-22 22:05:07 Child died with status 2\n"]}
+   append: "[wdog] 2026-11-22 12:04:32 Child died with status 2\n[wdog] 2026-11-22 12:08:32 Child died with status 2\n"}
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: unknown}
 
-- {check: agent.process.wdog, host: c1, item: agent.processes, expect: unknown, note: whether it is wanted is not known, says: midolman-env.sh, replace: ["/usr/bin/wdog -- java", "/bin/true"]}
-- {check: agent.process.wdog, host: c1, item: agent.processes, expect: warn, says: wdog, replace: ["/usr/bin/wdog -- java", "/bin/true"],
-   and: [{host: c1, item: agent.config, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=2048M\n### /etc/midolman/midolman.conf"]}]}
-- {check: agent.process.wdog, host: c1, item: agent.processes, expect: pass, note: nobody wants one, replace: ["/usr/bin/wdog -- java", "/bin/true"],
-   and: [{host: c1, item: agent.config, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/midolman-env.sh\nexport WATCHDOG_DISABLE=1\n### /etc/midolman/midolman.conf"]}]}
+- {check: agent.process.wdog, host: c1, item: agent.processes, expect: unknown, note: whether it is wanted is not known, says: midolman-env.sh, replace: ["/usr/bin/wdog", "/bin/true"], and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}]}
+- {check: agent.process.wdog, host: c1, item: agent.processes, expect: warn, says: wdog, replace: ["/usr/bin/wdog", "/bin/true"],
+   and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}, {host: c1, item: agent.config, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=2048M\n### /etc/midolman/midolman.conf"]}]}
+- {check: agent.process.wdog, host: c1, item: agent.processes, expect: pass, note: nobody wants one, replace: ["/usr/bin/wdog", "/bin/true"],
+   and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}, {host: c1, item: agent.config, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/midolman-env.sh\nexport WATCHDOG_DISABLE=1\n### /etc/midolman/midolman.conf"]}]}
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: skipped, says: no agent is running, replace: ["org.midonet.midolman.Midolman", "org.example.Other"]}
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: unknown}
 
 - {check: agent.config.files, host: c1, item: agent.files, name: midolman.conf, expect: fail, says: /etc/midolman/midolman.conf, replace: ["/etc/midolman/midolman.conf", "/etc/midolman/midolman.conf.dpkg-old"]}
 - {check: agent.config.files, host: c1, item: agent.files, name: logback.xml, expect: warn, replace: ["/etc/midolman/logback.xml", "/etc/midolman/logback.xml.bak"]}
 - {check: agent.config.files, host: c1, item: agent.files, name: midolman.conf, expect: unknown, note: behind a closed door, says: Permission denied,
-   text: "1795353042 2026-11-22 22:10:42 +0900\n1795353022 1200 644 root /var/log/midolman/midolman.log\n", output: {stderr: "/etc/midolman: Permission denied\n"}}
+   text: "1795317247 2026-11-22 12:14:07 +0900\n1795353022 1200 644 root /var/log/midolman/midolman.log\n", output: {stderr: "/etc/midolman: Permission denied\n"}}
 - {check: agent.config.files, host: c1, item: agent.files, expect: unknown}
 
-- {check: agent.version.fleet, host: c1, item: agent.packages, expect: fail, says: "has MidoNet 5.0.3, but most agents have 5.2.2", replace: ["2:5.2.2-1", "2:5.0.3-1"]}
-- {check: agent.version.fleet, host: c1, item: agent.packages, expect: fail, note: the old generation, says: 2015.06.1, replace: ["2:5.2.2-1", "2015.06.1"]}
-- {check: agent.version.fleet, host: c1, item: agent.packages, expect: warn, says: most agents have 5.2.2, replace: ["2:5.2.2-1", "5.2.1"]}
-- {check: agent.version.fleet, host: c1, item: agent.packages, expect: pass, note: what a distribution adds, replace: ["2:5.2.2-1", "5.2.2-1.0.el7"]}
-- {check: agent.version.fleet, host: a1, item: agent.packages, at: c1, expect: warn, says: "the API server on a1 has the older 5.2.1", replace: ["2:5.2.2-1", "5.2.1"]}
-- {check: agent.version.fleet, host: a1, item: agent.packages, at: c1, expect: warn, note: a release that is numbered by its year is older, says: "the older 2015.06.1", replace: ["2:5.2.2-1", "2015.06.1"]}
+- {check: agent.version.fleet, host: c1, item: agent.packages, expect: fail, says: "has MidoNet 5.0.3, but most agents have 5.2.2", replace: ["5.2.2", "2:5.0.3-1"]}
+- {check: agent.version.fleet, host: c1, item: agent.packages, expect: fail, note: the old generation, says: 2015.06.1, replace: ["5.2.2", "2015.06.1"]}
+- {check: agent.version.fleet, host: c1, item: agent.packages, expect: warn, says: most agents have 5.2.2, replace: ["5.2.2", "5.2.1"]}
+- {check: agent.version.fleet, host: c1, item: agent.packages, expect: pass, note: what a distribution adds, replace: ["5.2.2", "5.2.2-1.0.el7"]}
+- {check: agent.version.fleet, host: a1, item: agent.packages, at: c1, expect: warn, says: "the API server on a1 has the older 5.2.1", replace: ["5.2.2", "5.2.1"]}
+- {check: agent.version.fleet, host: a1, item: agent.packages, at: c1, expect: warn, note: a release that is numbered by its year is older, says: "the older 2015.06.1", replace: ["5.2.2", "2015.06.1"]}
 - {check: agent.version.fleet, host: c1, item: agent.packages, text: "", expect: skipped, note: without a package}
 - {check: agent.version.fleet, host: c1, item: agent.packages, expect: unknown}
 
 - {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c2, expect: fail, says: "and also on c1", replace: ["0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", "0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n"]}
 - {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c1, expect: warn, note: still to a host that is dead, says: old9, replace: ["0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", "0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n"],
-   and: [{host: a1, item: overlay.hosts, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 name old9 alive false addresses 10.0.0.99 flooding-proxy-weight 1 container-weight 1 container-limit no-limit enforce-container-limit false\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1"]}]}
+   and: [{host: a1, item: overlay.hosts, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99 name old9 alive false addresses 127.0.0.1,10.0.0.99 flooding-proxy-weight 1 container-weight 1 container-limit no-limit enforce-container-limit false\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 name c1"]}]}
 - {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: g1, expect: fail, note: two ports on one interface, says: "and also to", replace: ["0e5e0c0b1a14 interface eth2 ", "0e5e0c0b1a14 interface eth2 port 77f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 "]}
 - {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: g1, expect: pass, note: an id that lost a digit, replace: ["0e5e0c0b1a14 interface eth2 ", "0e5e0c0b1a14 interface eth2 port 77f2c21f-6b3a-4f5-8a1b-1c2d3e4f5000\nhost 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 "]}
 - {check: agent.bindings.unique, host: a1, item: overlay.bindings, at: c1, expect: info, note: a device of the agent's own services, name: f58b0880_MN_dp,
@@ -287,19 +288,19 @@
 - {check: agent.bindings.agree, host: a1, item: [overlay.bindings, topology.rest], at: "", expect: unknown}
 
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: fail, says: tap11f2c21f-6b on c1 is up,
-   replace: ["\"interfaceName\": \"tap11f2c21f-6b\", \"adminStateUp\": true, \"active\": true", "\"interfaceName\": \"tap11f2c21f-6b\", \"adminStateUp\": true, \"active\": false"]}
+   regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false']}
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: no machine holds the tap,
-   replace: ["\"interfaceName\": \"tap11f2c21f-6b\", \"adminStateUp\": true, \"active\": true", "\"interfaceName\": \"tap11f2c21f-6b\", \"adminStateUp\": true, \"active\": false"],
+   regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false'],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
-- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: a release that does not tell, replace: [", \"active\": true", ""]}
-- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: g1, expect: pass, note: midonet-cli tells of routers, replace: [", \"active\": true", ""]}
+- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: a release that does not tell, regex: [',"active":\w+', ""]}
+- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: g1, expect: pass, note: midonet-cli tells of routers, replace: [',"active":true', ""]}
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: unknown, says: topology.rest}
 
-- {check: agent.log.level, host: c1, item: agent.settings, expect: warn, says: level DEBUG (mn-conf), replace: ['root="INFO"', 'root="DEBUG"']}
+- {check: agent.log.level, host: c1, item: agent.settings, expect: warn, says: level DEBUG (mn-conf), replace: ["root=INFO", 'root="DEBUG"']}
 - {check: agent.log.level, host: c1, item: agent.config, expect: pass, note: mn-conf overrules the file, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/logback.xml\n<configuration>\n<root level=\"DEBUG\">\n</root>\n</configuration>\n### /etc/midolman/midolman.conf"]}
 - {check: agent.log.level, host: c1, item: agent.config, expect: warn, note: a release without mn-conf, says: logback.xml, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/logback.xml\n<configuration>\n<root level=\"TRACE\">\n</root>\n</configuration>\n### /etc/midolman/midolman.conf"],
-   and: [{host: c1, item: agent.settings, text: "", output: {state: failed, exit_code: 127}}]}
-- {check: agent.log.level, host: c1, item: agent.settings, expect: skipped, note: nothing names a level, text: "", output: {state: failed, exit_code: 127}}
+   and: [{host: c1, item: agent.config, regex: ['(?s)### \S*logback.xml.*', '']}, {host: c1, item: agent.settings, text: "", output: {state: failed, exit_code: 127}}]}
+- {check: agent.log.level, host: c1, item: agent.settings, expect: skipped, note: nothing names a level, text: "", output: {state: failed, exit_code: 127}, and: [{host: c1, item: agent.config, regex: ['(?s)### \S*logback.xml.*', '']}]}
 - {check: agent.log.level, host: c1, item: agent.settings, expect: unknown, says: agent.settings}
 
 - {check: agent.host_id.unique, host: c1, item: agent.host_id, expect: fail, says: c2, replace: ["0e5e0c0b1a11", "0e5e0c0b1a12"]}
@@ -311,18 +312,20 @@
 - {check: agent.config.zk_hosts, host: c1, item: agent.config, expect: unknown, note: its own reason comes first, says: "agent.config timed out; the API returned nothing",
    and: [{host: a1, host_state: not_reached}]}
 
-- {check: agent.log.files, host: c1, item: agent.files, expect: warn, says: 14000 s ago, replace: ["1795353022 1200 644 root /var/log/midolman/midolman.log", "1795339042 1200 644 root /var/log/midolman/midolman.log"]}
-- {check: agent.log.files, host: c1, item: agent.files, expect: pass, note: an hour of silence, replace: ["1795353022 1200 644 root /var/log/midolman/midolman.log", "1795349042 1200 644 root /var/log/midolman/midolman.log"]}
-- {check: agent.log.files, host: c1, item: agent.files, expect: skipped, note: told to log warnings only, replace: ["1795353022 1200 644 root /var/log/midolman/midolman.log", "1795339042 1200 644 root /var/log/midolman/midolman.log"],
-   and: [{host: c1, item: agent.settings, replace: ['root="INFO"', 'root="WARN"']}]}
+- {check: agent.log.files, host: c1, item: agent.files, expect: warn, says: 14000 s ago, regex: ['^\d+(?= .*/midolman.log)', "1795303247"]}
+- {check: agent.log.files, host: c1, item: agent.files, expect: pass, note: an hour of silence, regex: ['^\d+(?= .*/midolman.log)', "1795313247"]}
+- {check: agent.log.files, host: c1, item: agent.files, expect: skipped, note: told to log warnings only, regex: ['^\d+(?= .*/midolman.log)', "1795303247"],
+   and: [{host: c1, item: agent.settings, replace: ["root=INFO", 'root="WARN"']}]}
 - {check: agent.log.files, host: c1, item: agent.files, expect: unknown}
 
-- {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", name: ping, expect: warn, says: "has been enabled for 86400 s", replace: ["1795352142000", "1795266642000"]}
-- {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", name: ping, expect: pass, note: switched off, replace: ["1795352142000, \"enabled\": true", "1795266642000, \"enabled\": false"]}
+- {check: agent.trace.left_on, host: a1, item: topology.rest, at: "*", expect: pass, note: a recent trace,
+   regex: ['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "deviceType": "PORT", "deviceId": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "creationTimestampMs": 1795316347000, "enabled": true}]']}
+- {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", name: ping, expect: warn, says: "has been enabled for 86400 s", regex: ['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "deviceType": "PORT", "deviceId": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "creationTimestampMs": 1795230847000, "enabled": true}]']}
+- {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", name: ping, expect: pass, note: switched off, regex: ['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "deviceType": "PORT", "deviceId": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "creationTimestampMs": 1795230847000, "enabled": false}]']}
 - {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", expect: unknown, says: topology.rest}
 
 - {check: agent.log.errors, host: c1, item: agent.log, expect: warn,
-   replace: ["+0900\n", "+0900\n2026.11.22 22:09:00.123 ERROR [main] o.m.Something - something went wrong\n"]}
+   replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
 - {check: agent.log.errors, host: c1, item: agent.log, expect: unknown}
 
 - {check: nsdb.zookeeper.connect, host: c1, item: nsdb.zookeeper_connect, expect: warn, says: refused, replace: ["10.0.0.16 2181 open", "10.0.0.16 2181 refused"]}
@@ -331,18 +334,18 @@
 
 - {check: nsdb.zookeeper.session, host: c1, item: nsdb.sessions, text: "", output: {exit_code: 0}, expect: fail}
 - {check: nsdb.zookeeper.session, host: c1, item: nsdb.sessions, text: "", output: {exit_code: 0}, expect: skipped, says: another reason,
-   and: [{host: c1, item: agent.watchdog_log, replace: ["[wdog] 2026-11-22 20:10:00 Child started", "[wdog] Sun Nov 22 22:01:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:02:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:03:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:04:00 2026 Child died with status 114\n[wdog] Sun Nov 22 22:05:00 2026 Child died with status 114"]}]}
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] Sun Nov 22 12:04:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:05:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:06:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:07:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:08:25 2026 Child died with status 114\n"}]}
 - {check: nsdb.zookeeper.session, host: c1, item: nsdb.sessions, text: "", output: {exit_code: 0}, expect: fail, note: ended for want of ZooKeeper,
-   and: [{host: c1, item: agent.watchdog_log, replace: ["[wdog] 2026-11-22 20:10:00 Child started", "[wdog] Sun Nov 22 22:01:00 2026 Child died with status 29\n[wdog] Sun Nov 22 22:02:00 2026 Child died with status 29\n[wdog] Sun Nov 22 22:03:00 2026 Child died with status 29\n[wdog] Sun Nov 22 22:04:00 2026 Child died with status 29\n[wdog] Sun Nov 22 22:05:00 2026 Child died with status 29"]}]}
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] Sun Nov 22 12:04:25 2026 Child died with status 29\n[wdog] Sun Nov 22 12:05:25 2026 Child died with status 29\n[wdog] Sun Nov 22 12:06:25 2026 Child died with status 29\n[wdog] Sun Nov 22 12:07:25 2026 Child died with status 29\n[wdog] Sun Nov 22 12:08:25 2026 Child died with status 29\n"}]}
 - {check: nsdb.zookeeper.session, host: c1, item: nsdb.sessions, expect: unknown}
 
 - {check: nsdb.events.expired, host: c1, item: agent.log, expect: warn, says: 3 times within an hour,
-   replace: ["CONNECT Connected to the NSDB cluster. \n", "DISCONNECT Disconnected. \n2026.11.22 21:50:00.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 22:00:00.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 22:08:00.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 22:08:02.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected to the NSDB cluster. \n"]}
+   append: "2026.11.22 10:14:17.123 c1 INFO  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 11:53:25.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 12:03:25.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 12:11:25.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 12:11:27.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected to the NSDB cluster. \n"}
 - {check: nsdb.events.expired, host: c1, item: agent.log, expect: warn, note: it is still lost, says: "last event: expired",
-   replace: ["CONNECT Connected to the NSDB cluster. \n", "CONNECT Connected. \n2026.11.22 22:08:00.123 c1 WARN  org.midonet.event.agent.Nsdb - CONN_EXPIRE Connection expired. \n"]}
+   append: "2026.11.22 10:14:17.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected. \n2026.11.22 12:11:25.123 c1 WARN  org.midonet.event.agent.Nsdb - CONN_EXPIRE Connection expired. \n"}
 - {check: nsdb.events.expired, host: c1, item: agent.log, expect: pass, note: lost once and back,
-   replace: ["CONNECT Connected to the NSDB cluster. \n", "CONNECT Connected. \n2026.11.22 22:08:00.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 22:08:02.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected to the NSDB cluster. \n"]}
-- {check: nsdb.events.expired, host: c1, item: agent.log, expect: skipped, note: without an event log, text: "1795353042 2026.11.22 22:10:42 +0900\n### /var/log/midolman/midolman.log from 2026-11-22 01:10:42\n"}
+   append: "2026.11.22 10:14:17.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected. \n2026.11.22 12:11:25.123 c1 WARN  org.midonet.event.agent.Nsdb - DISCONNECT Disconnected. \n2026.11.22 12:11:27.123 c1 INFO  org.midonet.event.agent.Nsdb - CONNECT Connected to the NSDB cluster. \n"}
+- {check: nsdb.events.expired, host: c1, item: agent.log, expect: skipped, note: without an event log, text: "1795317247 2026.11.22 12:14:07 +0900\n### /var/log/midolman/midolman.log from 2026-11-21 15:14:07\n"}
 - {check: nsdb.events.expired, host: c1, item: agent.log, expect: unknown}
 
 - {check: nsdb.cassandra.connect, host: c1, item: nsdb.cassandra_connect, expect: warn, replace: ["10.0.0.19 9042 open", "10.0.0.19 9042 refused"]}
@@ -401,11 +404,11 @@
 - {check: zookeeper.outstanding, host: z1, item: zookeeper.mntr, expect: unknown, note: the first sample was lost,
    and: [{host: z1, item: zookeeper.srvr, round: 2, replace: ["Outstanding: 0", "Outstanding: 64"]}, {host: z1, item: zookeeper.srvr, round: 1}]}
 
-- {check: zookeeper.clients_present, host: [z1, z2, z3], item: zookeeper.cons, at: c1, expect: warn, says: running on c1, replace: ["/10.0.0.11:", "/192.0.2.11:"]}
-- {check: zookeeper.clients_present, host: [z1, z2], item: zookeeper.cons, at: c1, expect: pass, note: one server has it, replace: ["/10.0.0.11:", "/192.0.2.11:"]}
-- {check: zookeeper.clients_present, host: [z1, z2, z3], item: zookeeper.cons, at: c1, expect: skipped, note: only just started, replace: ["/10.0.0.11:", "/192.0.2.11:"],
+- {check: zookeeper.clients_present, host: [z1, z2, z3], item: zookeeper.cons, at: c1, expect: warn, says: running on c1, regex: ['/172\.16\.0\.1[123]:', '/192.0.2.11:']}
+- {check: zookeeper.clients_present, host: [z2, z3], item: zookeeper.cons, at: c1, expect: pass, note: one server has it, regex: ['/172\.16\.0\.1[123]:', '/192.0.2.11:']}
+- {check: zookeeper.clients_present, host: [z1, z2, z3], item: zookeeper.cons, at: c1, expect: skipped, note: only just started, regex: ['/172\.16\.0\.1[123]:', '/192.0.2.11:'],
    and: [{host: c1, item: agent.processes, replace: ["02:00:00 /usr/bin/java", "00:40 /usr/bin/java"]}]}
-- {check: zookeeper.clients_present, host: [z1, z2], item: zookeeper.cons, at: c1, expect: unknown, note: of the third nobody knows, says: z3 did not list, replace: ["/10.0.0.11:", "/192.0.2.11:"],
+- {check: zookeeper.clients_present, host: [z1, z2], item: zookeeper.cons, at: c1, expect: unknown, note: of the third nobody knows, says: z3 did not list, regex: ['/172\.16\.0\.1[123]:', '/192.0.2.11:'],
    and: [{host: z3, item: zookeeper.cons}]}
 
 - {check: zookeeper.latency, host: z1, item: [zookeeper.srvr], expect: fail, replace: ["0/1/120", "0/700/900"]}
@@ -415,25 +418,25 @@
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: fail, says: 1 of at most 1, replace: ["maxClientCnxns=60", "maxClientCnxns=1"]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: pass, note: no limit, replace: ["maxClientCnxns=60", "maxClientCnxns=0"]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.log, expect: fail, says: all of, note: only the log tells,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:10:12,120 [myid:1] - WARN  [NIOServerCxnFactory.AcceptThread:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@300] - Too many connections from /10.0.0.11 - max is 60\n"],
+   append: "2026-11-22 12:13:37,120 [myid:1] - WARN  [NIOServerCxnFactory.AcceptThread:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@300] - Too many connections from /10.0.0.11 - max is 60\n",
    and: [{host: z1, item: zookeeper.cons}]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.log, expect: pass, note: what was is over,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:00:42,120 [myid:1] - WARN  [NIOServerCxnFactory.AcceptThread:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@300] - Too many connections from /10.0.0.11 - max is 60\n"]}
+   append: "2026-11-22 12:04:07,120 [myid:1] - WARN  [NIOServerCxnFactory.AcceptThread:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@300] - Too many connections from /10.0.0.11 - max is 60\n"}
 - {check: zookeeper.connections, host: z1, item: zookeeper.cons, expect: unknown}
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: unknown}
 
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: warn, says: "logged 30 s ago (1 in total): Cannot open channel to 1",
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:10:12,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"]}
+   append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, name: disk_full, expect: warn, says: No space left,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:10:12,000 [myid:2] - ERROR [SyncThread:2:SyncRequestProcessor@183] - Severe: java.io.IOException: No space left on device\n"]}
+   append: "2026-11-22 12:13:37,000 [myid:2] - ERROR [SyncThread:2:SyncRequestProcessor@183] - Severe: java.io.IOException: No space left on device\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: what was is over,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:00:12,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"]}
+   append: "2026-11-22 12:03:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: somebody hung up,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026-11-22 22:10:12,000 [myid:2] - WARN  [z2/10.0.0.17:3888:QuorumCnxManager@397] - Exception reading or writing challenge: java.io.EOFException\n"]}
-- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, note: it reaches back too short, says: last 102 s, replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-22 22:09:00\n"]}
+   append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [z2/10.0.0.17:3888:QuorumCnxManager@397] - Exception reading or writing challenge: java.io.EOFException\n"}
+- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, note: it reaches back too short, says: last 102 s, regex: ["^(### .*)", '\1 from 2026-11-22 12:12:25']}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, says: zookeeper.log}
 
-- {check: zookeeper.disk, host: z1, item: underlay.filesystems, name: /var/lib/zookeeper, expect: fail, replace: ["20511312  5345678  14100642      28%", "20511312 20511312         0     100%"]}
+- {check: zookeeper.disk, host: z1, item: underlay.filesystems, name: /var/lib/zookeeper, expect: fail, regex: ['\d{8} .*%(?= /var/lib)', "20511312 20511312         0     100%"]}
 - {check: zookeeper.disk, host: z1, item: underlay.filesystems, expect: unknown}
 
 - {check: cassandra.process, host: k1, item: agent.processes, expect: fail, replace: ["CassandraDaemon", "Other"], and: [{host: k1, item: cassandra.native_handshake}]}
@@ -460,21 +463,21 @@
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: fail, says: "cluster_name zz (most have midonet)", note: of two the one that is not called as usual, replace: ["cluster_name: 'midonet'", "cluster_name: 'zz'"]}
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: fail, says: which the host does not have, replace: ["listen_address: 10.0.0.19", "listen_address: 10.0.0.99"]}
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: pass, note: all addresses, replace: ["rpc_address: 10.0.0.19", "rpc_address: 0.0.0.0"]}
-- {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: warn, says: none of the seeds, replace: ['seeds: "10.0.0.19"', 'seeds: "10.9.9.9,127.0.0.1"']}
-- {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: pass, note: one that the inventory does not name, replace: ['seeds: "10.0.0.19"', 'seeds: "10.9.9.9,10.0.0.20"']}
+- {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: warn, says: none of the seeds, replace: ['seeds: "10.0.0.19,10.0.0.20"', 'seeds: "10.9.9.9,127.0.0.1"']}
+- {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: pass, note: one that the inventory does not name, replace: ['seeds: "10.0.0.19,10.0.0.20"', 'seeds: "10.9.9.9,10.0.0.20"']}
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: unknown}
 
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, name: error, expect: warn, says: Exception in thread,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\nERROR [CompactionExecutor:4] 2026-11-22 22:10:12,000 CassandraDaemon.java:199 - Exception in thread\n"]}
+   append: "ERROR [CompactionExecutor:4] 2026-11-22 12:13:37,000 CassandraDaemon.java:199 - Exception in thread\n"}
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: warn, says: FSWriteError,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\nERROR [CompactionExecutor:4] 2026-11-22 22:10:12,000 CassandraDaemon.java:199 - FSWriteError in /var/lib/cassandra\n"]}
+   append: "ERROR [CompactionExecutor:4] 2026-11-22 12:13:37,000 CassandraDaemon.java:199 - FSWriteError in /var/lib/cassandra\n"}
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: pass, note: what was is over,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\nERROR [CompactionExecutor:4] 2026-11-22 21:10:12,000 CassandraDaemon.java:199 - Exception in thread\n"]}
+   append: "ERROR [CompactionExecutor:4] 2026-11-22 11:13:37,000 CassandraDaemon.java:199 - Exception in thread\n"}
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: pass, note: another node is down,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\nINFO  [GossipTasks:1] 2026-11-22 22:10:12,000 Gossiper.java:962 - InetAddress /10.0.0.20 is now DOWN\n"]}
+   append: "INFO  [GossipTasks:1] 2026-11-22 12:13:37,000 Gossiper.java:962 - InetAddress /10.0.0.20 is now DOWN\n"}
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: unknown}
 
-- {check: cassandra.disk, host: k1, item: underlay.filesystems, expect: fail, replace: ["20511312  5345678  14100642      28%", "20511312 19485746   1025566      95%"]}
+- {check: cassandra.disk, host: k1, item: underlay.filesystems, expect: fail, regex: ['\d{8} .*%(?= /var/lib)', "20511312 19485746   1025566      95%"]}
 - {check: cassandra.disk, host: k1, item: underlay.filesystems, expect: unknown}
 
 - {check: api.process, host: a1, item: agent.processes, expect: fail, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
@@ -482,11 +485,11 @@
 - {check: api.process, host: a1, item: agent.processes, expect: fail, note: it ended itself, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
    says: "its log says (33 s ago): Backend connection is lost after being disconnected for 30000 milliseconds: shutting down",
    and: [{host: a1, item: api.http, text: "", output: {exit_code: 0, stderr: "connect: Connection refused\n"}},
-         {host: a1, item: api.log, replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026.11.22 22:10:09.000 ERROR [nsdb-1] nsdb Backend connection is lost after being disconnected for 30000 milliseconds: shutting down\n2026.11.22 22:10:18.000 ERROR [shutdownHook1] vxgw Failed to shutdown executor\njava.lang.IllegalStateException: instance must be started before calling this method\n"]}]}
+         {host: a1, item: api.log, append: "2026.11.22 12:13:34.000 ERROR [nsdb-1] nsdb Backend connection is lost after being disconnected for 30000 milliseconds: shutting down\n2026.11.22 12:13:43.000 ERROR [shutdownHook1] vxgw Failed to shutdown executor\njava.lang.IllegalStateException: instance must be started before calling this method\n"}]}
 - {check: api.process, host: a1, item: agent.processes, expect: fail, note: it ended itself after many errors, says: "its log says (25 s ago): Connection timed out",
    replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
    and: [{host: a1, item: api.http, text: "", output: {exit_code: 0, stderr: "connect: Connection refused\n"}},
-         {host: a1, item: api.log, replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026.11.22 22:10:17.000 ERROR [Curator-Framework-0] ConnectionState Connection timed out for connection string (127.0.0.1:2181) and timeout (15000) / elapsed (39892)\n2026.11.22 22:10:18.000 WARN [shutdownHook1] minion Failed to stop minion containers\njava.lang.IllegalStateException: instance must be started before calling this method\n"]}]}
+         {host: a1, item: api.log, append: "2026.11.22 12:13:42.000 ERROR [Curator-Framework-0] ConnectionState Connection timed out for connection string (127.0.0.1:2181) and timeout (15000) / elapsed (39892)\n2026.11.22 12:13:43.000 WARN [shutdownHook1] minion Failed to stop minion containers\njava.lang.IllegalStateException: instance must be started before calling this method\n"}]}
 - {check: api.process, host: a1, item: agent.processes, expect: pass, note: something answers, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"]}
 - {check: api.process, host: a1, item: agent.processes, expect: unknown}
 
@@ -509,15 +512,15 @@
 - {check: api.http, host: a1, item: api.http, expect: unknown}
 
 - {check: api.log.errors, host: a1, item: api.log, expect: warn, says: Backend session has expired,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026.11.22 22:10:12.000 ERROR [main] o.m.c.ClusterNode Backend session has expired: shutting down\n"]}
+   append: "2026.11.22 12:13:37.000 ERROR [main] o.m.c.ClusterNode Backend session has expired: shutting down\n"}
 - {check: api.log.errors, host: a1, item: api.log, expect: pass, note: what was is over,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026.11.22 21:10:12.000 ERROR [main] o.m.c.ClusterNode Backend session has expired: shutting down\n"]}
+   append: "2026.11.22 11:13:37.000 ERROR [main] o.m.c.ClusterNode Backend session has expired: shutting down\n"}
 - {check: api.log.errors, host: a1, item: api.log, expect: pass, note: of no known kind,
-   replace: ["from 2026-11-12 20:10:42\n", "from 2026-11-12 20:10:42\n2026.11.22 22:10:12.000 ERROR [qtp-12] o.m.c.r.ResourceUris no such port\n"]}
+   append: "2026.11.22 12:13:37.000 ERROR [qtp-12] o.m.c.r.ResourceUris no such port\n"}
 - {check: api.log.errors, host: a1, item: api.log, expect: unknown}
 
 - {check: topology.router.state, host: a1, item: topology.routers, at: "", expect: fail, replace: ["Router state up asn", "Router state down asn"]}
-- {check: topology.router.state, host: a1, item: topology.routers, at: "", expect: unknown}
+- {check: topology.router.state, host: a1, item: [topology.routers, topology.rest], at: "", expect: unknown}
 
 - {check: topology.port.admin, host: a1, item: topology.routers, at: g1, expect: fail, replace: ["state up plugged yes", "state down plugged yes"]}
 - {check: topology.port.admin, host: a1, item: [topology.routers, topology.rest], at: "", expect: unknown}
@@ -525,22 +528,22 @@
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, text: "", output: {exit_code: 0}, expect: fail}
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, expect: unknown}
 
-- {check: bgp.process, host: g1, item: bgp.namespaces, expect: fail, replace: ["2001 /usr/lib/quagga/bgpd --vty_port 2606 --config_file /etc/midolman/quagga/bgpd.conf\n", ""]}
+- {check: bgp.process, host: g1, item: bgp.namespaces, expect: fail, regex: ['.*/quagga/bgpd .*\n', ""]}
 - {check: bgp.process, host: g1, item: bgp.namespaces, expect: unknown}
 
-- {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp14, replace: ["bgp14@if4: <BROADCAST,MULTICAST,UP,LOWER_UP>", "bgp14@if4: <BROADCAST,MULTICAST>"]}
+- {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp-14f2c21_m, replace: ["_m@if42: <BROADCAST,MULTICAST,UP,LOWER_UP>", "_m@if42: <BROADCAST,MULTICAST>"]}
 - {check: bgp.ns.link, host: g1, item: bgp.links, expect: unknown}
 
-- {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: fail, replace: ["lladdr 02:cc:cc:00:00:01 PERMANENT", " FAILED"]}
-- {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: pass, note: stale, replace: ["PERMANENT", "STALE"]}
+- {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: fail, replace: ["lladdr 02:cc:cc:00:00:01 REACHABLE", " FAILED"]}
+- {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: pass, note: stale, replace: ["REACHABLE", "STALE"]}
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: unknown}
 
 - {check: bgp.config, host: a1, item: topology.routers, at: g1, expect: fail, says: "64599", replace: ["asn 64513", "asn 64599"]}
-- {check: bgp.config, host: g1, item: bgp.sessions, expect: fail, says: "203.0.113.1", replace: ["Established, up for 01:55:33", "Idle"]}
+- {check: bgp.config, host: g1, item: bgp.sessions, expect: fail, says: "203.0.113.1", replace: ["Established, up for 01:55:33", "Idle"], and: [{host: g1, item: bgp.sessions, replace: [reset never, "reset 01:55:40,  Notification sent (OPEN Message Error/Bad Peer AS)"]}]}
 - {check: bgp.config, host: g1, item: bgp.sessions, expect: pass, note: down for another reason, replace: ["Established, up for 01:55:33", "Idle"],
-   and: [{host: g1, item: bgp.sessions, replace: ["OPEN Message Error/Bad Peer AS", "Hold Timer Expired"]}]}
+   and: [{host: g1, item: bgp.sessions, replace: ["Last reset never", "Last reset 01:55:40,  Notification sent (Hold Timer Expired)"]}]}
 - {check: bgp.config, host: a1, item: topology.rest, at: g1, expect: fail, says: "203.0.113.1", note: the database has another number for the peer,
-   replace: ["asNumber\": 64512", "asNumber\": 64999"]}
+   replace: ['asNumber":64512', 'asNumber":64999']}
 - {check: bgp.config, host: g1, item: bgp.config, expect: unknown}
 
 - {check: bgp.session, host: g1, item: bgp.summary, expect: fail, says: active, replace: ["01:55:33        2", "never    Active"]}
@@ -566,7 +569,7 @@
 - {check: bgp.redundancy, host: [g1, g2], item: bgp.summary, at: "", expect: fail, replace: ["01:55:33        2", "never    Active"]}
 - {check: bgp.redundancy, host: [g1, g2], item: bgp.summary, at: "", expect: unknown}
 
-- {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, replace: ["7: tap11f2c21f-6b:", "7: tap99f2c21f-6b:"]}
+- {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"]}
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: fail, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <BROADCAST,MULTICAST>"]}
@@ -577,28 +580,28 @@
 - {check: vm.tap.datapath, host: c1, item: overlay.datapath, expect: unknown}
 
 - {check: underlay.access.selinux, host: g1, item: underlay.security, expect: fail, says: bgpd name_bind,
-   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795352042.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=0\n"]}
+   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795316247.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=0\n"]}
 - {check: underlay.access.selinux, host: g1, item: underlay.security, expect: warn, says: permissive,
-   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n0\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795352042.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=1\n"]}
+   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n0\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795316247.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=1\n"]}
 - {check: underlay.access.selinux, host: g1, item: underlay.security, expect: pass, note: another program,
-   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795352042.123:456): avc:  denied  { getattr } for  pid=1440 comm=\"logrotate\" scontext=system_u:system_r:logrotate_t:s0 tcontext=system_u:object_r:var_t:s0 tclass=file permissive=0\n"]}
+   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795316247.123:456): avc:  denied  { getattr } for  pid=1440 comm=\"logrotate\" scontext=system_u:system_r:logrotate_t:s0 tcontext=system_u:object_r:var_t:s0 tclass=file permissive=0\n"]}
 - {check: underlay.access.selinux, host: g1, item: underlay.security, expect: pass, note: yesterday,
-   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795252042.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=0\n"]}
+   replace: ["### selinux\n0\n### apparmor\nY\nlibvirt-2f1e (enforce)\n### audit\n", "### selinux\n1\n### apparmor\nN\n### audit\ntype=AVC msg=audit(1795216247.123:456): avc:  denied  { name_bind } for  pid=1440 comm=\"bgpd\" src=179 scontext=system_u:system_r:zebra_t:s0 tcontext=system_u:object_r:bgp_port_t:s0 tclass=tcp_socket permissive=0\n"]}
 - {check: underlay.access.selinux, host: g1, item: underlay.security, expect: unknown}
 
 - {check: underlay.access.apparmor, host: c1, item: underlay.kernel_log, expect: fail, says: qemu-system-x86 open,
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[863000.000000] audit: type=1400 audit(1795352042.123:99): apparmor=\"DENIED\" operation=\"open\" profile=\"libvirt-2f1e\" name=\"/dev/net/tun\" pid=9 comm=\"qemu-system-x86\" requested_mask=\"rw\" denied_mask=\"rw\"\n"]}
+   append: "[863000.000000] audit: type=1400 audit(1795316247.123:99): apparmor=\"DENIED\" operation=\"open\" profile=\"libvirt-2f1e\" name=\"/dev/net/tun\" pid=9 comm=\"qemu-system-x86\" requested_mask=\"rw\" denied_mask=\"rw\"\n"}
 - {check: underlay.access.apparmor, host: c1, item: underlay.kernel_log, expect: warn, says: complain mode,
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[863000.000000] audit: type=1400 audit(1795352042.123:99): apparmor=\"ALLOWED\" operation=\"open\" profile=\"libvirt-2f1e\" name=\"/dev/net/tun\" pid=9 comm=\"qemu-system-x86\" requested_mask=\"rw\" denied_mask=\"rw\"\n"]}
+   append: "[863000.000000] audit: type=1400 audit(1795316247.123:99): apparmor=\"ALLOWED\" operation=\"open\" profile=\"libvirt-2f1e\" name=\"/dev/net/tun\" pid=9 comm=\"qemu-system-x86\" requested_mask=\"rw\" denied_mask=\"rw\"\n"}
 - {check: underlay.access.apparmor, host: c1, item: underlay.kernel_log, expect: unknown, note: the log cannot be read}
 - {check: underlay.access.apparmor, host: c1, item: underlay.security, expect: unknown}
 
-- {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: fail, says: 50 flows, replace: ["max_flow_count=20000", "max_flow_count=50"]}
-- {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: warn, replace: ["max_flow_count=20000", "max_flow_count=60"]}
+- {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: fail, says: 50 flows, replace: ['max_flow_count"=20000', 'max_flow_count"=50']}
+- {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: warn, replace: ['max_flow_count"=20000', 'max_flow_count"=60']}
 - {check: overlay.datapath.flows, host: c1, item: overlay.datapath, expect: unknown}
 
-- {check: overlay.tunnel.udp_port, host: c1, item: agent.settings, expect: fail, says: "4790", replace: ["overlay_udp_port=6677", "overlay_udp_port=4790"]}
-- {check: overlay.tunnel.udp_port, host: c1, item: agent.settings, expect: fail, says: hardware, replace: ["vtep_udp_port=4789", "vtep_udp_port=6677"]}
+- {check: overlay.tunnel.udp_port, host: c1, item: agent.settings, expect: fail, says: "4790", replace: ['overlay_udp_port"=6677', 'overlay_udp_port"=4790']}
+- {check: overlay.tunnel.udp_port, host: c1, item: agent.settings, expect: fail, says: hardware, replace: ['vtep_udp_port"=4789', 'vtep_udp_port"=6677']}
 - {check: overlay.tunnel.udp_port, host: c1, item: agent.settings, expect: unknown}
 
 - {check: api.auth, host: a1, item: topology.rest, expect: fail, says: "401", text: "### login\nHTTP/1.1 401 Unauthorized\n"}
@@ -616,17 +619,17 @@
    text: "### login\nHTTP/1.1 200 OK\n### /hosts\nHTTP/1.1 401 Unauthorized\nContent-Type: application/vnd.org.midonet.Error-v1+json;charset=utf-8\n\n{\"code\":401}\n"}
 - {check: api.auth, host: a1, item: api.http, expect: unknown}
 
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", replace: ["yes mac 02:bb:bb:00:00:00 address 203.0.113.14", "no mac 02:bb:bb:00:00:00 address 203.0.113.14"]}
+- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}
 - {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: fail, note: bound nowhere, says: "unbound uplink ports: 203.0.113.14 (namespace bgp-14f2c21)",
-   replace: ["yes mac 02:bb:bb:00:00:00 address 203.0.113.14", "no mac 02:bb:bb:00:00:00 address 203.0.113.14"],
+   replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"],
    and: [{host: a1, item: overlay.bindings, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""]}]}
 - {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: info, note: a gateway for which there is no port, replace: ["port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5999"],
    and: [{host: a1, item: overlay.bindings, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14 interface eth2 port 14f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""]}]}
 - {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: pass, note: another port of the router leads nowhere, replace: ["### ports\n", "### ports\nport 99f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000 device 5a7d6f1e-33c2-4d0e-90a2-17d1e0000001 state up plugged no mac 02:bb:bb:00:00:09 address 203.0.113.99 net 203.0.113.0/24 vni 0 vxlan-off-ramp false\n"]}
 - {check: bgp.uplink.plugged, host: a1, item: overlay.hosts, at: g1, expect: skipped, says: not alive, replace: ["name g1 alive true", "name g1 alive false"],
-   and: [{host: a1, item: topology.routers, replace: ["yes mac 02:bb:bb:00:00:00 address 203.0.113.14", "no mac 02:bb:bb:00:00:00 address 203.0.113.14"]}]}
-- {check: bgp.uplink.plugged, host: a1, item: topology.routers, at: g1, expect: unknown, says: API}
-- {check: bgp.uplink.plugged, host: a1, item: overlay.hosts, at: g1, expect: unknown, and: [{host: a1, item: topology.routers, replace: ["yes mac 02:bb:bb:00:00:00 address 203.0.113.14", "no mac 02:bb:bb:00:00:00 address 203.0.113.14"]}]}
+   and: [{host: a1, item: topology.routers, replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}]}
+- {check: bgp.uplink.plugged, host: a1, item: [topology.routers, topology.rest], at: g1, expect: unknown, says: API}
+- {check: bgp.uplink.plugged, host: a1, item: [overlay.hosts, topology.rest], at: g1, expect: unknown, and: [{host: a1, item: topology.routers, replace: ["yes mac ac:ca:ba:00:03:00 address 203.0.113.14", "no mac ac:ca:ba:00:03:00 address 203.0.113.14"]}]}
 
 - {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: "c1 (in tz2) shares virtual networks but no tunnel zone with c2, c3", replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"],
    and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
@@ -637,16 +640,16 @@
 - {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: pass, note: in both zones, replace: ["### members\n", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members\nzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 address 172.16.0.11\n"]}
 - {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: pass, note: their machines have nothing in common, replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"],
    and: [{host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]},
-         {host: a1, item: topology.rest, replace: ["11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\", \"deviceId\": \"6b1d", "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\", \"deviceId\": \"7b1d"]}]}
+         {host: a1, item: topology.rest, regex: ['(tap11f2c21f-6b[^}]*"deviceId":")6b1d', '\g<1>7b1d']}]}
 - {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: unknown, note: nobody tells whose machines are where, says: topology.rest,
    and: [{host: a1, item: overlay.tunnel_zones, replace: ["zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11", "zone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11"]},
          {host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
 - {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: pass, note: there is only one zone}
-- {check: overlay.zone.shared, host: a1, item: overlay.tunnel_zones, at: c1, expect: unknown, says: API}
+- {check: overlay.zone.shared, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
 
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is bound to c2", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"]}
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is not bound", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""],
-   and: [{host: a1, item: topology.rest, replace: ["\"hostId\": \"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11\", \"interfaceName\": \"tap11f2c21f-6b\"", "\"hostId\": null, \"interfaceName\": null"]}]}
+   and: [{host: a1, item: topology.rest, replace: ['"hostId":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","interfaceName":"tap11f2c21f-6b"', '"hostId":null,"interfaceName":null']}]}
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: skipped, note: nobody is attached here, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: skipped, note: the machine is on its way, replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"],
@@ -655,37 +658,37 @@
 - {check: topology.port.bound, host: c1, item: underlay.ip_link, expect: unknown}
 - {check: topology.port.bound, host: a1, item: [overlay.bindings, topology.rest], at: "", expect: unknown, says: API}
 
-- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: missed 999, replace: ["18000    0       0  ", "18000    0       999"]}
-- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: warn, replace: ["18000    0       0  ", "18000    0       140"]}
-- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: pass, note: what nobody wants, replace: ["18000    0       0  ", "18000    0       90 "]}
+- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: missed 999, regex: [" 18000 +0 +0 ", " 18000 0 999 "]}
+- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: warn, regex: [" 18000 +0 +0 ", " 18000 0 140 "]}
+- {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, expect: pass, note: what nobody wants, regex: [" 18000 +0 +0 ", " 18000 0 90 "]}
 - {check: underlay.link.drops, host: c1, item: underlay.ip_link, round: 2, text: "", expect: skipped, says: second sample}
 - {check: underlay.link.drops, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: fail, says: "killed qemu-system-x86 15 min ago",
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[863100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"]}
+   append: "[863100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: warn, note: another program, says: "killed mysqld 15 min ago for lack of memory",
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[863100.000000] Out of memory: Kill process 4321 (mysqld) score 901 or sacrifice child\n"]}
+   append: "[863100.000000] Out of memory: Kill process 4321 (mysqld) score 901 or sacrifice child\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: warn, says: the card of eth1 stopped sending,
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[863100.000000] NETDEV WATCHDOG: eth1 (ixgbe): transmit queue 3 timed out\n"]}
+   append: "[863100.000000] NETDEV WATCHDOG: eth1 (ixgbe): transmit queue 3 timed out\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: pass, note: days ago,
-   replace: ["864000.12 6900000.00\n", "864000.12 6900000.00\n[263100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"]}
+   append: "[263100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: unknown}
 
-- {check: underlay.name.resolves, host: c1, item: underlay.names, expect: fail, says: zk.example.org, replace: ["10.0.0.16       zk.example.org\n", ""]}
-- {check: underlay.name.resolves, host: c1, item: underlay.names, expect: warn, says: own name, replace: ["10.0.0.11       c1\n", ""]}
+- {check: underlay.name.resolves, host: c1, item: underlay.names, expect: fail, says: zk.example.org, append: "### zk.example.org\n"}
+- {check: underlay.name.resolves, host: c1, item: underlay.names, expect: warn, says: own name, replace: ["172.16.0.11     c1\n", ""]}
 - {check: underlay.name.resolves, host: c1, item: underlay.names, expect: unknown}
 
-- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: fail, says: none of the 1, replace: ["^* 10.0.0.1                      3   6   377    35   +123us[ +123us] +/-   12ms", "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
+- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: fail, says: none of the 1, regex: ['(?s)^\^\*.*41ms', "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: warn, says: fewer than 4, replace: ["3   6   377", "3   6   301"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: pass, note: one is lost, replace: ["3   6   377", "3   6   367"]}
-- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: skipped, note: timesyncd, text: "### chronyc\n### ntpq\n### timedatectl\n      Local time: Sun 2026-11-22 22:10:42 JST\n  Universal time: Sun 2026-11-22 13:10:42 UTC\n        RTC time: Sun 2026-11-22 13:10:42\n       Time zone: Asia/Tokyo (JST, +0900)\n Network time on: yes\nNTP synchronized: yes\n RTC in local TZ: no\n"}
+- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: skipped, note: timesyncd, text: "### chronyc\n### ntpq\n### timedatectl\n      Local time: Sun 2026-11-22 12:14:07 JST\n  Universal time: Sun 2026-11-22 03:14:07 UTC\n        RTC time: Sun 2026-11-22 03:14:07\n       Time zone: Asia/Tokyo (JST, +0900)\n Network time on: yes\nNTP synchronized: yes\n RTC in local TZ: no\n"}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: unknown}
 
-- {check: bgp.listen, host: g1, item: underlay.sockets, expect: fail, says: "179", replace: ["tcp LISTEN 0 3 *:179 *:* users:((\"bgpd\",pid=2001,fd=9))\n", ""]}
+- {check: bgp.listen, host: g1, item: underlay.sockets, expect: fail, says: "179", regex: ['.*:179 .*\n', ""]}
 - {check: bgp.listen, host: g1, item: underlay.sockets, expect: unknown}
-- {check: bgp.listen, host: g1, item: bgp.namespaces, expect: skipped, replace: ["2001 /usr/lib/quagga/bgpd --vty_port 2606 --config_file /etc/midolman/quagga/bgpd.conf\n", ""]}
+- {check: bgp.listen, host: g1, item: bgp.namespaces, expect: skipped, regex: ['.*/quagga/bgpd .*\n', ""]}
 
-- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: fail, says: "lost 9 times", replace: ["established 2; dropped 1", "established 10; dropped 9"]}
+- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: fail, says: "lost 9 times", replace: ["established 1; dropped 0", "established 10; dropped 9"]}
 - {check: bgp.session.stable, host: g1, item: bgp.summary, expect: warn, says: 5 min old, replace: ["01:55:33        2", "00:05:00        2"]}
 - {check: bgp.session.stable, host: g1, item: bgp.summary, expect: skipped, replace: ["01:55:33        2", "01:55:33        Active"]}
 - {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: unknown}
@@ -695,7 +698,7 @@
 - {check: bgp.routes.default, host: g1, item: bgp.summary, expect: skipped, replace: ["01:55:33        2", "01:55:33        Active"]}
 - {check: bgp.routes.default, host: g1, item: bgp.routes, expect: unknown}
 
-- {check: underlay.port.conflict, host: c1, item: underlay.sockets, expect: fail, says: "6677 (java)", replace: ["*:6677 *:*", "*:6677 *:* users:((\"java\",pid=99,fd=5))"]}
+- {check: underlay.port.conflict, host: c1, item: underlay.sockets, expect: fail, says: "6677 (java)", regex: ['\*:6677 .*', '*:6677 *:* users:(("java",pid=99,fd=5))']}
 - {check: underlay.port.conflict, host: c1, item: underlay.sockets, expect: unknown}
 
 - {check: underlay.conflict.ovs_vswitchd, host: c1, item: overlay.datapath, expect: fail, says: "attached to brq3f", replace: ["'tap11f2c21f-6b'", "'tap99f2c21f-6b'"],
@@ -710,62 +713,98 @@
 
 # c1 has 172.16.0.11, c2 172.16.0.12.
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: c2 received none of 300 tunnel packets, note: what was seen before is all there is,
-   replace: ["172.16.0.11 from 2 600 600000 400 1400 0 10019000", "172.16.0.11 from 2 300 300000 200 1400 0 10009000"]}
-- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, note: its flows ended and none were made, replace: ["172.16.0.11 from 2 600 600000 400 1400 0 10019000\n", ""]}
-- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: and nothing is sent any more, says: expired, replace: ["172.16.0.11 from 2 600 600000 400 1400 0 10019000\n", ""],
-   and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 2 600 600000 400 1400 0 10019000", "172.16.0.12 to 2 600 600000 400 1400 0 10012000"]}]}
+   replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"]}
+- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, note: its flows ended and none were made, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""]}
+- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: and nothing is sent any more, says: expired, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""],
+   and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000 600 1400 0 864019600", "172.16.0.12 to 1 600 840000 600 1400 0 864012600"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: in a record of two runs, says: at another time,
-   replace: ["172.16.0.11 from 2 600 600000 400 1400 0 10019000", "172.16.0.11 from 2 300 300000 200 1400 0 10009000"],
-   and: [{host: c2, item: underlay.clock, text: "1795353942 +0900 JST\n", output: {started: "2026-11-22T13:25:42Z"}}]}
+   replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
+   and: [{host: c2, item: underlay.clock, text: "1795318147 +0900 JST\n", output: {started: "2026-11-22T03:29:07Z"}}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: skipped, note: too few were sent,
-   replace: ["172.16.0.11 from 2 600 600000 400 1400 0 10019000", "172.16.0.11 from 2 300 300000 200 1400 0 10009000"],
-   and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 2 600 600000", "172.16.0.12 to 2 302 302000"]}]}
+   replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
+   and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000", "172.16.0.12 to 1 302 422800"]}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
-- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: fail, says: received only small ones, round: 2, replace: ["172.16.0.11 from 2 600 600000 400 1400", "172.16.0.11 from 1 400 40000 0 100"]}
+- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: fail, says: received only small ones, round: 2, replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 400 40000 0 100"]}
 - {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
-- {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: which drops them, replace: ["172.16.0.11 from 2 600 600000 400 1400 0", "172.16.0.11 from 2 600 600000 400 1400 300"]}
+- {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: which drops them, replace: ["172.16.0.11 from 1 600 840000 600 1400 0", "172.16.0.11 from 1 600 840000 600 1400 300"]}
 - {check: overlay.tunnel.destination, host: c1, item: overlay.datapath, name: 172.16.9.9, expect: fail, says: not in any tunnel zone, replace: ["172.16.0.12 to", "172.16.9.9 to"]}
 - {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
 - {check: overlay.tunnel.tested, host: c1, item: overlay.datapath, at: "", expect: info, says: the others carried no traffic, replace: ["172.16.0.12 to", "172.16.0.12 from"], and: [{host: c2, item: overlay.datapath, replace: ["172.16.0.11 to", "172.16.0.11 from"]}]}
 - {check: overlay.tunnel.tested, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, and: [{host: a1, item: topology.rest}]}
 
-- {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: fail, says: to port 9, replace: ["at 1002000\n", "at 1002000\nport 9 gone 900\n"],
-   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 1001000\n", "at 1001000\nport 9 gone 100\n"]}]}
-- {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 1002000\n", "at 1002000\nport 9 gone 900\n"]}
+- {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: fail, says: to port 9, replace: ["at 86402000\n", "at 86402000\nport 9 gone 900\n"],
+   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 9 gone 100\n"]}]}
+- {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 86402000\n", "at 86402000\nport 9 gone 900\n"]}
 - {check: overlay.flow.output_port, host: c1, item: overlay.datapath, expect: unknown, says: 1300000 flows, replace: [50 of 50, 0 of 1300000]}
-- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: info, says: from tap, replace: ["at 1002000\n", "at 1002000\nport 4 drops 900\n"],
-   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 1001000\n", "at 1001000\nport 4 drops 100\n"]}]}
-- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 1002000\n", "at 1002000\nport 4 drops 900\n"]}
+- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: info, says: from tap, replace: ["at 86402000\n", "at 86402000\nport 5 drops 900\n"],
+   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 5 drops 100\n"]}]}
+- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 86402000\n", "at 86402000\nport 5 drops 900\n"]}
 - {check: overlay.flow.drops, host: c1, item: overlay.datapath, expect: unknown, says: 1300000 flows, replace: [50 of 50, 0 of 1300000]}
 
-- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "has MAC address fa:16:3e:00:00:99 in Neutron", replace: ['":"fa:16:3e:00:00:c1', '":"fa:16:3e:00:00:99']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: is bound to c2 in Neutron but to c1, replace: ['":"c1"', '":"c2.example.org"']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but none in MidoNet", replace: ['"port_id": ', '"unused": ']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: exists in Neutron but not in MidoNet, replace: ['"security_group_rules": ', '"unused": ']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: network b exists in MidoNet but not in Neutron, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: of another driver, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan"}']}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: no administrator, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [{host: a1, item: topology.neutron, replace: ['"binding:host_id":"c1",', '']}, {host: a1, item: topology.neutron, replace: ['"binding:host_id":"c2",', '']}]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: deleted meanwhile, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [{host: a1, item: topology.neutron, replace: ["changing\n", "changing\nb\n"]}]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, says: no network in common, replace: ["### networks\n[{\"id\":\"", "### networks\n[{\"id\":\"x"]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, note: a list that was cut, replace: ["]}]\n### security_groups", "\n### security_groups"]}
+# Neutron's lists have no spaces and MidoNet's copies do, so that a case can change either.
+- &neutron
+  check: topology.sync
+  host: a1
+  item: topology.neutron
+  round: 2
+  at: ""
+  expect: pass
+  text: |
+    ### networks
+    [{"id":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001","provider:network_type":"midonet"}]
+    ### ports
+    [{"id":"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","binding:host_id":"c1","mac_address":"fa:16:3e:00:00:c1","network_id":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001","device_owner":"compute:nova","security_groups":["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"]},{"id":"12f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","binding:host_id":"c2","mac_address":"fa:16:3e:00:00:c2","network_id":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001","device_owner":"compute:nova","security_groups":["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"]}]
+    ### security_groups
+    [{"id":"a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001","security_group_rules":[{"id":"ssh","security_group_id":"a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"}]}]
+    ### floating_ips
+    [{"id":"fip","floating_ip_address":"198.51.100.7","port_id":"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"}]
+    ### security_group_rules
+    [{"id":"ssh","security_group_id":"a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"}]
+    ### /neutron/networks
+    HTTP/1.1 200 OK
 
-- {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: fail, says: "missing chains: 11f2c21f", replace: ["{\"id\": \"11f2c21f-6b3a-1f5e-8a1b-1c2d3e4f5000\", \"name\": \"OS_PORT\"}, ", ""]}
+    [{"id": "6b1d2c3e-44d3-4e1f-91b3-28e2f0000001", "provider:network_type": "midonet"}]
+    ### /neutron/ports
+    HTTP/1.1 200 OK
+
+    [{"id": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "binding:host_id": "c1", "mac_address": "fa:16:3e:00:00:c1", "network_id": "6b1d2c3e-44d3-4e1f-91b3-28e2f0000001", "device_owner": "compute:nova", "security_groups": ["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"]}, {"id": "12f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "binding:host_id": "c2", "mac_address": "fa:16:3e:00:00:c2", "network_id": "6b1d2c3e-44d3-4e1f-91b3-28e2f0000001", "device_owner": "compute:nova", "security_groups": ["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"]}]
+    ### /neutron/security_groups
+    HTTP/1.1 200 OK
+
+    [{"id": "a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001", "security_group_rules": [{"id": "ssh", "security_group_id": "a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0001"}]}]
+    ### /neutron/floating_ips
+    HTTP/1.1 200 OK
+
+    [{"id": "fip", "floating_ip_address": "198.51.100.7", "port_id": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"}]
+    ### changing
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "has MAC address fa:16:3e:00:00:99 in Neutron", replace: ['":"fa:16:3e:00:00:c1', '":"fa:16:3e:00:00:99'], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: is bound to c2 in Neutron but to c1, replace: ['":"c1"', '":"c2.example.org"'], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but none in MidoNet", replace: ['"port_id": ', '"unused": '], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: exists in Neutron but not in MidoNet, replace: ['"security_group_rules": ', '"unused": '], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: network b exists in MidoNet but not in Neutron, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: of another driver, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan"}'], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: no administrator, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron, {host: a1, item: topology.neutron, replace: ['"binding:host_id":"c1",', '']}, {host: a1, item: topology.neutron, replace: ['"binding:host_id":"c2",', '']}]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: deleted meanwhile, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron, {host: a1, item: topology.neutron, replace: ["changing\n", "changing\nb\n"]}]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, says: no network in common, replace: ["### networks\n[{\"id\":\"", "### networks\n[{\"id\":\"x"], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, note: a list that was cut, replace: ["]}]\n### security_groups", "\n### security_groups"], and: [*neutron]}
+
+- {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: fail, says: "missing chains: 11f2c21f", regex: ['\{"id":"11f2c21f-6b3a-1f5e[^}]*\},', ""]}
 - {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: unknown}
 
-- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: fail, says: "an MTU of 1500", replace: ["\"interfaceMTU\": 0", "\"interfaceMTU\": 1500"], and: [{host: c1, item: agent.packages, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}]}
-- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: pass, note: the agent tells no more than it has room for, replace: ["\"interfaceMTU\": 0", "\"interfaceMTU\": 1500"]}
-- {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: fail, note: an agent that does not look at its interface, says: "1450; tunnels over eth1, with MTU 1400", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}]}
-- {check: overlay.mtu.dhcp, host: c1, item: agent.packages, expect: pass, note: in the older generation, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}
-- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: unknown, and: [{host: c1, item: agent.packages, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}]}
+- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: fail, says: "an MTU of 1500", replace: ['"interfaceMTU":null', '"interfaceMTU": 1500'], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
+- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: pass, note: the agent tells no more than it has room for, replace: ['"interfaceMTU":null', '"interfaceMTU": 1500']}
+- {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: fail, note: an agent that does not look at its interface, says: "1450; tunnels over eth1, with MTU 1400", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
+- {check: overlay.mtu.dhcp, host: c1, item: agent.packages, expect: pass, note: in the older generation, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}
+- {check: overlay.mtu.dhcp, host: a1, item: topology.subnets, at: c1, expect: unknown, and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
 - {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: unknown}
-- {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: pass, note: the subnet has less than the agent, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}, {host: a1, item: topology.subnets, replace: ["\"interfaceMTU\": 0", "\"interfaceMTU\": 1350"]}]}
-- {check: overlay.mtu.dhcp, host: c1, item: agent.settings, expect: unknown, note: what the agent works out is not known, and: [{host: c1, item: agent.packages, replace: ["midolman 2:5.2.2-1", "midolman 2:2015.06.1-1"]}]}
+- {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: pass, note: the subnet has less than the agent, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}, {host: a1, item: topology.subnets, replace: ['"interfaceMTU":null', '"interfaceMTU": 1350']}]}
+- {check: overlay.mtu.dhcp, host: c1, item: agent.settings, expect: unknown, note: what the agent works out is not known, and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
 
-- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learnt a default route", replace: ["\"dstNetworkAddr\": \"0.0.0.0\", \"dstNetworkLength\": 0", "\"dstNetworkAddr\": \"198.18.0.0\", \"dstNetworkLength\": 15"]}
-- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ["\"dstNetworkAddr\": \"0.0.0.0\", \"dstNetworkLength\": 0", "\"dstNetworkAddr\": \"198.18.0.0\", \"dstNetworkLength\": 15"],
+- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learnt a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
+- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15'],
    and: [{host: g1, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}, {host: g2, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}]}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: unknown}
 
@@ -774,63 +813,85 @@
 - {check: underlay.link.speed, host: c1, item: underlay.link_settings, expect: warn, says: "half duplex", replace: ["Full", "Half"]}
 - {check: underlay.link.speed, host: c1, item: underlay.link_settings, expect: unknown}
 
-- {check: underlay.link.flaps, host: c1, item: underlay.activity, round: 2, expect: fail, says: "6 carrier", replace: ["changes:2", "changes:8"]}
-- {check: underlay.link.flaps, host: c1, item: underlay.activity, round: 2, expect: warn, says: "eth1", replace: ["changes:2", "changes:4"]}
+- {check: underlay.link.flaps, host: c1, item: underlay.activity, round: 2, expect: fail, says: "6 carrier", replace: ["eth1/carrier_changes:2", "eth1/carrier_changes:8"]}
+- {check: underlay.link.flaps, host: c1, item: underlay.activity, round: 2, expect: warn, says: "eth1", replace: ["eth1/carrier_changes:2", "eth1/carrier_changes:4"]}
 - {check: underlay.link.flaps, host: c1, item: underlay.activity, expect: unknown}
 
-- {check: underlay.link.bond, host: c1, item: underlay.resources, expect: warn, says: "without ens1f1", replace: ["ens1f1\nMII Status: up", "ens1f1\nMII Status: down"]}
+- &bond
+  check: underlay.link.bond
+  host: c1
+  item: underlay.resources
+  expect: pass
+  append: |
+    ### bond bond0
+    Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
+    Bonding Mode: IEEE 802.3ad Dynamic link aggregation
+    MII Status: up
+    Active Aggregator Info:
+      Aggregator ID: 1
+      Partner Mac Address: 00:23:04:ee:be:01
+    Slave Interface: ens1f0
+    MII Status: up
+    Aggregator ID: 1
+    Slave Interface: ens1f1
+    MII Status: up
+    Aggregator ID: 1
+    details partner lacp pdu:
+        system mac address: 00:23:04:ee:be:01
+- {check: underlay.link.bond, host: c1, item: underlay.resources, expect: warn, says: "without ens1f1", replace: ["ens1f1\nMII Status: up", "ens1f1\nMII Status: down"], and: [*bond]}
 - {check: underlay.link.bond, host: c1, item: underlay.resources, expect: unknown}
 
-- {check: underlay.link.aggregation, host: c1, item: underlay.resources, expect: warn, says: "bundle ens1f1", replace: ["1\ndetails", "2\ndetails"]}
-- {check: underlay.link.aggregation, host: c1, item: underlay.resources, expect: info, says: "round-robin", replace: ["IEEE 802.3ad Dynamic link aggregation", "load balancing (round-robin)"]}
+- {<<: *bond, check: underlay.link.aggregation}
+- {check: underlay.link.aggregation, host: c1, item: underlay.resources, expect: warn, says: "bundle ens1f1", replace: ["1\ndetails", "2\ndetails"], and: [*bond]}
+- {check: underlay.link.aggregation, host: c1, item: underlay.resources, expect: info, says: "round-robin", replace: ["IEEE 802.3ad Dynamic link aggregation", "load balancing (round-robin)"], and: [*bond]}
 - {check: underlay.link.aggregation, host: c1, item: underlay.resources, expect: unknown}
 
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: info, says: "/24", replace: ["172.16.0.11/24", "172.16.0.11/16"]}
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: info, says: "/24", replace: ["172.16.0.11/24", "172.16.0.11/28"]}
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: unknown}
 
-- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", replace: ["5000", "9000"]}
-- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: warn, says: "400 packets", replace: ["5000", "5400"]}
-- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", replace: ["5000", "5020"]}
+- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
+- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: warn, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
+- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 20']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, expect: unknown}
 
 - {check: underlay.kernel.conntrack, host: c1, item: underlay.resources, expect: warn, says: "100% full", replace: ["count:900", "count:65530"]}
 - {check: underlay.kernel.conntrack, host: c1, item: underlay.resources, expect: fail, says: "100% full", replace: ["count:900", "count:65530"],
-   and: [{host: c1, item: underlay.kernel_log, replace: ["6900000.00\n", "6900000.00\n[863990.000000] nf_conntrack: table full, dropping packet\n"]}]}
+   and: [{host: c1, item: underlay.kernel_log, append: "[863990.000000] nf_conntrack: table full, dropping packet\n"}]}
 - {check: underlay.kernel.conntrack, host: c1, item: underlay.resources, expect: warn, says: "100% full", replace: ["count:900", "count:65530"],
    and: [{host: c1, item: underlay.kernel_log}]}
 - {check: underlay.kernel.conntrack, host: c1, item: underlay.resources, expect: unknown}
 
-- {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, round: 2, expect: fail, says: "900 times", replace: ["18000 7", "18000 907"]}
-- {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, round: 2, expect: warn, says: "900 times", replace: ["18000 7", "98000 907"]}
+- {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, round: 2, expect: fail, says: "900 times", regex: ["10593497(.* 17 3 0 0 0) 0", '10597187\1 900']}
+- {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, round: 2, expect: warn, says: "900 times", regex: ["10593497(.* 17 3 0 0 0) 0", '10677187\1 900']}
 - {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, expect: unknown}
 
 - {check: underlay.name.unique, host: c1, item: underlay.system, expect: warn, says: "with c2", replace: ["c1", "c2"]}
 - {check: underlay.name.unique, host: c1, item: underlay.system, expect: unknown}
 
 - {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: warn, says: "88 MB", replace: ["9000000", "90000"]}
-- {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: warn, says: "88 MB", replace: ["MemAvailable:    9000000", "MemFree: 50000 kB\n/proc/meminfo:Cached: 40000"]}
+- {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: warn, says: "88 MB", regex: ['(?s)MemFree.*?Cached: +\d+', "MemFree: 50000 kB\n/proc/meminfo:Cached: 40000"]}
 - {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: unknown}
 
-- {check: underlay.resource.cpu, host: c1, item: underlay.activity, round: 2, expect: warn, says: "98%", replace: ["cpu1 200 0 0 1800 0 0 0", "cpu1 100 0 0 920 0 0 980"]}
-- {check: underlay.resource.cpu, host: c1, item: underlay.activity, round: 2, expect: warn, says: "50% of the CPU time (steal)", replace: ["3600 0 0 0 0", "2600 0 0 0 1000"]}
+- {check: underlay.resource.cpu, host: c1, item: underlay.activity, round: 2, expect: warn, says: "98%", replace: ["cpu1 8640150 0 2592050 74304786 345604 0 518410", "cpu1 8640000 0 2592000 74304020 345600 0 519380"]}
+- {check: underlay.resource.cpu, host: c1, item: underlay.activity, round: 2, expect: warn, says: "50% of the CPU time (steal)", replace: ["148609572 691208 0 1036820 0", "148608572 691208 0 1036820 1000"]}
 - {check: underlay.resource.cpu, host: c1, item: underlay.activity, expect: unknown}
 
-- {check: underlay.resource.iowait, host: c1, item: underlay.activity, round: 2, expect: info, says: "50%", replace: ["3600 0", "2600 1000"]}
+- {check: underlay.resource.iowait, host: c1, item: underlay.activity, round: 2, expect: info, says: "50%", replace: ["148609572 691208", "148608572 692200"]}
 - {check: underlay.resource.iowait, host: c1, item: underlay.activity, expect: unknown}
 
-- {check: agent.jvm.memory, host: c1, item: agent.log, expect: fail, says: "Java heap space", replace: ["+0900\n", "+0900\n2026.11.22 22:09:00.123 ERROR [main] Midolman - Unhandled exception\njava.lang.OutOfMemoryError: Java heap space\n"]}
+- {check: agent.jvm.memory, host: c1, item: agent.log, expect: fail, says: "Java heap space", replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] Midolman - Unhandled exception\njava.lang.OutOfMemoryError: Java heap space\n"]}
 - {check: agent.jvm.memory, host: c1, item: agent.log, expect: unknown}
 
 - {check: zookeeper.config.timeout, host: z1, item: zookeeper.conf, expect: warn, says: "4000 ms", replace: ["Timeout=40000", "Timeout=4000"]}
 - {check: zookeeper.config.timeout, host: z1, host_state: not_reached, expect: unknown}
 
-- {check: underlay.link.qdisc, host: c1, item: underlay.ip_link, expect: info, says: netem, replace: [qdisc mq, qdisc netem]}
+- {check: underlay.link.qdisc, host: c1, item: underlay.ip_link, expect: info, says: netem, regex: ['qdisc (?!noqueue)\w+', "qdisc netem"]}
 - {check: underlay.link.qdisc, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.neigh.static, host: c1, item: underlay.ip_neigh, expect: info, text: "172.16.0.12 dev eth1 lladdr 02:00:00:99:99:99 PERMANENT\n"}
 - {check: underlay.neigh.static, host: c1, item: underlay.ip_neigh, expect: unknown}
 
-- {check: underlay.resource.load, host: c1, item: underlay.activity, round: 2, expect: info, replace: ["cpu  400 0 0 3600", "cpu  9400 0 0 1810"],
+- {check: underlay.resource.load, host: c1, item: underlay.activity, round: 2, expect: info, replace: ["17280300 0 5184100 148609572", "17289200 0 5184100 148608010"],
    and: [{host: c1, item: underlay.activity, replace: ["/proc/stat:cpu1", "/proc/stat:cpu1 0 0 0 0\n/proc/stat:cpu2 0 0 0 0\n/proc/stat:cpu3 0 0 0 0\n/proc/stat:cpu4"]}]}
 - {check: underlay.resource.load, host: c1, item: underlay.activity, expect: unknown}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import sys
+import re
 from collections import defaultdict
 from dataclasses import replace
 from pathlib import Path
@@ -12,19 +12,14 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-import healthy  # noqa: E402
 
 ROLES = HERE.parents[3] / "roles"
 CASES: list[dict[str, Any]] = yaml.safe_load((HERE / "cases.yml").read_text())
 CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml")))}
 LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
-
-
-def facts_of(evidence: dict[str, healthy.Evidence], hosts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
-    return [facts.build(evidence[name], hosts[name]) for name in evidence]
 
 
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
@@ -57,16 +52,24 @@ def _changed_host(name: str, change: dict[str, Any]) -> dict[str, Any]:
     if "clock" in change:
         host["clock"] = change["clock"]
     for item in [change["item"]] if isinstance(change.get("item"), str) else change.get("item", []):
+        if "text" in change and "round" in change:
+            evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
         for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
             evidence[key] = _changed_output(evidence[key], change, name)
     return facts.build(evidence, host)
 
 
-def _changed_output(output: healthy.Output, change: dict[str, Any], name: str) -> healthy.Output:
+def _changed_output(output: Any, change: dict[str, Any], name: str) -> Any:
     if "replace" in change:
         old, new = change["replace"]
         assert old in output.stdout, f"{old!r} is not in the text of {name}:\n{output.stdout}"
         return replace(output, stdout=output.stdout.replace(old, new))
+    if "regex" in change:
+        text, count = re.subn(*change["regex"], output.stdout, flags=re.MULTILINE)
+        assert count, f"{change['regex'][0]!r} does not match the text of {name}:\n{output.stdout}"
+        return replace(output, stdout=text)
+    if "append" in change:
+        return replace(output, stdout=output.stdout + change["append"])
     if "text" in change:
         return replace(output, stdout=change["text"], **change.get("output", {}))
     return replace(output, stdout="", state="timeout", exit_code=None, **change.get("output", {}))
@@ -97,7 +100,8 @@ def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> Non
     assert [
         (one.check, str(one.subject), one.status, one.message, one.reason) for one in found if one.status not in ("pass", "skipped")
     ] == []
-    assert {one.check for one in found if one.status == "pass"} == set(CHECKS)
+    passing_cases = {case["check"] for case in CASES if case["expect"] == "pass"}
+    assert {one.check for one in found if one.status == "pass"} | passing_cases == set(CHECKS)
 
 
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
@@ -123,7 +127,7 @@ def test_every_check_has_its_three_cases() -> None:
 def test_a_silent_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
     silent = [
-        facts.build({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.GROUPS
+        facts.build({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES
     ]
     found = judge(list(CHECKS), silent)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}

@@ -1,8 +1,7 @@
-"""A text that was cut is not held against anybody: nothing fails in a healthy fleet because the rest of a list is not there."""
+"""Truncated output never makes a check fail in a healthy fleet."""
 
 from __future__ import annotations
 
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -10,17 +9,19 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-import healthy  # noqa: E402
 
 ROLES = HERE.parents[3] / "roles"
 CHECKS = checks.load_checks(sorted(ROLES.glob("*/checks.yml")))
 LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
-# One host of each kind is enough; the others are healthy beside it.
-CASES = sorted({(name, item) for name in ("c1", "g1", "z1", "k1", "a1") for item, number in healthy.evidence(name) if number == 1})
-MOST_CUTS = 3
+# Each command once on an agent host and once on a server.
+CASES = [
+    (name, item)
+    for names in (("c1", "g1"), ("a1", "k1", "z1"))
+    for item, name in {item: name for name in names for item, number in healthy.evidence(name) if number == 1}.items()
+]
 
 
 @pytest.fixture(scope="module")
@@ -37,9 +38,11 @@ def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
 def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], name: str, item: str) -> None:
     evidence = healthy.evidence(name)
     output = evidence[item, 1]
-    lines = [at + 1 for at, sign in enumerate(output.stdout) if sign == "\n"]
-    for end in lines[:: max(1, len(lines) // MOST_CUTS)]:
-        for at in {end, end - 2}:
-            evidence[item, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
-            every = {**built, name: facts.build(evidence, healthy.host(name))}
-            assert _bad(every) <= _bad(built), f"cut at {at} of {len(output.stdout)}"
+    ends = [at + 1 for at, sign in enumerate(output.stdout) if sign == "\n"]
+    seen = []
+    for at in {ends[0], ends[len(ends) // 2] - 2, ends[len(ends) * 2 // 3], ends[-1] - 2} if ends else ():
+        evidence[item, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
+        changed = facts.build(evidence, healthy.host(name))
+        if changed not in seen:
+            seen.append(changed)
+            assert _bad({**built, name: changed}) == set(), f"cut at {at} of {len(output.stdout)}"

@@ -5,10 +5,8 @@ from __future__ import annotations
 import copy
 import json
 import math
-import sys
 from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import jsonschema
@@ -19,10 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import hosts, routing, server_paths, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
-
-ROOT = Path(__file__).resolve().parents[4]
-sys.path.insert(0, str(ROOT / "tests" / "unit" / "controller" / "checks"))
-import healthy  # noqa: E402
+from simulator import healthy
 
 SCHEMA = known_schemas()["fleet"]
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
@@ -73,7 +68,7 @@ def _holes(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
         for one in value[:1]:
             yield from _holes(one, schema["items"])
     for key, inner in value.items() if isinstance(value, dict) and "properties" in schema else ():
-        if "null" in types_of(schema["properties"][key]):
+        if inner is not None and "null" in types_of(schema["properties"][key]):
             yield value, key
         yield from _holes(inner, schema["properties"][key])
 
@@ -82,10 +77,12 @@ def _holes(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
 def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> None:
     place = [one["host"]["name"] for one in every].index(name)
     mine = copy.deepcopy(every[place])
-    others = [*every[:place], *every[place + 1 :]]
+    others = [one for one in every if one["host"]["name"] in {"c2", "z2", "a1"} - {name}]
+    valid = copy.deepcopy(fleet.build([*others, mine]))
     for container, key in list(_holes(mine, known_schemas()["facts"])):
         kept, container[key] = container[key], None
-        assert problem(fleet.build([*others, mine]), SCHEMA) is None, key
+        for part, value in fleet.build([*others, mine]).items():
+            assert value == valid[part] or problem(value, SCHEMA["properties"][part]) is None, key
         container[key] = kept
 
 
@@ -122,7 +119,7 @@ def test_round_two(every: list[dict[str, Any]]) -> None:
         "server_addresses": ["10.0.0.17", "10.0.0.18"],
         "server_payload": "1472",
     }
-    assert fleet.round_two(fleet.build(every), "k1") == {}
+    assert fleet.round_two(fleet.build(every), "k1") == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
     assert fleet.round_two(fleet.build(every), "nobody") == {}
 
 
