@@ -14,7 +14,7 @@
   vars:
     midonet_run_record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   tasks:
-    - name: Run the commands that concern the host
+    - name: Run the host's commands
       midonet.diagnostics.collect:
         record: "{{ midonet_run_record }}"
         round: 1

@@ -63,7 +63,7 @@ cassandra_info:
       become: true
       register: result
 
-    - name: Assert that this server sees all of the ring up, with one schema
+    - name: Assert that all nodes are up and agree on the schema
       ansible.builtin.assert:
         that:
           - result.cassandra.ring | rejectattr('up') | list | length == 0
@@ -102,13 +102,13 @@ firewall_info:
       become: true
       register: result
 
-    - name: Show rules that drop
+    - name: Show drop and reject rules
       ansible.builtin.debug:
         msg: "{{ result.firewall.rules | selectattr('target', 'in', ['DROP', 'REJECT']) | map(attribute='text') | list }}"
       when: result.firewall is not none
 
 host_bindings_info:
-  short_description: Which virtual ports are bound to the interfaces of a host
+  short_description: The port bindings of a host
   description:
     - Returns this host's bindings in NSDB, and whether each interface exists and is in the datapath. On a host without a host ID, such
       as an API host, it returns the bindings of all hosts.
@@ -128,7 +128,7 @@ host_bindings_info:
       elements: dict
       contains:
         host_id:
-          description: The identity of the host.
+          description: The host's ID.
           returned: always
           type: str
         interface:
@@ -140,7 +140,7 @@ host_bindings_info:
           returned: always
           type: str
         link_exists:
-          description: Whether this host has an interface of this name; null when not known, and for other hosts.
+          description: Whether this host has an interface with this name; null when not known, and for other hosts.
           returned: always
           type: bool
         link_up:
@@ -148,11 +148,11 @@ host_bindings_info:
           returned: always
           type: bool
         in_datapath:
-          description: Whether the datapath has a port of this name; null when not known, and for other hosts.
+          description: Whether the datapath has a port with this name; null when not known, and for other hosts.
           returned: always
           type: bool
     ports:
-      description: Names of the ports of the datapath.
+      description: Datapath port names.
       returned: when the host answered
       type: list
       elements: str
@@ -162,7 +162,7 @@ host_bindings_info:
       become: true
       register: result
 
-    - name: Show how many there are on each host
+    - name: Count the bindings per host
       ansible.builtin.debug:
         msg: "{{ result.bindings | groupby('host_id') | map('last') | map('length') | list }}"
       when: result.bindings is not none
@@ -173,7 +173,7 @@ host_bindings_info:
       when: result.bindings is not none
 
 nsdb_info:
-  short_description: How a host reaches the network state database
+  short_description: A host's connectivity to NSDB
   description:
     - Returns the host's ZooKeeper connections, and whether it can connect to each configured ZooKeeper and Cassandra server.
     - Makes two calls, one to read the configuration and one to probe. Test connections are closed immediately.
@@ -222,11 +222,11 @@ ping_info:
       become: true
       register: result
 
-    - name: Assert that packets of full size arrive
+    - name: Assert that full-size packets arrive
       ansible.builtin.assert:
         that: result.probes.ping_full_size | selectattr('loss_ratio', 'gt', 0) | list | length == 0
 
-    - name: Show peers with a smaller MTU on the way
+    - name: Show peers with a lower path MTU
       ansible.builtin.debug:
         msg: "{{ item.peer }}: {{ item.error }}, MTU {{ item.path_mtu }}"
       loop: "{{ result.probes.ping_full_size | selectattr('error') }}"
@@ -234,7 +234,7 @@ ping_info:
 topology_info:
   short_description: The virtual topology from the MidoNet API
   description:
-    - Returns the hosts that the network state database knows, tunnel zones and their members, bindings, and the virtual routers with their ports.
+    - Returns the hosts in NSDB, tunnel zones and their members, bindings, and the virtual routers with their ports.
     - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests from the REST API,
       up to 100 of each. This takes hundreds of requests.
     - Requires a configured C(midonet-cli) on the host, and runs it several times. All requests are read-only and use its credentials.
@@ -288,7 +288,7 @@ tunnel_zone_info:
               returned: always
               type: str
             host:
-              description: The name of the host; null when the network state database knows no such host.
+              description: The name of the host; null if it is not in NSDB.
               returned: always
               type: str
             alive:
@@ -296,7 +296,7 @@ tunnel_zone_info:
               returned: always
               type: bool
             address:
-              description: The address of the host to which tunnels lead.
+              description: The host's tunnel address.
               returned: always
               type: str
   examples: |

@@ -8,12 +8,12 @@
       midonet.diagnostics.bgp_info:
       register: result
 
-    - name: Tell what could not be learnt
+    - name: Report missing data
       ansible.builtin.debug:
         msg: "{{ result.about.reason }}"
       when: result.about.state != 'known'
 
-    - name: Tell the sessions
+    - name: Show the sessions that are down
       ansible.builtin.debug:
         msg: "{{ item.0.namespace }}: {{ item.1.address }} is {{ item.1.state }}"
       loop: "{{ (result.bgp.routers | default([], true)) | selectattr('peers') | subelements('peers') }}"

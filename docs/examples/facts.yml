@@ -1,5 +1,5 @@
 ---
-- name: Learn the facts of MidoNet together with those of Ansible
+- name: Gather MidoNet and Ansible facts together
   hosts: compute
   gather_facts: true
   module_defaults:
@@ -8,7 +8,7 @@
   vars:
     ansible_facts_modules: [ansible.builtin.setup, midonet.diagnostics.midonet_facts]
   tasks:
-    - name: Show what the host is and what its agent does
+    - name: Show the distribution and the agent's status
       ansible.builtin.debug:
         msg: "{{ ansible_facts.distribution }}, agent {{ 'runs' if ansible_facts.midonet.agent.running else 'does not run' }}"
       when: ansible_facts.midonet.agent is not none

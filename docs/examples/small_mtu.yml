@@ -3,7 +3,7 @@
   hosts: compute:gateway
   gather_facts: false
   tasks:
-    - name: Ask for the interfaces
+    - name: Gather interface facts
       midonet.diagnostics.midonet_facts:
         gather_subset: [links, addresses]
 

@@ -8,7 +8,7 @@
       midonet.diagnostics.zookeeper_info:
       register: result
 
-    - name: Demand one leader among those that answered, or a server that stands alone
+    - name: Assert that there is exactly one leader or standalone server
       ansible.builtin.assert:
         that: modes | select('in', ['leader', 'standalone']) | list | length == 1
         fail_msg: "The servers are {{ modes | join(', ') }}"

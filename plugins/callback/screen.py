@@ -13,8 +13,7 @@ author:
   - the MidoNet diagnostics authors (@midonet)
 description:
   - The recap of a large fleet pushes the diagnosis off the screen. This callback prints it once more at the very end of a run of
-    C(midonet.diagnostics.troubleshoot), C(midonet.diagnostics.smoke) or C(midonet.diagnostics.analyse), whatever callback has
-    standard output.
+    C(midonet.diagnostics.troubleshoot), C(midonet.diagnostics.smoke) or C(midonet.diagnostics.analyse), with any stdout callback.
   - It reads the file that the run wrote; the verdict and the exit code do not depend on it.
 requirements:
   - enabled in the configuration, V(callbacks_enabled=midonet.diagnostics.screen)

@@ -13,7 +13,7 @@ class ModuleDocFragment:
 options: {}
 attributes:
   check_mode:
-    description: Can run in C(check_mode) and return what it returns otherwise.
+    description: Returns the same result in C(check_mode).
     support: full
   diff_mode:
     description: Will return details on what has changed, or possibly needs changing in C(check_mode), when in diff mode.
@@ -29,7 +29,7 @@ attributes:
     description: Supports use with the C(async) keyword.
     support: none
     details:
-      - The deadline of a host is O(ignore:midonet_host_deadline).
+      - O(ignore:midonet_host_deadline) limits the time per host.
 """
 
     # Modules that ask a host.
@@ -48,7 +48,7 @@ attributes:
 notes:
   - Most commands need root, so use C(become).
   - The commands are defined in the roles of this collection (C(commands.yml)). They are read-only.
-  - O(ignore:midonet_host_deadline) is a variable, not an option of the module. It limits the seconds that a host may take, 30 by default.
+  - O(ignore:midonet_host_deadline) is a variable, not an option of the module. It limits the time per host (30 seconds by default).
 """
 
     # Modules that work on the controller.
@@ -60,7 +60,7 @@ attributes:
     support: full
     platforms: posix
     details:
-      - Runs on the controller; connects to no host.
+      - Runs on the controller without connecting to hosts.
   action:
     description: Indicates this has a corresponding action plugin so some parts of the options can be executed on the controller.
     support: full
@@ -81,7 +81,7 @@ options:
   query:
     description:
       - A JMESPath expression, for instance V(datapath.ports[].name). The task then returns its value as C(result) instead of the facts,
-        and C(about) of what is not fully known.
+        and C(about) for any incomplete subsystem.
       - It is evaluated on the controller, which needs the Python package jmespath. See U(https://jmespath.org).
     type: str
 """

@@ -70,7 +70,7 @@ bgp:
   returned: when the host answered
   type: dict
   contains:
-    software: {description: 'Which routing software answers. One of V(quagga), V(frr).', type: str}
+    software: {description: 'The routing software in use. One of V(quagga), V(frr).', type: str}
     routers:
       description: One per network namespace.
       type: list
@@ -79,15 +79,15 @@ bgp:
         namespace: {description: The network namespace., type: str}
         daemon_pids: {description: PIDs of its BGP daemons; null without root., type: list, elements: int}
         links:
-          description: Interfaces in it.
+          description: Interfaces in the namespace.
           type: list
           elements: dict
           contains:
             name: {description: Name., type: str}
             admin_up: {description: It is enabled., type: bool}
             carrier: {description: It has a carrier., type: bool}
-            oper_state: {description: Operational state as the kernel says., type: str}
-        addresses: {description: 'Addresses in it, each with its prefix length (203.0.113.10/30).', type: list, elements: str}
+            oper_state: {description: The kernel's operational state., type: str}
+        addresses: {description: 'Addresses in the namespace, in CIDR notation.', type: list, elements: str}
         router_id: {description: BGP identifier., type: str}
         local_as: {description: Its AS number., type: int}
         peers:
@@ -113,22 +113,22 @@ bgp:
           elements: dict
           contains:
             address: {description: The peer's address., type: str}
-            state: {description: 'State of the session, as of peers; or restarting: the peer is to be back soon, and its
-                routes stay in use until then. One of V(idle), V(idle_admin), V(idle_max_prefixes), V(connect), V(active),
-                V(open_sent), V(open_confirm), V(established), V(clearing), V(deleted), V(restarting).', type: str}
+            state: {description: 'Session state, or restarting during a graceful restart of the peer. One of V(idle),
+                V(idle_admin), V(idle_max_prefixes), V(connect), V(active), V(open_sent), V(open_confirm), V(established),
+                V(clearing), V(deleted), V(restarting).', type: str}
             hold_time_s: {description: 'Hold time in effect, in seconds.', type: int}
             keepalive_s: {description: 'Keepalive interval in effect, in seconds.', type: int}
             configured_hold_time_s: {description: 'Hold time configured here, in seconds; FRR only.', type: int}
             configured_keepalive_s: {description: 'Keepalive interval configured here, in seconds; FRR only.', type: int}
-            connect_retry_s: {description: 'Time between two attempts to connect, in seconds; FRR only.', type: int}
+            connect_retry_s: {description: 'Connect retry interval, in seconds; FRR only.', type: int}
             accepted_prefixes: {description: Prefixes accepted (count)., type: int}
             in_queue: {description: Messages in the input queue (count)., type: int}
             out_queue: {description: Messages in the output queue (count)., type: int}
-            notifications_sent: {description: Notifications sent since the start (count)., type: int}
-            notifications_received: {description: Notifications received since the start (count)., type: int}
-            connections_established: {description: Sessions established since the start (count)., type: int}
-            connections_dropped: {description: Sessions lost since the start (count)., type: int}
-            last_reset_s: {description: 'Since the last reset, in seconds; null: never.', type: int}
+            notifications_sent: {description: Notifications sent since startup (count)., type: int}
+            notifications_received: {description: Notifications received since startup (count)., type: int}
+            connections_established: {description: Sessions established since startup (count)., type: int}
+            connections_dropped: {description: Sessions lost since startup (count)., type: int}
+            last_reset_s: {description: 'Time since the last reset, in seconds; null if never reset.', type: int}
             last_reset_reason: {description: 'The reason as the daemon prints it, with any shutdown message from the peer
                 in quotes.', type: str}
             local_as: {description: The AS number that the daemon uses towards the peer., type: int}
@@ -138,30 +138,30 @@ bgp:
           type: dict
           contains:
             networks: {description: Networks in the table (count)., type: int}
-            paths: {description: Paths to them (count)., type: int}
+            paths: {description: Paths in the table (count)., type: int}
             complete: {description: The whole table was seen., type: bool}
             default:
-              description: Paths to the default network, or to its first half (0.0.0.0/1).
+              description: Paths for the default route or 0.0.0.0/1.
               type: list
               elements: dict
               contains:
-                network: {description: The network with its length., type: str}
-                next_hop: {description: Where it leads., type: str}
-                valid: {description: It can be used., type: bool}
-                best: {description: It is in use., type: bool}
+                network: {description: The network in CIDR notation., type: str}
+                next_hop: {description: The next hop., type: str}
+                valid: {description: The path is valid., type: bool}
+                best: {description: It is the best path., type: bool}
             own:
               description: Networks that this router originates.
               type: list
               elements: dict
               contains:
-                network: {description: The network with its length., type: str}
+                network: {description: The network in CIDR notation., type: str}
                 valid: {description: It can be announced., type: bool}
                 best: {description: 'It is in use, so it is announced.', type: bool}
         zebra:
-          description: The routing daemons and all their routes; null when this one host was not asked for them.
+          description: The routing daemons and all their routes; null if not requested.
           type: dict
           contains:
-            software: {description: 'Which routing software. One of V(quagga), V(frr).', type: str}
+            software: {description: 'The routing software. One of V(quagga), V(frr).', type: str}
             version: {description: Its release., type: str}
             complete: {description: All routes were seen., type: bool}
             routes:
@@ -169,31 +169,31 @@ bgp:
               type: list
               elements: dict
               contains:
-                network: {description: The network with its length., type: str}
-                protocol: {description: 'kernel, connected, static, bgp, or another word of the daemons.', type: str}
+                network: {description: The network in CIDR notation., type: str}
+                protocol: {description: 'The route''s source, such as kernel, connected, static or bgp.', type: str}
                 selected: {description: It is the selected route for its network., type: bool}
                 distance: {description: Its administrative distance; lower is better., type: int}
                 metric: {description: Its metric; lower is better., type: int}
                 up_s: {description: Its age in seconds., type: int}
                 next_hops:
-                  description: Where it leads.
+                  description: The next hop.
                   type: list
                   elements: dict
                   contains:
                     address: {description: The gateway; null when directly connected., type: str}
                     link: {description: The interface., type: str}
                     installed: {description: It is in the kernel's table., type: bool}
-                    discards: {description: 'How packets are thrown away (blackhole, unreachable, …); null when they are
-                        not.', type: str}
+                    discards: {description: 'The discard type (blackhole, unreachable, …); null for a normal route.',
+                      type: str}
         paths:
-          description: Paths to the one network that was asked for; null when none was asked for, or nothing was found.
+          description: Paths to the requested prefix; null if not requested or not found.
           type: list
           elements: dict
           contains:
-            network: {description: The network with its length., type: str}
-            next_hop: {description: Where it leads., type: str}
-            valid: {description: It can be used., type: bool}
-            best: {description: It is in use., type: bool}
+            network: {description: The network in CIDR notation., type: str}
+            next_hop: {description: The next hop., type: str}
+            valid: {description: The path is valid., type: bool}
+            best: {description: It is the best path., type: bool}
             multipath: {description: 'It is a multipath route, used alongside the best one.', type: bool}
             internal: {description: It was learned from a peer of the same AS., type: bool}
             metric: {description: Its multi-exit discriminator., type: int}
@@ -214,8 +214,7 @@ bgp:
                 remote_as: {description: The peer's AS number; null for "external" and "internal"., type: int}
                 shutdown: {description: Administratively shut down., type: bool}
             networks: {description: Prefixes configured for announcement., type: list, elements: str}
-        has_router: {description: The daemon has a BGP router; without one it takes no session. Null when it did not answer.,
-          type: bool}
+        has_router: {description: The daemon has a BGP router configured; null if it did not answer., type: bool}
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
     log:
@@ -225,12 +224,10 @@ bgp:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Records of level ERROR or worse in the part that was read (count)., type: int}
-        warnings: {description: Records of level WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Those of level ERROR or worse within the last hour (count); null when the end
-            of the log is missing., type: int}
-        warnings_last_hour: {description: Those of level WARN within the last hour (count); null when the end of the log
-            is missing., type: int}
+        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
+        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
+        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
         signatures:
           description: Known messages by id.
           type: list
@@ -238,37 +235,37 @@ bgp:
           contains:
             signature: {description: ID of a known message., type: str}
             count: {description: Occurrences in the part of the log that was read (count)., type: int}
-            last: {description: 'When it was last printed, in seconds since 1970-01-01 UTC.', type: float}
-            age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+            last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
+            age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
         loggers:
           description: Up to 20 loggers with errors or warnings, most errors first.
           type: list
           elements: dict
           contains:
-            logger: {description: Name of the logger; empty where the log has none., type: str}
-            errors: {description: Its records of level ERROR or worse (count)., type: int}
-            warnings: {description: Its records of level WARN (count)., type: int}
+            logger: {description: Logger name; empty if the log has none., type: str}
+            errors: {description: Entries at ERROR or above (count)., type: int}
+            warnings: {description: Entries at WARN (count)., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
           contains:
             file: {description: The log file that contains it., type: str}
-            age_s: {description: 'How long ago it was printed by the host''s own clock, in seconds.', type: float}
+            age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
             logger: {description: Name of the logger., type: str}
             message: {description: 'The message, limited to 160 characters.', type: str}
-            signature: {description: 'ID of a known message; null: not known.', type: str}
-            stack: {description: The first lines after it., type: list, elements: str}
+            signature: {description: ID of a known message; null for other messages., type: str}
+            stack: {description: The first lines of its stack trace., type: list, elements: str}
     files:
-      description: The files that routing daemons are started with; null when they were not asked for.
+      description: Configuration files of the routing daemons; null if not requested.
       type: dict
       contains:
-        files: {description: Which there are., type: list, elements: str}
+        files: {description: The files that were found., type: list, elements: str}
         daemons: {description: 'Daemons that the host starts on its own, outside of the agent''s namespaces.', type: list,
           elements: str}
-        vtysh_enable: {description: vtysh keeps the configuration., type: bool}
+        vtysh_enable: {description: vtysh manages the configuration., type: bool}
         default_password: {description: A vty still has MidoNet's default password; null if no file sets one., type: bool}
   sample:
     software: frr
@@ -329,7 +326,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

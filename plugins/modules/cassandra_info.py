@@ -35,7 +35,7 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Assert that this server sees all of the ring up, with one schema
+- name: Assert that all nodes are up and agree on the schema
   ansible.builtin.assert:
     that:
       - result.cassandra.ring | rejectattr('up') | list | length == 0
@@ -48,12 +48,11 @@ cassandra:
   returned: when the host answered
   type: dict
   contains:
-    running: {description: A Cassandra process runs., type: bool}
+    running: {description: Cassandra is running., type: bool}
     native_answers: {description: The native port answers a CQL handshake correctly., type: bool}
-    native_versions: {description: Versions of the native protocol that the server names; null when it names none., type: list,
-      elements: int}
+    native_versions: {description: Supported native protocol versions; null if not reported., type: list, elements: int}
     config:
-      description: Settings from cassandra.yaml; null when it was not read. A null value is not in the file.
+      description: Settings from cassandra.yaml; null if it was not read. Unset values are null.
       type: dict
       contains:
         cluster_name: {description: Name of the cluster., type: str}
@@ -62,7 +61,7 @@ cassandra:
         rpc_address: {description: Address for clients., type: str}
         native_transport_port: {description: TCP port of the native protocol., type: int}
         start_native_transport: {description: The native protocol is enabled., type: bool}
-        max_heap_bytes: {description: 'The heap that cassandra-env.sh gives the server, in bytes; null if not set.', type: int}
+        max_heap_bytes: {description: 'Maximum heap size in cassandra-env.sh, in bytes; null if not set.', type: int}
     ring:
       description: The nodes of the ring as this node sees them; null if not reported.
       type: list
@@ -72,15 +71,15 @@ cassandra:
         datacenter: {description: Its data centre., type: str}
         rack: {description: Its rack., type: str}
         up: {description: This node sees it as up; null if unknown., type: bool}
-        state: {description: 'Its place in the ring. One of V(normal), V(joining), V(leaving), V(moving), V(stopped).',
+        state: {description: 'Its state in the ring. One of V(normal), V(joining), V(leaving), V(moving), V(stopped).',
           type: str}
         load_bytes: {description: 'Size of its data, in bytes.', type: int}
-        owns_ratio: {description: Its share of the data (0 to 1); null when that has no meaning., type: float}
+        owns_ratio: {description: Its share of the data (0 to 1); null if not reported., type: float}
         host_id: {description: Its UUID., type: str}
-    uptime_s: {description: 'Since the daemon started, in seconds.', type: int}
-    native_transport: {description: The daemon says that it serves clients., type: bool}
+    uptime_s: {description: 'Uptime, in seconds.', type: int}
+    native_transport: {description: The native transport is active., type: bool}
     heap_used_bytes: {description: 'Heap in use, in bytes.', type: int}
-    heap_max_bytes: {description: 'Limit of the heap, in bytes.', type: int}
+    heap_max_bytes: {description: 'Maximum heap size, in bytes.', type: int}
     exceptions: {description: Uncaught exceptions since startup (count)., type: int}
     pools:
       description: Thread pools; null if unavailable.
@@ -90,18 +89,18 @@ cassandra:
         name: {description: Name of the pool., type: str}
         active: {description: Active tasks (count)., type: int}
         pending: {description: Pending tasks (count)., type: int}
-        completed: {description: Tasks done since the start (count)., type: int}
-        blocked: {description: Tasks that found the queue full (count)., type: int}
-        blocked_ever: {description: The same since the start (count)., type: int}
+        completed: {description: Completed tasks (count)., type: int}
+        blocked: {description: Currently blocked tasks (count)., type: int}
+        blocked_ever: {description: Blocked tasks since startup (count)., type: int}
     dropped:
-      description: Messages dropped since the start, by type; null if unavailable.
+      description: Messages dropped since startup, by type; null if unavailable.
       type: list
       elements: dict
       contains:
-        type: {description: 'Type of message, as this version calls it.', type: str}
+        type: {description: The message type., type: str}
         count: {description: Dropped messages (count)., type: int}
     schema_versions:
-      description: Versions of the schema in the cluster as this node sees it; null if unavailable.
+      description: The cluster's schema versions as seen by this node; null if unavailable.
       type: list
       elements: dict
       contains:
@@ -114,12 +113,10 @@ cassandra:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Records of level ERROR or worse in the part that was read (count)., type: int}
-        warnings: {description: Records of level WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Those of level ERROR or worse within the last hour (count); null when the end
-            of the log is missing., type: int}
-        warnings_last_hour: {description: Those of level WARN within the last hour (count); null when the end of the log
-            is missing., type: int}
+        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
+        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
+        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
         signatures:
           description: Known messages by id.
           type: list
@@ -127,43 +124,43 @@ cassandra:
           contains:
             signature: {description: ID of a known message., type: str}
             count: {description: Occurrences in the part of the log that was read (count)., type: int}
-            last: {description: 'When it was last printed, in seconds since 1970-01-01 UTC.', type: float}
-            age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+            last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
+            age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
         loggers:
           description: Up to 20 loggers with errors or warnings, most errors first.
           type: list
           elements: dict
           contains:
-            logger: {description: Name of the logger; empty where the log has none., type: str}
-            errors: {description: Its records of level ERROR or worse (count)., type: int}
-            warnings: {description: Its records of level WARN (count)., type: int}
+            logger: {description: Logger name; empty if the log has none., type: str}
+            errors: {description: Entries at ERROR or above (count)., type: int}
+            warnings: {description: Entries at WARN (count)., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
           contains:
             file: {description: The log file that contains it., type: str}
-            age_s: {description: 'How long ago it was printed by the host''s own clock, in seconds.', type: float}
+            age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
             logger: {description: Name of the logger., type: str}
             message: {description: 'The message, limited to 160 characters.', type: str}
-            signature: {description: 'ID of a known message; null: not known.', type: str}
-            stack: {description: The first lines after it., type: list, elements: str}
+            signature: {description: ID of a known message; null for other messages., type: str}
+            stack: {description: The first lines of its stack trace., type: list, elements: str}
     compactions:
       description: Compactions; null if not requested.
       type: dict
       contains:
         pending: {description: Pending compactions (count)., type: int}
         running:
-          description: Those that run.
+          description: Running compactions.
           type: list
           elements: dict
           contains:
             type: {description: 'The operation: Compaction, Cleanup, Validation, …', type: str}
             keyspace: {description: Keyspace., type: str}
             table: {description: Table., type: str}
-            progress_ratio: {description: 'How much of it is done, from 0 to 1.', type: float}
+            progress_ratio: {description: 'Progress, from 0 to 1.', type: float}
   sample:
     running: true
     native_answers: true
@@ -227,7 +224,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

@@ -29,7 +29,7 @@ options:
     description: The role, when it is used alone. It determines what to collect from a host that is in none of the five groups.
     type: str
   params:
-    description: Values for the parameters of O(commands), instead of those that the record has planned.
+    description: Values for the parameters of O(commands), overriding the record's plan.
     type: dict
   commands:
     description: Run only these commands, even expensive ones. By default, the round's normal commands are run.

@@ -52,14 +52,14 @@ comparison:
   type: str
   sample: /home/op/records/2026-11-23T03-14-09/comparison.json
 new:
-  description: The causes that were not there before.
+  description: New causes.
   returned: success
   type: list
   elements: str
   sample:
     - ZooKeeper has no quorum
 still:
-  description: The causes that were there before.
+  description: Causes found in both records.
   returned: success
   type: list
   elements: str

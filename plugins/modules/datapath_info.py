@@ -46,19 +46,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 datapath:
-  description: The kernel datapath through which all virtual traffic goes. Null if unavailable; RV(about) says why.
+  description: The kernel datapath that carries all virtual traffic. Null if unavailable; RV(about) says why.
   returned: when the host answered
   type: dict
   contains:
     exists: {description: The datapath exists., type: bool}
     name: {description: Its name., type: str}
     index: {description: Its interface index., type: int}
-    flows: {description: Flows installed at that moment (count)., type: int}
+    flows: {description: Installed flows (count)., type: int}
     hits: {description: 'Packets that matched a flow, since the datapath was created (count).', type: int}
     lost: {description: Upcalls that did not reach the agent since the datapath was created (count)., type: int}
     misses: {description: 'Packets that matched no flow, since the datapath was created (count).', type: int}
     linux_bridges:
-      description: The kernel's own bridges; null when this one host was not asked for them, or has no brctl.
+      description: Linux bridges; null if not requested or brctl is missing.
       type: list
       elements: dict
       contains:
@@ -70,19 +70,19 @@ datapath:
       contains:
         version: {description: Its release., type: str}
         datapaths:
-          description: All datapaths, MidoNet's among them.
+          description: All datapaths, including MidoNet's.
           type: list
           elements: dict
           contains:
             provider: {description: system (the kernel) or netdev., type: str}
             name: {description: Its name., type: str}
-            flows: {description: Flows installed at that moment (count)., type: int}
-            hits: {description: 'Packets that matched a flow, since it was created (count).', type: int}
-            lost: {description: 'Packets that could not be handed to a program, since it was created (count).', type: int}
-            misses: {description: 'Packets that matched no flow, since it was created (count).', type: int}
+            flows: {description: Installed flows (count)., type: int}
+            hits: {description: Total flow hits (count)., type: int}
+            lost: {description: Total lost upcalls (count)., type: int}
+            misses: {description: Total flow misses (count)., type: int}
             ports: {description: Names of its ports., type: list, elements: str}
         bridges:
-          description: The bridges that ovs-vswitchd keeps.
+          description: Bridges managed by ovs-vswitchd.
           type: list
           elements: dict
           contains:
@@ -94,51 +94,45 @@ datapath:
               elements: dict
               contains:
                 interface: {description: The interface., type: str}
-                error: {description: What Open vSwitch says., type: str}
+                error: {description: The error from Open vSwitch., type: str}
     ports:
       description: Its ports; null when there is no datapath.
       type: list
       elements: dict
       contains:
         number: {description: Port number in the datapath., type: int}
-        name: {description: The port's name; for an interface the interface's name., type: str}
-        kind: {description: 'internal, netdev (an interface), gre, vxlan, or another word as printed.', type: str}
+        name: {description: The port or interface name., type: str}
+        kind: {description: 'The port type, such as internal, netdev (an interface), gre or vxlan.', type: str}
         rx_packets: {description: Packets received since the port was created (count)., type: int}
         tx_packets: {description: Packets sent since the port was created (count)., type: int}
         rx_bytes: {description: Bytes received since the port was created., type: int}
         tx_bytes: {description: Bytes sent since the port was created., type: int}
-        rx_errors: {description: 'Packets with errors while receiving, since the port was created (count).', type: int}
-        tx_errors: {description: 'Packets with errors while sending, since the port was created (count).', type: int}
-        rx_dropped: {description: 'Packets dropped while receiving, since the port was created (count).', type: int}
-        tx_dropped: {description: 'Packets dropped while sending, since the port was created (count).', type: int}
+        rx_errors: {description: Receive errors since the port was created (count)., type: int}
+        tx_errors: {description: Transmit errors since the port was created (count)., type: int}
+        rx_dropped: {description: Receive drops since the port was created (count)., type: int}
+        tx_dropped: {description: Transmit drops since the port was created (count)., type: int}
         delta:
-          description: Growth of the counters between the two samples; null without a second sample or when a counter
-            was reset.
+          description: Counter deltas between the two samples; null without a second sample or after a reset.
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
             rx_packets: {description: Packets received between the samples (count)., type: int}
             rx_errors: {description: Receive errors between the samples (count)., type: int}
-            rx_dropped: {description: 'Received packets that were dropped, or missed by the card, between the samples
-                (count).', type: int}
+            rx_dropped: {description: Receive drops and misses between the samples (count)., type: int}
             tx_packets: {description: Packets sent between the samples (count)., type: int}
-            tx_errors: {description: Send errors between the samples (count)., type: int}
-            tx_dropped: {description: Packets to be sent that were dropped between the samples (count)., type: int}
-            error_ratio: {description: Errors of both directions as a share of packets and errors (0 to 1); 0 when there
-                was no error., type: float}
-            drop_ratio: {description: Drops of both directions as a share of packets and drops (0 to 1); 0 when nothing
-                was dropped., type: float}
+            tx_errors: {description: Transmit errors between the samples (count)., type: int}
+            tx_dropped: {description: Transmit drops between the samples (count)., type: int}
+            error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
+            drop_ratio: {description: 'The share of dropped packets, in both directions (0 to 1).', type: float}
     delta:
-      description: Growth of the datapath's counters between the two samples; null without a second sample or when a counter
-        was reset.
+      description: Datapath counter deltas between the two samples; null without a second sample or after a reset.
       type: dict
       contains:
         seconds: {description: 'Time between the two samples, in seconds.', type: float}
         hits: {description: Packets that matched a flow in that time (count)., type: int}
         lost: {description: Packets lost on the way to the agent in that time (count)., type: int}
         misses: {description: Packets that matched no flow in that time (count)., type: int}
-        lost_ratio: {description: Share of lost packets among those that matched no flow (0 to 1); 0 when there were none.,
-          type: float}
+        lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
   sample:
     exists: true
     name: midonet
@@ -169,34 +163,34 @@ tunnels:
         address: {description: Tunnel address of the peer., type: str}
         direction: {description: 'to: sent to the peer; from: received from it. One of V(to), V(from).', type: str}
         flows: {description: Flows (count)., type: int}
-        packets: {description: Their packets since each was created (count)., type: int}
-        bytes: {description: Their bytes since each was created., type: int}
-        large_packets: {description: Packets of flows with 1200 bytes a packet or more (count)., type: int}
-        largest_mean_bytes: {description: 'The largest mean size of packets that a flow has, in bytes.', type: int}
-        dropped_packets: {description: Packets of flows that drop what they match (count)., type: int}
-        idle_s: {description: Seconds since a packet last used one of the flows; null when none did., type: float}
+        packets: {description: Total packets in these flows (count)., type: int}
+        bytes: {description: Total bytes in these flows., type: int}
+        large_packets: {description: Packets in flows that average at least 1200 bytes per packet (count)., type: int}
+        largest_mean_bytes: {description: 'The highest mean packet size of any flow, in bytes.', type: int}
+        dropped_packets: {description: Packets in drop flows (count)., type: int}
+        idle_s: {description: Seconds since any of the flows was last used; null if never., type: float}
         delta:
           description: Traffic between the two samples (a lower bound); null without a second sample.
           type: dict
           contains:
             active: {description: A packet used one of the flows in that time; null when the flows were removed., type: bool}
             packets: {description: Packets in that time (count)., type: int}
-            large_packets: {description: 'Packets of flows with 1200 bytes a packet or more, in that time (count).', type: int}
-            dropped_packets: {description: 'Packets of flows that drop what they match, in that time (count).', type: int}
+            large_packets: {description: New packets in flows that average at least 1200 bytes per packet (count)., type: int}
+            dropped_packets: {description: New packets in drop flows (count)., type: int}
     drops:
       description: Flows that drop packets from local ports.
       type: dict
       contains:
         ports: {description: 'The five ports with the most packets, by name, or by number when they have none.', type: list,
           elements: str}
-        packets: {description: Packets of all ports between the samples (count)., type: int}
+        packets: {description: Packets on all ports between the samples (count)., type: int}
     dead_ends:
       description: Flows that output to ports which the datapath no longer has.
       type: dict
       contains:
         ports: {description: 'The five ports with the most packets, by name, or by number when they have none.', type: list,
           elements: str}
-        packets: {description: Packets of all ports between the samples (count)., type: int}
+        packets: {description: Packets on all ports between the samples (count)., type: int}
   sample: null
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
@@ -204,8 +198,8 @@ about:
       not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown), V(not_applicable).', 'C(reason):
       Why it is not fully known; empty when it is.', 'C(evidence): IDs of the commands that were read.', 'C(cut): IDs
       of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.', 'C(unread):
-      Lines of evidence that no parser understood (count).', 'C(crash): What failed and where, when the tool itself failed;
-      null when it did not.']
+      Lines of evidence that no parser understood (count).', 'C(crash): The internal error and its location; null if there
+      was none.']
   returned: when the host answered
   type: dict
   contains:

@@ -44,17 +44,17 @@ record:
   type: str
   sample: /home/op/records/2026-11-22T03-14-07
 report:
-  description: The report for a browser.
+  description: Path of the HTML report.
   returned: success
   type: str
   sample: /home/op/records/2026-11-22T03-14-07/report.html
 screen:
-  description: The file with what was printed.
+  description: Path of the saved terminal output.
   returned: success
   type: str
   sample: /home/op/records/2026-11-22T03-14-07/screen.txt
 causes:
-  description: The causes, in the order of the screen.
+  description: The causes, most important first.
   returned: success
   type: list
   elements: str
@@ -80,7 +80,7 @@ summary:
   type: str
   sample: "faults: 2 causes"
 tool_errors:
-  description: What failed in the collection itself.
+  description: Internal errors.
   returned: success
   type: list
   elements: str

@@ -31,7 +31,7 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Show rules that drop
+- name: Show drop and reject rules
   ansible.builtin.debug:
     msg: "{{ result.firewall.rules | selectattr('target', 'in', ['DROP', 'REJECT']) | map(attribute='text') | list }}"
   when: result.firewall is not none
@@ -39,27 +39,26 @@ EXAMPLES = r"""
 
 RETURN = r"""
 firewall:
-  description: 'The packet filter: the tables of iptables, and the rules of nftables. Null if unavailable; RV(about) says
-    why.'
+  description: 'The firewall: iptables and nftables rules. Null if unavailable; RV(about) says why.'
   returned: when the host answered
   type: dict
   contains:
-    loaded: {description: The kernel has tables of (legacy) iptables. False says nothing about rules of nftables., type: bool}
+    loaded: {description: Legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
     chains:
-      description: Chains of iptables.
+      description: iptables chains.
       type: list
       elements: dict
       contains:
-        name: {description: 'INPUT or "nat PREROUTING" of iptables, "family table chain" of nftables.', type: str}
-        hook: {description: 'Where packets come in from the kernel (prerouting, input, forward, output, …); null for a
-            chain that is jumped to.', type: str}
+        name: {description: 'The chain name: INPUT or ''nat PREROUTING'' for iptables, ''family table chain'' for nftables.',
+          type: str}
+        hook: {description: 'The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.', type: str}
         priority: {description: Chains on the same hook are evaluated in this order., type: int}
         policy: {description: 'The default policy, ACCEPT or DROP; null for a chain that is only jumped to.', type: str}
-        packets: {description: Packets that met the policy since the counters were reset (count)., type: int}
-        bytes: {description: Bytes that met the policy since the counters were reset (bytes)., type: int}
-        links: {description: Interfaces that it is for; empty for all., type: list, elements: str}
+        packets: {description: Packets handled by the policy since the counters were reset (count)., type: int}
+        bytes: {description: Bytes handled by the policy since the counters were reset (bytes)., type: int}
+        links: {description: The interfaces it applies to; empty for all., type: list, elements: str}
     rules:
-      description: Rules of iptables.
+      description: iptables rules.
       type: list
       elements: dict
       contains:
@@ -67,15 +66,14 @@ firewall:
         target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts.',
           type: str}
         goto: {description: 'The rule is a goto, so evaluation does not return to this chain.', type: bool}
-        option: {description: 'Where a redirected packet goes, or the mark that it is given.', type: str}
+        option: {description: 'The redirect target, or the mark to set.', type: str}
         matches:
           description: Conditions, all of which must hold; empty for any packet.
           type: list
           elements: dict
           contains:
-            field: {description: 'What is compared: protocol, source, destination, in_link, out_link, port, source_port,
-                state, mark, flags, destination_type, …; several joined with " . ", as their values are; null when it
-                is not understood, and may hold or not.', type: str}
+            field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
+                with '' . ''. Null if not understood.', type: str}
             one_of: {description: 'The values, networks or ranges to match; eth+ stands for all names that begin with
                 eth, VALUE/MASK for some bits of a mark or of TCP''s flags.', type: list, elements: str}
             negated: {description: The match is negated., type: bool}
@@ -86,21 +84,21 @@ firewall:
       description: The firewalld configuration; null if it is not installed or was not queried.
       type: dict
       contains:
-        running: {description: The daemon runs., type: bool}
+        running: {description: The daemon is running., type: bool}
         zones:
-          description: Zones that packets can come into.
+          description: Active zones.
           type: list
           elements: dict
           contains:
             name: {description: Name., type: str}
-            active: {description: It is in use., type: bool}
+            active: {description: It is the best path., type: bool}
             target: {description: 'The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%.', type: str}
-            interfaces: {description: Interfaces whose packets come into it., type: list, elements: str}
-            sources: {description: Networks whose packets come into it., type: list, elements: str}
+            interfaces: {description: Interfaces bound to the zone., type: list, elements: str}
+            sources: {description: Source networks bound to the zone., type: list, elements: str}
             services: {description: 'Allowed services, by name.', type: list, elements: str}
             ports: {description: Allowed ports (6677/udp)., type: list, elements: str}
             protocols: {description: Allowed IP protocols., type: list, elements: str}
-            rich_rules: {description: Further rules as printed., type: list, elements: str}
+            rich_rules: {description: 'Rich rules, as printed.', type: list, elements: str}
     nftables:
       description: IPv4 nftables rules, except those already listed by iptables; null if unknown.
       type: dict
@@ -110,16 +108,17 @@ firewall:
           type: list
           elements: dict
           contains:
-            name: {description: 'INPUT or "nat PREROUTING" of iptables, "family table chain" of nftables.', type: str}
-            hook: {description: 'Where packets come in from the kernel (prerouting, input, forward, output, …); null for
-                a chain that is jumped to.', type: str}
+            name: {description: 'The chain name: INPUT or ''nat PREROUTING'' for iptables, ''family table chain'' for
+                nftables.', type: str}
+            hook: {description: 'The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.',
+              type: str}
             priority: {description: Chains on the same hook are evaluated in this order., type: int}
             policy: {description: 'The default policy, ACCEPT or DROP; null for a chain that is only jumped to.', type: str}
-            packets: {description: Packets that met the policy since the counters were reset (count)., type: int}
-            bytes: {description: Bytes that met the policy since the counters were reset (bytes)., type: int}
-            links: {description: Interfaces that it is for; empty for all., type: list, elements: str}
+            packets: {description: Packets handled by the policy since the counters were reset (count)., type: int}
+            bytes: {description: Bytes handled by the policy since the counters were reset (bytes)., type: int}
+            links: {description: The interfaces it applies to; empty for all., type: list, elements: str}
         rules:
-          description: Rules. Verdict maps are taken apart into one rule for each entry.
+          description: Rules. Verdict maps are expanded to one rule per entry.
           type: list
           elements: dict
           contains:
@@ -127,15 +126,14 @@ firewall:
             target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts.',
               type: str}
             goto: {description: 'The rule is a goto, so evaluation does not return to this chain.', type: bool}
-            option: {description: 'Where a redirected packet goes, or the mark that it is given.', type: str}
+            option: {description: 'The redirect target, or the mark to set.', type: str}
             matches:
               description: Conditions, all of which must hold; empty for any packet.
               type: list
               elements: dict
               contains:
-                field: {description: 'What is compared: protocol, source, destination, in_link, out_link, port, source_port,
-                    state, mark, flags, destination_type, …; several joined with " . ", as their values are; null when
-                    it is not understood, and may hold or not.', type: str}
+                field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
+                    with '' . ''. Null if not understood.', type: str}
                 one_of: {description: 'The values, networks or ranges to match; eth+ stands for all names that begin with
                     eth, VALUE/MASK for some bits of a mark or of TCP''s flags.', type: list, elements: str}
                 negated: {description: The match is negated., type: bool}
@@ -170,7 +168,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

@@ -113,10 +113,10 @@ attributes:
     support: full
     platforms: posix
     details:
-      - Needs Python on the host, 2.7 or 3.6 or newer as far as ansible-core supports it, and nothing else.
+      - Needs Python 2.7 or 3.6+ on the host, in a version that your ansible-core supports.
 notes:
   - The tools need privileges; use C(become).
-  - Where the host has no Python, let it print its flows with M(ansible.builtin.raw) and read the file with O(path) somewhere else.
+  - If the host has no Python, dump its flows with M(ansible.builtin.raw) and read the file with O(path) somewhere else.
     M(midonet.diagnostics.datapath_info) needs no Python.
   - A masked flow covers many packets. Filters match the addresses of the packet that created it.
 seealso:
@@ -169,12 +169,12 @@ dump:
       sample: mm-dpctl --timeout 60 datapath --dump midonet
     layout:
       description:
-        - Which tool the dump is of. One of V(2014.11), V(2015.01-2015.06), V(5.x), V(ovs); null when there is no flow.
+        - The dump format. One of V(2014.11), V(2015.01-2015.06), V(5.x), V(ovs); null when there is no flow.
       returned: always
       type: str
       sample: 5.x
     announced:
-      description: The number of flows that the dump itself announces; null where it does not.
+      description: The flow count in the dump's header, if any.
       returned: always
       type: int
       sample: 200
@@ -189,22 +189,22 @@ dump:
       type: bool
       sample: true
     note:
-      description: Why the dump is not complete, or that it grew; empty otherwise.
+      description: An explanation if the dump is incomplete or grew while it was read.
       returned: always
       type: str
       sample: ''
     packets:
-      description: Packets of all flows since each was created; with a filter, of those that match.
+      description: Total packets in all matching flows.
       returned: always
       type: int
       sample: 507035032
     bytes:
-      description: Bytes of the same flows.
+      description: Total bytes in all matching flows.
       returned: always
       type: int
       sample: 405729371390
     never_used:
-      description: Flows that no packet used since they were created.
+      description: Flows that were never used.
       returned: always
       type: int
       sample: 22
@@ -219,7 +219,7 @@ dump:
           packets: 171578477
           bytes: 145296376949
     out_ports:
-      description: By port at which packets go out. A flow counts once for each.
+      description: Totals by output port. A flow counts once per port.
       returned: always
       type: list
       elements: dict
@@ -229,7 +229,7 @@ dump:
           packets: 195096520
           bytes: 151593229598
     tunnel_peers:
-      description: By the far end of the tunnel, for each direction.
+      description: Totals by tunnel peer and direction.
       returned: always
       type: list
       elements: dict
@@ -260,12 +260,12 @@ dump:
           packets: 13528518
           bytes: 4721452782
     others:
-      description: By name of the table, the sum of the entries that O(entries) left out; empty when none was.
+      description: For each table, the total of the entries beyond the O(entries) limit.
       returned: always
       type: dict
       sample: {}
     top:
-      description: The flows with most bytes, in full; empty with a filter.
+      description: The flows with the most bytes, in full; empty with a filter.
       returned: always
       type: list
       elements: dict
@@ -327,7 +327,7 @@ dump:
           last_used_ms: 4000061
           unknown: []
     matched:
-      description: With a filter, how many flows match; null without.
+      description: The number of matching flows; null without a filter.
       returned: always
       type: int
       sample: 1
@@ -398,17 +398,17 @@ dump:
           last_used_ms: 4000158
           unknown: []
     unknown_lines:
-      description: Lines that were not understood. With a filter, only those between flows are looked at.
+      description: Lines that were not understood. With a filter, only lines between flows are counted.
       returned: always
       type: int
       sample: 0
     unknown_flows:
-      description: Flows with such lines.
+      description: Flows with unrecognised lines.
       returned: always
       type: int
       sample: 0
     unknown:
-      description: The first few of the lines.
+      description: The first few unrecognised lines.
       returned: always
       type: list
       elements: str

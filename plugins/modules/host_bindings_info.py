@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_bindings_info
-short_description: Which virtual ports are bound to the interfaces of a host
+short_description: The port bindings of a host
 author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
@@ -36,7 +36,7 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Show how many there are on each host
+- name: Count the bindings per host
   ansible.builtin.debug:
     msg: "{{ result.bindings | groupby('host_id') | map('last') | map('length') | list }}"
   when: result.bindings is not none
@@ -57,28 +57,28 @@ bindings:
   type: list
   elements: dict
   contains:
-    host_id: {description: The identity of the host., returned: always, type: str}
+    host_id: {description: The host's ID., returned: always, type: str}
     interface: {description: The name of the interface., returned: always, type: str}
     port: {description: The UUID of the virtual port., returned: always, type: str}
-    link_exists: {description: 'Whether this host has an interface of this name; null when not known, and for other hosts.',
-      returned: always, type: bool}
+    link_exists: {description: 'Whether this host has an interface with this name; null when not known, and for other
+        hosts.', returned: always, type: bool}
     link_up: {description: 'Whether it is administratively up; null when not known, and for other hosts.', returned: always,
       type: bool}
-    in_datapath: {description: 'Whether the datapath has a port of this name; null when not known, and for other hosts.',
+    in_datapath: {description: 'Whether the datapath has a port with this name; null when not known, and for other hosts.',
       returned: always, type: bool}
   sample:
     - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, interface: eth2, port: b1f04378-f985-57e9-8084-c8089e46fa42, link_exists: null,
       link_up: null, in_datapath: null}
-ports: {description: Names of the ports of the datapath. Null if unavailable; RV(about) says why., returned: when the
-    host answered, type: list, elements: str, sample: null}
+ports: {description: Datapath port names. Null if unavailable; RV(about) says why., returned: when the host answered,
+  type: list, elements: str, sample: null}
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
       known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;
       not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown), V(not_applicable).', 'C(reason):
       Why it is not fully known; empty when it is.', 'C(evidence): IDs of the commands that were read.', 'C(cut): IDs
       of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.', 'C(unread):
-      Lines of evidence that no parser understood (count).', 'C(crash): What failed and where, when the tool itself failed;
-      null when it did not.']
+      Lines of evidence that no parser understood (count).', 'C(crash): The internal error and its location; null if there
+      was none.']
   returned: when the host answered
   type: dict
   contains:

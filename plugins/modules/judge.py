@@ -28,7 +28,7 @@ options:
     type: bool
     default: false
   silent:
-    description: Do not print the line.
+    description: Suppress the progress line.
     type: bool
     default: false
 seealso:
@@ -41,7 +41,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Judge the overlay
+- name: Check the overlay
   midonet.diagnostics.judge:
     role: overlay
     record: "{{ opened.record }}"
@@ -57,7 +57,7 @@ role:
   type: str
   sample: overlay
 counts:
-  description: How many findings there are, by status.
+  description: Finding counts by status.
   returned: always
   type: dict
   sample:
@@ -82,7 +82,7 @@ findings:
       returned: always
       type: str
     subject:
-      description: What it is about.
+      description: The subject of the finding.
       returned: always
       type: str
     message:

@@ -31,10 +31,10 @@ options:
     type: int
     default: 30
   fact_path:
-    description: Accepted because C(gather_facts) hands it to all fact modules; not used.
+    description: Ignored. Accepted for compatibility with C(gather_facts).
     type: path
   filter:
-    description: Accepted because C(gather_facts) hands it to all fact modules; not used.
+    description: Ignored. Accepted for compatibility with C(gather_facts).
     type: list
     elements: str
     default: []
@@ -57,7 +57,7 @@ EXAMPLES = r"""
     gather_subset: [agent, datapath]
   become: true
 
-- name: Ask for the addresses of the tunnel interface only
+- name: Get only the addresses of the tunnel interface
   midonet.diagnostics.midonet_facts:
     gather_subset: [addresses]
     query: addresses[?link == 'eth1'].address
@@ -87,7 +87,7 @@ ansible_facts:
       type: dict
       contains:
         host:
-          description: The host itself, and how well it answered.
+          description: The host and its collection status.
           type: dict
           contains:
             name: {description: The host's name in the inventory., type: str}
@@ -96,19 +96,19 @@ ansible_facts:
                 from groups., type: list, elements: str}
             uid: {description: 'The numeric id of the user that ran the commands: 0 is root; null when it is not known.',
               type: int}
-            address: {description: The address by which the inventory reaches it; null when it gives none., type: str}
+            address: {description: Its address in the inventory; null if not set., type: str}
             generation: {description: 'MidoNet''s generation: legacy is up to 2015.06, v5 is 5.x; null if it cannot be
                 detected. One of V(legacy), V(v5).', type: str}
-            answer: {description: 'How well the host answered the collector. One of V(complete), V(partial), V(not_reached),
-                V(failed).', type: str}
-            answer_reason: {description: Why it did not answer completely; empty when it did., type: str}
+            answer: {description: 'The collection status. One of V(complete), V(partial), V(not_reached), V(failed).',
+              type: str}
+            answer_reason: {description: Why collection was incomplete; empty if it was complete., type: str}
             missing: {description: 'IDs of commands that were skipped, could not start or did not finish.', type: list,
               elements: str}
             hostname: {description: The host's own hostname., type: str}
             os_id: {description: 'The operating system, as os-release''s ID: ubuntu, centos, debian, …', type: str}
             os_version: {description: The operating system's version., type: str}
             kernel: {description: The running kernel's release (uname -r)., type: str}
-            uptime_s: {description: 'Time since the host was started, in seconds.', type: float}
+            uptime_s: {description: 'Time since boot, in seconds.', type: float}
           returned: when O(gather_subset) names it
         links:
           description: Interfaces of the host's own network namespace.
@@ -120,16 +120,15 @@ ansible_facts:
             flags: {description: 'The interface''s flags as iproute2 prints them: UP, LOWER_UP, NO-CARRIER, …', type: list,
               elements: str}
             admin_up: {description: It is administratively up., type: bool}
-            carrier: {description: 'It has a carrier; null while it is administratively down, when the kernel does not
-                look.', type: bool}
+            carrier: {description: It has a carrier; null while it is administratively down., type: bool}
             oper_state: {description: 'The kernel''s operational state in upper case: UP, DOWN, UNKNOWN (loopback, tunnels),
                 LOWERLAYERDOWN, DORMANT, …', type: str}
-            mtu: {description: 'The largest packet, in bytes, without the link layer''s header.', type: int}
+            mtu: {description: 'The MTU, in bytes.', type: int}
             mac: {description: The MAC address in lower case., type: str}
             kind: {description: 'The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch,
                 …', type: str}
             qdisc: {description: Its root queueing discipline., type: str}
-            master: {description: 'The bridge, bond or datapath that it belongs to; null when it belongs to none.', type: str}
+            master: {description: 'The bridge, bond or datapath that it belongs to, if any.', type: str}
             parent: {description: 'The lower device, or the peer of a veth pair; null if that is in another namespace.',
               type: str}
             udp_port: {description: The UDP port of a vxlan or geneve device; null for other devices or if ip does not
@@ -137,18 +136,16 @@ ansible_facts:
             rx_packets: {description: Packets received since the interface was created (count)., type: int}
             rx_bytes: {description: Bytes received since the interface was created (bytes)., type: int}
             rx_errors: {description: Receive errors since the interface was created (count)., type: int}
-            rx_dropped: {description: Received packets that were dropped since the interface was created (count). It counts
-                unknown protocols too., type: int}
-            rx_missed: {description: Packets that the card had no buffer for since the interface was created (count).,
+            rx_dropped: {description: 'Receive drops since the interface was created (count), including unknown protocols.',
               type: int}
-            rx_crc_errors: {description: Received packets with a wrong checksum since the interface was created (count).,
+            rx_missed: {description: Packets missed for lack of NIC buffers since the interface was created (count).,
               type: int}
+            rx_crc_errors: {description: CRC errors since the interface was created (count)., type: int}
             tx_packets: {description: Packets sent since the interface was created (count)., type: int}
             tx_bytes: {description: Bytes sent since the interface was created (bytes)., type: int}
-            tx_errors: {description: Send errors since the interface was created (count)., type: int}
-            tx_dropped: {description: Packets to be sent that were dropped since the interface was created (count)., type: int}
-            tx_carrier_errors: {description: Losses of carrier while sending since the interface was created (count).,
-              type: int}
+            tx_errors: {description: Transmit errors since the interface was created (count)., type: int}
+            tx_dropped: {description: Transmit drops since the interface was created (count)., type: int}
+            tx_carrier_errors: {description: Carrier errors since the interface was created (count)., type: int}
             delta:
               description: Counter deltas between the two samples; null without a second sample or after a reset.
               type: dict
@@ -156,15 +153,12 @@ ansible_facts:
                 seconds: {description: 'Time between the two samples, in seconds.', type: float}
                 rx_packets: {description: Packets received between the samples (count)., type: int}
                 rx_errors: {description: Receive errors between the samples (count)., type: int}
-                rx_dropped: {description: 'Received packets that were dropped, or missed by the card, between the samples
-                    (count).', type: int}
+                rx_dropped: {description: Receive drops and misses between the samples (count)., type: int}
                 tx_packets: {description: Packets sent between the samples (count)., type: int}
-                tx_errors: {description: Send errors between the samples (count)., type: int}
-                tx_dropped: {description: Packets to be sent that were dropped between the samples (count)., type: int}
-                error_ratio: {description: Errors of both directions as a share of packets and errors (0 to 1); 0 when
-                    there was no error., type: float}
-                drop_ratio: {description: Drops of both directions as a share of packets and drops (0 to 1); 0 when nothing
-                    was dropped., type: float}
+                tx_errors: {description: Transmit errors between the samples (count)., type: int}
+                tx_dropped: {description: Transmit drops between the samples (count)., type: int}
+                error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
+                drop_ratio: {description: 'The share of dropped packets, in both directions (0 to 1).', type: float}
           returned: when O(gather_subset) names it
         addresses:
           description: Addresses of all interfaces.
@@ -185,8 +179,8 @@ ansible_facts:
             destination: {description: 'default, or prefix/length; a single host has /32.', type: str}
             type: {description: 'unicast, blackhole, unreachable, prohibit, throw, …', type: str}
             gateway: {description: The next hop's address; null for a directly connected network., type: str}
-            link: {description: The interface that packets leave by., type: str}
-            source: {description: The preferred source address; null when the route names none., type: str}
+            link: {description: The outgoing interface., type: str}
+            source: {description: The preferred source address; null if not set., type: str}
             metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
             linkdown: {description: 'The kernel does not use it, because the interface is down or has no carrier.', type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
@@ -202,21 +196,21 @@ ansible_facts:
             destination: {description: 'Destination network; null: any.', type: str}
             in_link: {description: 'Incoming interface; null: any.', type: str}
             out_link: {description: 'Interface that the packet''s socket is bound to; null: any.', type: str}
-            mark: {description: 'Mark of the packet, with its mask; null: any.', type: str}
+            mark: {description: 'Packet mark and mask; null: any.', type: str}
             action: {description: 'lookup, blackhole, unreachable, prohibit, goto or nop.', type: str}
             table: {description: 'Name or number of the table, for lookup.', type: str}
-            other: {description: Matches that have no field of their own., type: list, elements: str}
-            usual: {description: It is one of the three that every host has., type: bool}
+            other: {description: Any other matches., type: list, elements: str}
+            usual: {description: It is one of the three default rules., type: bool}
             routes:
-              description: Routes of its table; null for the usual tables, and for one that was not reported.
+              description: Routes in its table; null for the default tables or if not reported.
               type: list
               elements: dict
               contains:
                 destination: {description: 'default, or prefix/length; a single host has /32.', type: str}
                 type: {description: 'unicast, blackhole, unreachable, prohibit, throw, …', type: str}
                 gateway: {description: The next hop's address; null for a directly connected network., type: str}
-                link: {description: The interface that packets leave by., type: str}
-                source: {description: The preferred source address; null when the route names none., type: str}
+                link: {description: The outgoing interface., type: str}
+                source: {description: The preferred source address; null if not set., type: str}
                 metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
                 linkdown: {description: 'The kernel does not use it, because the interface is down or has no carrier.',
                   type: bool}
@@ -234,19 +228,18 @@ ansible_facts:
                 FAILED.', type: str}
           returned: when O(gather_subset) names it
         filesystems:
-          description: Local file systems; network file systems are never asked.
+          description: Local file systems; network file systems are skipped.
           type: list
           elements: dict
           contains:
-            device: {description: The device or the kind of file system., type: str}
-            mount: {description: Where it is mounted., type: str}
+            device: {description: The device or file system type., type: str}
+            mount: {description: The mount point., type: str}
             size_bytes: {description: 'Its size, in bytes.', type: int}
             available_bytes: {description: 'Space available to ordinary users, in bytes; negative when root has used some
                 of its reserve.', type: int}
             used_ratio: {description: The fraction of non-reserved space in use (0 to 1); null for a file system without
                 a size., type: float}
-            inodes_used_ratio: {description: The used share of its inodes (0 to 1); null where inodes are not limited.,
-              type: float}
+            inodes_used_ratio: {description: The share of inodes in use (0 to 1); null if inodes are unlimited., type: float}
           returned: when O(gather_subset) names it
         kernel:
           description: The kernel's modules.
@@ -255,46 +248,40 @@ ansible_facts:
             ovs_loaded: {description: The Open vSwitch module is loaded., type: bool}
             ovs_built_in: {description: Open vSwitch is built into the kernel and needs no module., type: bool}
             ovs_file: {description: The file that would be loaded for the Open vSwitch module., type: str}
-            ovs_matches_running: {description: That file was built for the running kernel; false too when there is no
-                file., type: bool}
+            ovs_matches_running: {description: The module file exists and was built for the running kernel., type: bool}
             modules: {description: Names of the loaded modules., type: list, elements: str}
           returned: when O(gather_subset) names it
         clock:
-          description: The wall clock and what disciplines it.
+          description: The system clock and its synchronisation.
           type: dict
           contains:
             utc_offset_s: {description: 'Local time minus UTC, in seconds.', type: int}
             timezone: {description: 'The time zone''s abbreviation: JST, UTC, +09, …', type: str}
-            epoch_s: {description: 'The host''s clock when it was asked, in seconds since 1970-01-01 UTC.', type: int}
+            epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
             synced: {description: A time daemon has selected a source other than the host's own clock. It may still follow
                 a wrong source., type: bool}
-            source: {description: 'The selected source, as the daemon calls it.', type: str}
-            stratum: {description: How many steps this host is from a reference clock (count)., type: int}
-            offset_s: {description: 'The host''s clock minus that of its source, in seconds; above 0 the host is ahead.',
-              type: float}
+            source: {description: The selected source., type: str}
+            stratum: {description: Hops from a reference clock (count)., type: int}
+            offset_s: {description: 'Offset from the selected source, in seconds; positive if the host is ahead.', type: float}
             sources:
               description: The daemon's sources; null if not reported (timesyncd, openntpd).
               type: list
               elements: dict
               contains:
-                name: {description: 'Its address, or what the daemon calls it.', type: str}
+                name: {description: The source's address or name., type: str}
                 state: {description: 'selected, candidate, rejected (not good enough), falseticker, or unreachable. One
                     of V(selected), V(candidate), V(rejected), V(falseticker), V(unreachable).', type: str}
-                stratum: {description: 'How many steps it is from a reference clock (count); 16: it is not synchronised
-                    itself.', type: int}
-                reach: {description: 'The last eight polls as bits, the newest lowest: 255 when all were answered.', type: int}
+                stratum: {description: Hops from a reference clock (count); 16 means unsynchronised., type: int}
+                reach: {description: Bit mask of the last eight polls; 255 if all were answered., type: int}
                 answered: {description: How many of the last eight polls were answered (count)., type: int}
-                offset_s: {description: 'The host''s clock minus the source''s, in seconds; above 0 the host is ahead.',
-                  type: float}
-            disagreeing: {description: 'Sources that answer and contradict each other, so that the daemon follows none;
-                null if not reported.', type: list, elements: str}
-            disagree_s: {description: 'How far the times of the disagreeing sources are apart, in seconds.', type: float}
-            skew_s: {description: 'The host''s clock minus the controller''s, in seconds; above 0 the host is ahead.',
-              type: float}
-            skew_error_s: {description: 'By how much skew_s may be wrong in either direction (half the round trip), in
-                seconds.', type: float}
+                offset_s: {description: 'Offset from this source, in seconds; positive if the host is ahead.', type: float}
+            disagreeing: {description: 'Sources that disagree, so that none is selected; null if not reported.', type: list,
+              elements: str}
+            disagree_s: {description: 'Spread of the disagreeing sources, in seconds.', type: float}
+            skew_s: {description: 'Offset from the controller''s clock, in seconds; positive if the host is ahead.', type: float}
+            skew_error_s: {description: 'Margin of error of skew_s (half the round trip), in seconds.', type: float}
           returned: when O(gather_subset) names it
         firewall: {description: 'See RV(midonet.diagnostics.firewall_info#module:firewall).', type: dict, returned: when
             O(gather_subset) names it}
@@ -309,16 +296,16 @@ ansible_facts:
             port: {description: The port., type: int}
             link: {description: The interface that it is bound to; null for any., type: str}
             owners:
-              description: Processes that hold it; empty for one of the kernel (VXLAN), or without privileges.
+              description: Owning processes; empty for kernel sockets (VXLAN) or without root.
               type: list
               elements: dict
               contains:
                 name: {description: The process's name., type: str}
                 pid: {description: Process id., type: int}
-            namespace: {description: The namespace of BGP that it is in; null for the host itself., type: str}
+            namespace: {description: Its BGP namespace; null for the host's own namespace., type: str}
           returned: when O(gather_subset) names it
         link_settings:
-          description: Physical interfaces; an empty list where there is none.
+          description: Physical interfaces, if any.
           type: list
           elements: dict
           contains:
@@ -332,30 +319,30 @@ ansible_facts:
             firmware: {description: The firmware's version., type: str}
             bus: {description: Its PCI address., type: str}
             large_receive_offload: {description: 'Large receive offload is on, which breaks forwarded traffic.', type: bool}
-            large_receive_offload_fixed: {description: The driver does not let that be changed., type: bool}
+            large_receive_offload_fixed: {description: The driver does not allow changing LRO., type: bool}
             offloads: {description: 'Checksum, segmentation and tunnel offloads that are on.', type: list, elements: str}
           returned: when O(gather_subset) names it
         bonds:
-          description: Bonds; an empty list when there is none.
+          description: Bonds, if any.
           type: list
           elements: dict
           contains:
             mode: {description: 'The bonding mode, as the kernel prints it.', type: str}
-            up: {description: The bond's own monitoring finds a usable member., type: bool}
-            active: {description: 'The member in use, where only one is.', type: str}
+            up: {description: Link monitoring reports at least one member as up., type: bool}
+            active: {description: 'The active member, in modes that have one.', type: str}
             aggregator: {description: '802.3ad: the aggregator in use (id).', type: int}
-            partner_mac: {description: '802.3ad: the switch''s address; zeros when nobody answers.', type: str}
+            partner_mac: {description: '802.3ad: the switch''s MAC address; zeros if there is no partner.', type: str}
             members:
               description: Its members.
               type: list
               elements: dict
               contains:
                 name: {description: The interface., type: str}
-                up: {description: The bond's monitoring finds it usable., type: bool}
+                up: {description: Link monitoring reports it as up., type: bool}
                 speed_mbps: {description: 'Its speed, in megabits per second.', type: int}
                 duplex: {description: Full or Half., type: str}
-                failures: {description: How often its link failed since it joined (count)., type: int}
-                mac: {description: Its own address., type: str}
+                failures: {description: Link failures since it joined the bond (count)., type: int}
+                mac: {description: Its permanent MAC address., type: str}
                 aggregator: {description: '802.3ad: its aggregator; it carries no traffic if this differs from the bond''s
                     (id).', type: int}
                 partner_mac: {description: '802.3ad: the partner''s address; zeros if there is no partner.', type: str}
@@ -368,10 +355,10 @@ ansible_facts:
                 switch.', type: list, elements: str}
           returned: when O(gather_subset) names it
         memory:
-          description: Memory of the host.
+          description: Memory usage.
           type: dict
           contains:
-            total_bytes: {description: 'Memory that the kernel manages, in bytes.', type: int}
+            total_bytes: {description: 'Total memory, in bytes.', type: int}
             available_bytes: {description: 'Memory available without swapping, in bytes; before Linux 3.14, free memory
                 plus buffers and cache.', type: int}
             available_ratio: {description: available_bytes as a share of total_bytes (0 to 1), type: float}
@@ -386,46 +373,46 @@ ansible_facts:
               contains:
                 pid: {description: Process id., type: int}
                 bytes: {description: 'Swapped memory of the process, in bytes.', type: int}
-                program: {description: 'The program, as in the list of processes; null for any other.', type: str}
+                program: {description: 'The program type, as in processes; null for other programs.', type: str}
           returned: when O(gather_subset) names it
         processors:
           description: CPU usage.
           type: dict
           contains:
-            count: {description: Processors that are online (count)., type: int}
-            boot_epoch_s: {description: 'When the host was started, in seconds since 1970-01-01 UTC.', type: int}
-            running: {description: Processes that run or could run when the first sample was taken (count)., type: int}
-            blocked: {description: Processes that waited for a disk then (count)., type: int}
+            count: {description: Online CPUs (count)., type: int}
+            boot_epoch_s: {description: 'Boot time, in seconds since 1970-01-01 UTC.', type: int}
+            running: {description: Runnable processes at the first sample (count)., type: int}
+            blocked: {description: Processes blocked on I/O at the first sample (count)., type: int}
             delta:
-              description: Between the two samples; null without a second one.
+              description: CPU usage between the two samples; null without a second sample.
               type: dict
               contains:
                 seconds: {description: 'Time between the samples, in seconds.', type: float}
-                user_ratio: {description: Share of CPU time in programs (0 to 1), type: float}
+                user_ratio: {description: Share of CPU time in user space (0 to 1), type: float}
                 system_ratio: {description: Share of CPU time in the kernel (0 to 1), type: float}
-                idle_ratio: {description: Share of CPU time with nothing to do (0 to 1), type: float}
-                iowait_ratio: {description: 'Share of CPU time idle, waiting for a disk (0 to 1)', type: float}
+                idle_ratio: {description: Share of CPU time spent idle (0 to 1), type: float}
+                iowait_ratio: {description: Share of CPU time waiting for I/O (0 to 1), type: float}
                 softirq_ratio: {description: 'Share of CPU time in soft interrupts, which is where packets are handled
                     (0 to 1)', type: float}
                 busiest_softirq_ratio: {description: The largest share that a single processor spent in soft interrupts
                     (0 to 1), type: float}
-                steal_ratio: {description: Share of CPU time that a hypervisor gave to others (0 to 1), type: float}
+                steal_ratio: {description: Share of CPU time stolen by the hypervisor (0 to 1), type: float}
           returned: when O(gather_subset) names it
         conntrack:
-          description: The table of tracked connections; not applicable where the kernel tracks none.
+          description: The conntrack table; not applicable without connection tracking.
           type: dict
           contains:
             count: {description: Connections in the table (count)., type: int}
             limit: {description: The table's capacity (count)., type: int}
-            used_ratio: {description: count as a share of limit., type: float}
+            used_ratio: {description: The share of the table in use (0 to 1)., type: float}
           returned: when O(gather_subset) names it
         stack:
-          description: 'The network stack: the reverse path filter, errors, changes of carrier.'
+          description: 'The network stack: reverse path filtering, errors and carrier changes.'
           type: dict
           contains:
             ip_forward: {description: The host forwards IPv4 packets., type: bool}
             reverse_path_filter:
-              description: By interface; null if unknown.
+              description: The rp_filter setting of each interface; null if unknown.
               type: list
               elements: dict
               contains:
@@ -434,19 +421,18 @@ ansible_facts:
                 effective: {description: 'The effective setting, the higher of its own and the global one: 0 off, 1 strict,
                     2 loose.', type: int}
             sysctls:
-              description: Other network settings, by which a suspected host is compared with its peers.
+              description: Other network sysctls, used to compare a host with its peers.
               type: list
               elements: dict
               contains:
                 name: {description: 'Its name, such as net.core.somaxconn.', type: str}
                 value: {description: Its value., type: str}
             counters:
-              description: Since the host was started.
+              description: Counters since boot.
               type: dict
               contains:
                 received_packets: {description: IPv4 packets received (count)., type: int}
-                reverse_path_drops: {description: Packets dropped because an answer would leave by another interface (count).,
-                  type: int}
+                reverse_path_drops: {description: Packets dropped by the reverse path filter (count)., type: int}
                 address_errors: {description: Packets dropped because they were not addressed to this host (count)., type: int}
                 no_routes: {description: Packets not sent because there was no route (count)., type: int}
                 reassembly_failures: {description: Fragments that could not be reassembled (count)., type: int}
@@ -457,12 +443,11 @@ ansible_facts:
                 udp_buffer_errors: {description: UDP packets dropped because a receive buffer was full (count)., type: int}
                 listen_overflows: {description: TCP connections dropped because a listen queue was full (count)., type: int}
             delta:
-              description: Growth between the two samples; null without a second one.
+              description: Counter deltas between the two samples; null without a second sample.
               type: dict
               contains:
                 received_packets: {description: IPv4 packets received (count)., type: int}
-                reverse_path_drops: {description: Packets dropped because an answer would leave by another interface (count).,
-                  type: int}
+                reverse_path_drops: {description: Packets dropped by the reverse path filter (count)., type: int}
                 address_errors: {description: Packets dropped because they were not addressed to this host (count)., type: int}
                 no_routes: {description: Packets not sent because there was no route (count)., type: int}
                 reassembly_failures: {description: Fragments that could not be reassembled (count)., type: int}
@@ -474,25 +459,25 @@ ansible_facts:
                 listen_overflows: {description: TCP connections dropped because a listen queue was full (count)., type: int}
                 seconds: {description: 'Time between the samples, in seconds.', type: float}
             carrier_changes:
-              description: By interface; null before Linux 3.15, which does not count them.
+              description: Carrier changes per interface; null before Linux 3.15.
               type: list
               elements: dict
               contains:
                 link: {description: The interface., type: str}
-                changes: {description: How often it got or lost its carrier since it was created (count)., type: int}
-                delta: {description: The same between the two samples (count)., type: int}
+                changes: {description: Carrier changes since the interface was created (count)., type: int}
+                delta: {description: Carrier changes between the two samples (count)., type: int}
           returned: when O(gather_subset) names it
         security:
           description: SELinux and AppArmor.
           type: dict
           contains:
             selinux:
-              description: SELinux; null when it could not be asked.
+              description: SELinux status; null if unavailable.
               type: dict
               contains:
                 mode: {description: 'The enforcement mode. One of V(enforcing), V(permissive), V(disabled).', type: str}
             apparmor:
-              description: AppArmor; null when it could not be asked.
+              description: AppArmor status; null if unavailable.
               type: dict
               contains:
                 enabled: {description: It is enabled., type: bool}
@@ -510,9 +495,9 @@ ansible_facts:
                 subject: {description: 'SELinux context of the process, or the AppArmor profile.', type: str}
                 object: {description: 'The target: a name, path or capability.', type: str}
                 object_class: {description: 'SELinux: file, tcp_socket, …', type: str}
-                count: {description: How often (count)., type: int}
+                count: {description: Occurrences (count)., type: int}
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
-                age_s: {description: 'How long ago that was, in seconds.', type: float}
+                age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
           returned: when O(gather_subset) names it
         kernel_log:
           description: Messages in the kernel buffer that indicate problems.
@@ -525,47 +510,46 @@ ansible_facts:
               contains:
                 signature: {description: 'Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full,
                     …; see SIGNATURES in parsers/kernel_log.py.', type: str}
-                subject: {description: 'The process, interface, device, … that it is about.', type: str}
-                count: {description: How often (count)., type: int}
-                last_hour: {description: How often within the last hour (count)., type: int}
+                subject: {description: 'The affected process, interface or device.', type: str}
+                count: {description: Occurrences (count)., type: int}
+                last_hour: {description: Occurrences in the last hour (count)., type: int}
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
-                age_s: {description: 'How long ago that was, in seconds.', type: float}
-                message: {description: The last one's text., type: str}
+                age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
+                message: {description: The latest message., type: str}
           returned: when O(gather_subset) names it
         names:
-          description: The host's own name first, then the names of the servers in its configuration (addresses there
-            need no name).
+          description: Lookups of the host's own name, then of the server names in its configuration.
           type: list
           elements: dict
           contains:
             name: {description: The name., type: str}
-            own: {description: It is the host's own., type: bool}
-            resolves: {description: It has an address here., type: bool}
-            addresses: {description: 'Its addresses, as this host knows them.', type: list, elements: str}
+            own: {description: It is the host's own name., type: bool}
+            resolves: {description: The name resolves on this host., type: bool}
+            addresses: {description: The addresses it resolves to., type: list, elements: str}
           returned: when O(gather_subset) names it
         files:
           description: Configuration and log files of MidoNet and its dependencies.
           type: dict
           contains:
             found:
-              description: Those that exist.
+              description: The files that exist.
               type: list
               elements: dict
               contains:
                 path: {description: Its path., type: str}
                 service: {description: 'The service: agent, api, bgp, zookeeper or cassandra.', type: str}
-                kind: {description: 'What it is. One of V(config), V(identity), V(log), V(heap_dump).', type: str}
+                kind: {description: 'The file type. One of V(config), V(identity), V(log), V(heap_dump).', type: str}
                 size_bytes: {description: 'Its size, in bytes.', type: int}
-                age_s: {description: 'How long ago it was last written by the host''s own clock, in seconds.', type: int}
-                mode: {description: 'Its permissions, in octal digits.', type: str}
+                age_s: {description: 'Time since the last modification, in seconds.', type: int}
+                mode: {description: 'Permissions, in octal.', type: str}
                 owner: {description: Its owner's name., type: str}
             needed:
-              description: Configuration files that the services of this host's groups cannot do without.
+              description: Configuration files required by this host's services.
               type: list
               elements: dict
               contains:
-                service: {description: Whose it is., type: str}
-                name: {description: Its name without the directory; of "a or b" one is enough., type: str}
+                service: {description: The service that needs it., type: str}
+                name: {description: 'The file name, or alternatives such as ''a or b''.', type: str}
                 exists: {description: It exists; null if a directory is not readable., type: bool}
           returned: when O(gather_subset) names it
         processes:
@@ -583,43 +567,38 @@ ansible_facts:
           description: The MidoNet agent.
           type: dict
           contains:
-            running: {description: At least one agent process runs; null on hosts that have no agent., type: bool}
+            running: {description: An agent process is running; null on hosts without an agent., type: bool}
             count: {description: Agent processes (count)., type: int}
-            pid: {description: Process id of the newest one., type: int}
-            uptime_s: {description: 'Age of the newest one, in seconds.', type: int}
-            watchdog: {description: The watchdog runs., type: bool}
-            host_id: {description: The UUID by which the network state database knows this host., type: str}
-            version: {description: 'Version of the installed MidoNet package: midolman, else midonet-cluster, else midonet-api.',
+            pid: {description: Process id of the newest agent., type: int}
+            uptime_s: {description: 'Uptime of the newest agent, in seconds.', type: int}
+            watchdog: {description: The watchdog is running., type: bool}
+            host_id: {description: The host's UUID in NSDB., type: str}
+            version: {description: 'Version of the first installed package among midolman, midonet-cluster and midonet-api.',
               type: str}
             config:
-              description: Settings from the host's configuration files; null when there is none.
+              description: Settings from the host's configuration files; null if there are none.
               type: dict
               contains:
                 zookeeper_servers: {description: 'Configured ZooKeeper servers as address:port. The startup environment
                     overrides the file.', type: list, elements: str}
-                root_key: {description: The path in ZooKeeper below which MidoNet keeps its data., type: str}
+                root_key: {description: MidoNet's root path in ZooKeeper., type: str}
                 cassandra_servers: {description: 'Configured Cassandra servers as address:port; null when the file does
                     not name them (5.x keeps them in ZooKeeper).', type: list, elements: str}
-                max_flow_count: {description: Flows that the file lets the agent install (count); null if not set., type: int}
-                vxlan_overlay_udp_port: {description: 'UDP port for tunnels, as the file has it; null if not set.', type: int}
-                vxlan_vtep_udp_port: {description: 'UDP port for hardware VTEPs, as the file has it; null if not set.',
-                  type: int}
-                dhcp_mtu_bytes: {description: 'MTU that the file lets DHCP announce at most, in bytes; null if not set.',
-                  type: int}
-                log_level: {description: 'Level of the root logger in logback.xml, in upper case; null if not set. From
-                    2015.03 on the level in settings counts.', type: str}
-                max_heap_bytes: {description: 'The heap that the start script gives the agent, in bytes; null if not set.',
-                  type: int}
-                watchdog_disabled: {description: The start script leaves the watchdog out; null when it was not read.,
-                  type: bool}
+                max_flow_count: {description: Configured flow limit (count); null if not set., type: int}
+                vxlan_overlay_udp_port: {description: Configured UDP port for tunnels; null if not set., type: int}
+                vxlan_vtep_udp_port: {description: Configured UDP port for hardware VTEPs; null if not set., type: int}
+                dhcp_mtu_bytes: {description: 'Configured maximum MTU for DHCP, in bytes; null if not set.', type: int}
+                log_level: {description: 'Root log level in logback.xml, in upper case; null if not set. Since 2015.03,
+                    mn-conf overrides it.', type: str}
+                max_heap_bytes: {description: 'Maximum heap size in the start script, in bytes; null if not set.', type: int}
+                watchdog_disabled: {description: The start script disables the watchdog; null if it was not read., type: bool}
             restarts_last_hour: {description: Restarts by the watchdog in the last hour (count); null if the end of the
                 log is missing., type: int}
             last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
                 was lost., type: int}
-            jvm_error: {description: 'Why Java last gave up, from the standard error of the agent; null when it did not.',
-              type: str}
-            session_lost: {description: 'Whether the agent''s log says, within the last hour, that it ended because ZooKeeper
-                was lost; null when the log was not read to its end, or not for an hour back.', type: bool}
+            jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
+            session_lost: {description: The agent logged an exit after losing ZooKeeper in the last hour; null if the
+                log does not cover that hour., type: bool}
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
@@ -628,12 +607,12 @@ ansible_facts:
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
                     read from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-                errors: {description: Records of level ERROR or worse in the part that was read (count)., type: int}
-                warnings: {description: Records of level WARN in the part that was read (count)., type: int}
-                errors_last_hour: {description: Those of level ERROR or worse within the last hour (count); null when
-                    the end of the log is missing., type: int}
-                warnings_last_hour: {description: Those of level WARN within the last hour (count); null when the end
-                    of the log is missing., type: int}
+                errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
+                warnings: {description: Entries at WARN in the part that was read (count)., type: int}
+                errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing.,
+                  type: int}
+                warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing.,
+                  type: int}
                 signatures:
                   description: Known messages by id.
                   type: list
@@ -641,30 +620,30 @@ ansible_facts:
                   contains:
                     signature: {description: ID of a known message., type: str}
                     count: {description: Occurrences in the part of the log that was read (count)., type: int}
-                    last: {description: 'When it was last printed, in seconds since 1970-01-01 UTC.', type: float}
-                    age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+                    last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
+                    age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                     message: {description: 'The last such message, limited to 160 characters.', type: str}
                 loggers:
                   description: Up to 20 loggers with errors or warnings, most errors first.
                   type: list
                   elements: dict
                   contains:
-                    logger: {description: Name of the logger; empty where the log has none., type: str}
-                    errors: {description: Its records of level ERROR or worse (count)., type: int}
-                    warnings: {description: Its records of level WARN (count)., type: int}
+                    logger: {description: Logger name; empty if the log has none., type: str}
+                    errors: {description: Entries at ERROR or above (count)., type: int}
+                    warnings: {description: Entries at WARN (count)., type: int}
                 newest:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
                   elements: dict
                   contains:
                     file: {description: The log file that contains it., type: str}
-                    age_s: {description: 'How long ago it was printed by the host''s own clock, in seconds.', type: float}
+                    age_s: {description: 'Age of the entry, in seconds.', type: float}
                     level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
                       type: str}
                     logger: {description: Name of the logger., type: str}
                     message: {description: 'The message, limited to 160 characters.', type: str}
-                    signature: {description: 'ID of a known message; null: not known.', type: str}
-                    stack: {description: The first lines after it., type: list, elements: str}
+                    signature: {description: ID of a known message; null for other messages., type: str}
+                    stack: {description: The first lines of its stack trace., type: list, elements: str}
             packages:
               description: Installed MidoNet packages; null when they were not read.
               type: list
@@ -681,34 +660,32 @@ ansible_facts:
                 log_level: {description: 'Level of the agent''s root logger, in upper case.', type: str}
                 cluster_log_level: {description: 'Level of the cluster''s root logger, in upper case; null if not set.',
                   type: str}
-                max_flow_count: {description: Flows that the agent installs at most (count)., type: int}
+                max_flow_count: {description: Flow limit (count)., type: int}
                 vxlan_overlay_udp_port: {description: UDP port for tunnels between hosts., type: int}
                 vxlan_vtep_udp_port: {description: UDP port for hardware VTEPs., type: int}
-                dhcp_mtu_bytes: {description: 'MTU that DHCP announces at most, in bytes; null if not set.', type: int}
-                max_bgp_peer_routes: {description: Routes that the agent takes from one BGP peer at most (count); null
-                    if not set., type: int}
+                dhcp_mtu_bytes: {description: 'Maximum MTU announced by DHCP, in bytes; null if not set.', type: int}
+                max_bgp_peer_routes: {description: Route limit per BGP peer (count); null if not set., type: int}
                 cassandra_servers: {description: 'Cassandra servers as address:port; empty: none are used.', type: list,
                   elements: str}
             starts_last_hour: {description: Starts in the event log in the last hour (count); null if it was not read
                 to the end., type: int}
             pipeline:
-              description: The agent's own measurements of its queues (5.x); null where it writes none.
+              description: The agent's queue metrics (5.x); null if it logs none.
               type: dict
               contains:
-                age_s: {description: 'How long ago the newest was written by the host''s own clock, in seconds.', type: float}
-                packets_on_hold: {description: 'Packets that wait for the network state database, over all workers (count).',
+                age_s: {description: 'Age of the latest sample, in seconds.', type: float}
+                packets_on_hold: {description: 'Packets waiting for NSDB, across all workers (count).', type: float}
+                queue_overflows_per_s: {description: Packets dropped by full worker queues in the last minute (per second).,
                   type: float}
-                queue_overflows_per_s: {description: 'Packets dropped because the queue of a worker was full, over the
-                    last minute (per second).', type: float}
-                htb_drops_per_s: {description: 'Packets dropped because a port had used up its share, over the last minute
-                    (per second).', type: float}
+                htb_drops_per_s: {description: Packets dropped by per-port rate limits in the last minute (per second).,
+                  type: float}
             tracers:
               description: Tracers in the agent; null if not requested.
               type: list
               elements: dict
               contains:
                 level: {description: debug or trace., type: str}
-                limit: {description: Packets to trace in all (count)., type: int}
+                limit: {description: Maximum packets to trace (count)., type: int}
                 ethertype: {description: EtherType., type: int}
                 mac_src: {description: Source MAC address., type: str}
                 mac_dst: {description: Destination MAC address., type: str}
@@ -718,15 +695,15 @@ ansible_facts:
                 src_port: {description: Source port., type: int}
                 dst_port: {description: Destination port., type: int}
             meters:
-              description: Meters that the agent keeps; null if not requested.
+              description: The agent's meters; null if not requested.
               type: list
               elements: dict
               contains:
                 key: {description: Its name in the agent., type: str}
                 kind: {description: 'device, port_tx, port_rx, tunnel or user.', type: str}
                 id: {description: 'The device or port, or the user''s name.', type: str}
-                source: {description: Source address of a tunnel; null of other meters., type: str}
-                destination: {description: Destination address of a tunnel; null of other meters., type: str}
+                source: {description: Tunnel source address; null for other meters., type: str}
+                destination: {description: Tunnel destination address; null for other meters., type: str}
             hosts:
               description: All hosts in NSDB, from mm-ctl 2015.03 or earlier; null when it is not available.
               type: list
@@ -762,19 +739,17 @@ ansible_facts:
                 sources: {description: 'Source address (ARP sender) and its translation. Empty: any.', type: list, elements: str}
                 destinations: {description: 'Destination address (ARP target) and its translation. Empty: any.', type: list,
                   elements: str}
-                protocol: {description: Number of the IP protocol; of ARP the operation., type: int}
+                protocol: {description: 'IP protocol number, or ARP operation.', type: int}
                 from_port: {description: 'TCP or UDP source port; null: none, or any.', type: int}
                 to_port: {description: 'TCP or UDP destination port; null: none, or any.', type: int}
                 arp: {description: These are ARP packets., type: bool}
-                in_port: {description: Number of the datapath's port where they come in., type: int}
-                tunnel_from: {description: Tunnel address of the host from which they come; null when they come from no
-                    tunnel., type: str}
-                tunnel_to: {description: Tunnel addresses to which they are sent., type: list, elements: str}
-                out_ports: {description: Numbers of the ports where they go out; empty when they are dropped., type: list,
-                  elements: int}
+                in_port: {description: Number of the ingress datapath port., type: int}
+                tunnel_from: {description: Tunnel source address; null for local traffic., type: str}
+                tunnel_to: {description: Tunnel destination addresses., type: list, elements: str}
+                out_ports: {description: Output port numbers; empty for dropped traffic., type: list, elements: int}
                 packets: {description: Packets since the flows were created (count)., type: int}
-                more: {description: 'Packets between the samples (count), at least.', type: int}
-                mean_bytes: {description: 'Mean size of these, in bytes; 0 when there were none.', type: int}
+                more: {description: Packets between the samples (count); a lower bound., type: int}
+                mean_bytes: {description: 'Mean packet size between the samples, in bytes; 0 without packets.', type: int}
                 active: {description: A packet used one of the flows between the samples., type: bool}
           returned: when O(gather_subset) names it
         nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict, returned: when O(gather_subset)
@@ -787,22 +762,22 @@ ansible_facts:
           description: The REST API on this host.
           type: dict
           contains:
-            running: {description: A Tomcat or a MidoNet cluster process runs., type: bool}
+            running: {description: Tomcat or the MidoNet cluster is running., type: bool}
             kind: {description: 'tomcat (up to 2015.06) or cluster (5.x). One of V(tomcat), V(cluster).', type: str}
-            answers: {description: It answers HTTP on its port., type: bool}
-            http_status: {description: HTTP status of the answer to an anonymous request for the API's root., type: int}
-            http_json: {description: That answer is JSON., type: bool}
+            answers: {description: It responds to HTTP requests., type: bool}
+            http_status: {description: HTTP status of an anonymous request to the API root., type: int}
+            http_json: {description: The response is JSON., type: bool}
             config:
               description: Settings from the server and client configuration files; null if there are none.
               type: dict
               contains:
-                files: {description: Which they are., type: list, elements: str}
+                files: {description: The files that were read., type: list, elements: str}
                 auth_provider: {description: The authentication provider in web.xml (up to 2015.06); MockAuthService accepts
                     everyone., type: str}
                 zookeeper_servers: {description: 'ZooKeeper servers in web.xml as address:port.', type: list, elements: str}
-                root_key: {description: 'The path in ZooKeeper below which MidoNet keeps its data, in web.xml.', type: str}
+                root_key: {description: 'MidoNet''s root path in ZooKeeper, from web.xml.', type: str}
                 log_level: {description: 'Level of the root logger in logback.xml, in upper case.', type: str}
-                client_api_url: {description: Where midonet-cli expects the API., type: str}
+                client_api_url: {description: The API URL that midonet-cli uses., type: str}
             log:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
@@ -811,12 +786,12 @@ ansible_facts:
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
                     read from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-                errors: {description: Records of level ERROR or worse in the part that was read (count)., type: int}
-                warnings: {description: Records of level WARN in the part that was read (count)., type: int}
-                errors_last_hour: {description: Those of level ERROR or worse within the last hour (count); null when
-                    the end of the log is missing., type: int}
-                warnings_last_hour: {description: Those of level WARN within the last hour (count); null when the end
-                    of the log is missing., type: int}
+                errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
+                warnings: {description: Entries at WARN in the part that was read (count)., type: int}
+                errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing.,
+                  type: int}
+                warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing.,
+                  type: int}
                 signatures:
                   description: Known messages by id.
                   type: list
@@ -824,58 +799,56 @@ ansible_facts:
                   contains:
                     signature: {description: ID of a known message., type: str}
                     count: {description: Occurrences in the part of the log that was read (count)., type: int}
-                    last: {description: 'When it was last printed, in seconds since 1970-01-01 UTC.', type: float}
-                    age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+                    last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
+                    age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                     message: {description: 'The last such message, limited to 160 characters.', type: str}
                 loggers:
                   description: Up to 20 loggers with errors or warnings, most errors first.
                   type: list
                   elements: dict
                   contains:
-                    logger: {description: Name of the logger; empty where the log has none., type: str}
-                    errors: {description: Its records of level ERROR or worse (count)., type: int}
-                    warnings: {description: Its records of level WARN (count)., type: int}
+                    logger: {description: Logger name; empty if the log has none., type: str}
+                    errors: {description: Entries at ERROR or above (count)., type: int}
+                    warnings: {description: Entries at WARN (count)., type: int}
                 newest:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
                   elements: dict
                   contains:
                     file: {description: The log file that contains it., type: str}
-                    age_s: {description: 'How long ago it was printed by the host''s own clock, in seconds.', type: float}
+                    age_s: {description: 'Age of the entry, in seconds.', type: float}
                     level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
                       type: str}
                     logger: {description: Name of the logger., type: str}
                     message: {description: 'The message, limited to 160 characters.', type: str}
-                    signature: {description: 'ID of a known message; null: not known.', type: str}
-                    stack: {description: The first lines after it., type: list, elements: str}
-            open: {description: Anybody may read it without a token; null when it answers neither 200 nor 401., type: bool}
-            reads_database: {description: It can read the network state database; null when that did not show., type: bool}
-            trouble: {description: 'What is wrong with it, as the end of a sentence (accepts requests but does not answer
-                them); null when nothing is, or it is not known.', type: str}
+                    signature: {description: ID of a known message; null for other messages., type: str}
+                    stack: {description: The first lines of its stack trace., type: list, elements: str}
+            open: {description: It can be read without a token; null unless the status is 200 or 401., type: bool}
+            reads_database: {description: It can read NSDB; null if unknown., type: bool}
+            trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
             login:
               description: The result of logging in with midonet-cli's credentials; null if not attempted.
               type: dict
               contains:
-                http_status: {description: HTTP status of its answer to the login., type: int}
+                http_status: {description: HTTP status of the login request., type: int}
                 accepted: {description: The login succeeded., type: bool}
-                blamed: {description: 'Why the login failed: identity_service (the API cannot reach Keystone), silence
-                    (it does not answer the login, as when Keystone hangs), credentials, own_credentials (Keystone refuses
-                    those of the API), role (the user is not an admin), token, or other; null when it let the client in.
-                    One of V(identity_service), V(silence), V(credentials), V(own_credentials), V(role), V(token), V(other).',
-                  type: str}
+                blamed: {description: 'Why the login failed: identity_service (Keystone is unreachable), silence (no response),
+                    credentials, own_credentials (Keystone rejects the API''s own), role (not an admin), token or other;
+                    null on success. One of V(identity_service), V(silence), V(credentials), V(own_credentials), V(role),
+                    V(token), V(other).', type: str}
             system_state:
               description: The reported system state; null if unavailable. It never changes in 5.x.
               type: dict
               contains:
                 active: {description: No upgrade is under way., type: bool}
                 writable: {description: The API accepts changes., type: bool}
-                version: {description: Version that writes., type: str}
+                version: {description: The write version., type: str}
             application:
               description: The root of the API; null if not requested.
               type: dict
               contains:
                 version: {description: Version., type: str}
-                uri: {description: Its own address., type: str}
+                uri: {description: Its permanent MAC address., type: str}
                 resources: {description: The collections it offers., type: list, elements: str}
                 templates: {description: The objects it has URL templates for., type: list, elements: str}
           returned: when O(gather_subset) names it
@@ -886,16 +859,15 @@ ansible_facts:
         probes: {description: 'See RV(midonet.diagnostics.ping_info#module:probes).', type: dict, returned: when O(gather_subset)
             names it}
         server_pings:
-          description: Packets to some of the servers, in the second round.
+          description: Pings to a sample of the servers, in the second round.
           type: list
           elements: dict
           contains:
             peer: {description: The server's address., type: str}
             full_size_bytes: {description: 'Size of the full-size packets, IP header included, in bytes.', type: int}
             full_size_received: {description: Replies to full-size packets (count); null when none could be sent., type: int}
-            sent: {description: 'Packets sent (count): full-size ones, or small ones where no full-size one was answered.',
-              type: int}
-            received: {description: Replies to these (count)., type: int}
+            sent: {description: 'Pings sent (count): full-size ones, or small ones if those all failed.', type: int}
+            received: {description: Replies received (count)., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
           returned: when O(gather_subset) names it
         about: {description: 'By subsystem, how well it is known, as in RV(midonet.diagnostics.datapath_info#module:about).',

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: nsdb_info
-short_description: How a host reaches the network state database
+short_description: A host's connectivity to NSDB
 author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
@@ -43,13 +43,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nsdb:
-  description: How this host reaches the network state database. Null if unavailable; RV(about) says why.
+  description: Connectivity to NSDB. Null if unavailable; RV(about) says why.
   returned: when the host answered
   type: dict
   contains:
     zookeeper_sessions: {description: Established connections from this host to ZooKeeper servers (count)., type: int}
     sessions:
-      description: These connections.
+      description: Established ZooKeeper connections.
       type: list
       elements: dict
       contains:
@@ -65,9 +65,9 @@ nsdb:
         server: {description: 'The server as address:port.', type: str}
         address: {description: Its address or name., type: str}
         port: {description: Its TCP port., type: int}
-        result: {description: 'open, refused (nothing listens there), timeout (no answer), unreachable (no route), unresolved
-            (no such name), no_tool (the host has nothing to try it with). One of V(open), V(refused), V(timeout), V(unreachable),
-            V(unresolved), V(no_tool).', type: str}
+        result: {description: 'open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown
+            name) or no_tool (nothing to test with). One of V(open), V(refused), V(timeout), V(unreachable), V(unresolved),
+            V(no_tool).', type: str}
     cassandra:
       description: The result of connecting to each configured Cassandra server; null without a second round.
       type: list
@@ -76,18 +76,18 @@ nsdb:
         server: {description: 'The server as address:port.', type: str}
         address: {description: Its address or name., type: str}
         port: {description: Its TCP port., type: int}
-        result: {description: 'open, refused (nothing listens there), timeout (no answer), unreachable (no route), unresolved
-            (no such name), no_tool (the host has nothing to try it with). One of V(open), V(refused), V(timeout), V(unreachable),
-            V(unresolved), V(no_tool).', type: str}
+        result: {description: 'open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown
+            name) or no_tool (nothing to test with). One of V(open), V(refused), V(timeout), V(unreachable), V(unresolved),
+            V(no_tool).', type: str}
     events:
       description: NSDB session events from the event logs; null if there is no event log.
       type: dict
       contains:
-        disconnects_last_hour: {description: Sessions interrupted within the last hour (count)., type: int}
-        expirations_last_hour: {description: Sessions that expired within the last hour (count); the agent then ends.,
+        disconnects_last_hour: {description: Sessions interrupted in the last hour (count)., type: int}
+        expirations_last_hour: {description: Sessions that expired in the last hour (count). Expiry makes the agent exit.,
           type: int}
-        last: {description: 'What happened last. One of V(connected), V(disconnected), V(expired).', type: str}
-        last_age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+        last: {description: 'The latest event. One of V(connected), V(disconnected), V(expired).', type: str}
+        last_age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
   sample:
     zookeeper_sessions: 1
     sessions:
@@ -111,7 +111,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

@@ -21,7 +21,7 @@ options:
   state:
     description:
       - V(reuse) copies the addresses of VMs from a record of the last three minutes, if there is one.
-      - V(find) looks the VMs up, keeps in the record which hosts must be asked next, and plans the opt-in tools.
+      - V(find) looks the VMs up, records which hosts to query next, and plans the opt-in tools.
       - V(show) prints where one VM is, or each hop between two, and draws them in C(trace.html).
     type: str
     choices: [reuse, find, show]

@@ -49,11 +49,11 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Assert that packets of full size arrive
+- name: Assert that full-size packets arrive
   ansible.builtin.assert:
     that: result.probes.ping_full_size | selectattr('loss_ratio', 'gt', 0) | list | length == 0
 
-- name: Show peers with a smaller MTU on the way
+- name: Show peers with a lower path MTU
   ansible.builtin.debug:
     msg: "{{ item.peer }}: {{ item.error }}, MTU {{ item.path_mtu }}"
   loop: "{{ result.probes.ping_full_size | selectattr('error') }}"
@@ -93,8 +93,7 @@ probes:
             One of V(frag_needed), V(message_too_long), V(unreachable), V(failed).', type: str}
         path_mtu: {description: 'The MTU reported in the error, in bytes; null without one.', type: int}
     arping:
-      description: ARP to peers on the local link that did not answer small packets; empty when there was none, null without
-        a second round.
+      description: ARP probes of on-link peers that did not answer pings; null without a second round.
       type: list
       elements: dict
       contains:
@@ -102,17 +101,16 @@ probes:
         link: {description: The interface., type: str}
         sent: {description: Requests sent (count)., type: int}
         received: {description: Answers (count)., type: int}
-        macs: {description: 'MAC addresses that answered; two of them: two hosts have the address.', type: list, elements: str}
+        macs: {description: MAC addresses that replied. More than one indicates a duplicate address., type: list, elements: str}
     paths:
-      description: The way to peers that did not answer large packets, hop by hop; empty when there was none, null without
-        a second round.
+      description: Traced paths to peers that did not answer full-size pings; null without a second round.
       type: list
       elements: dict
       contains:
         peer: {description: The peer's address., type: str}
         path_mtu_bytes: {description: 'The path MTU reported by routers, in bytes.', type: int}
-        reached: {description: The peer answered in the end., type: bool}
-        hops: {description: 'Addresses on the way; null: no answer.', type: list, elements: str}
+        reached: {description: The probe reached the peer., type: bool}
+        hops: {description: The address of each hop; null for hops that did not reply., type: list, elements: str}
         error: {description: 'The last error reported by a hop: host_unreachable, network_unreachable, prohibited, …',
           type: str}
   sample:
@@ -145,7 +143,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

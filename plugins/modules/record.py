@@ -36,7 +36,7 @@ options:
     elements: path
     default: []
   kind:
-    description: What kind of run it is; V(role) for a role used alone, V(plan) to print what would be run.
+    description: The kind of run; V(role) for a role used alone, V(plan) to print what would be run.
     type: str
     choices: [troubleshoot, smoke, gather, plan, role, locate, trace]
     default: troubleshoot
@@ -92,7 +92,7 @@ deadline:
   type: float
   sample: 30
 problem:
-  description: Why it could not be opened, in one line. Hand it to M(midonet.diagnostics.collect), which ends the play with it.
+  description: Why it could not be opened, in one line. Pass it to M(midonet.diagnostics.collect), which then fails the play.
   returned: when it could not be opened and the task runs once for all hosts
   type: str
 """

@@ -11,8 +11,7 @@ author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
 description:
-  - Returns the hosts that the network state database knows, tunnel zones and their members, bindings, and the virtual
-    routers with their ports.
+  - Returns the hosts in NSDB, tunnel zones and their members, bindings, and the virtual routers with their ports.
   - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests from
     the REST API, up to 100 of each. This takes hundreds of requests.
   - Requires a configured C(midonet-cli) on the host, and runs it several times. All requests are read-only and use its
@@ -116,35 +115,35 @@ topology:
         network: {description: 'Its network, with prefix length.', type: str}
         peer: {description: UUID of the virtual port at the other end., type: str}
     all_ports:
-      description: Every virtual port, of routers and bridges, from the REST API; null if not requested.
+      description: All router and bridge ports, from the REST API; null if not requested.
       type: list
       elements: dict
       contains:
         id: {description: UUID., type: str}
-        kind: {description: 'router, bridge, vxlan or the API''s own word.', type: str}
+        kind: {description: 'The port type, such as router, bridge or vxlan.', type: str}
         device: {description: UUID of the router or bridge., type: str}
         host_id: {description: UUID of the host that it is bound to., type: str}
         interface: {description: Interface that it is bound to., type: str}
         peer: {description: UUID of the virtual port at the other end., type: str}
-        vif: {description: UUID of Neutron's port., type: str}
+        vif: {description: UUID of the Neutron port., type: str}
         admin_up: {description: It is enabled., type: bool}
-        active: {description: The agent of its host has it; null if not reported., type: bool}
+        active: {description: The port is active on its host; null if not reported., type: bool}
         mac: {description: MAC address of a router's port., type: str}
         address: {description: IP address of a router's port., type: str}
         network: {description: 'Its network, with prefix length.', type: str}
         vlan: {description: VLAN of a bridge's port., type: int}
         in_filter: {description: UUID of the chain for packets from the port., type: str}
         out_filter: {description: UUID of the chain for packets to the port., type: str}
-        tunnel_key: {description: The key that tunnels have for this port; 5.2 and newer choose others., type: int}
+        tunnel_key: {description: The port's tunnel key; 5.2 and later use different keys on the wire., type: int}
         bgp_sessions:
-          description: Sessions of the port's BGP daemon (5.x); null where it said nothing.
+          description: Sessions of the port's BGP daemon (5.x); null if not reported.
           type: list
           elements: dict
           contains:
             address: {description: The peer's address., type: str}
             state: {description: State of the session in lower case., type: str}
     bridges:
-      description: Virtual bridges, which are networks of Neutron; null when the REST API was not queried.
+      description: Virtual bridges (Neutron networks); null if the REST API was not queried.
       type: list
       elements: dict
       contains:
@@ -152,10 +151,10 @@ topology:
         name: {description: Name., type: str}
         tenant: {description: Tenant., type: str}
         admin_up: {description: It is enabled., type: bool}
-        in_filter: {description: UUID of the chain for packets that come in., type: str}
-        out_filter: {description: UUID of the chain for packets that go out., type: str}
+        in_filter: {description: UUID of the inbound chain., type: str}
+        out_filter: {description: UUID of the outbound chain., type: str}
     chains:
-      description: Chains of rules; null when the REST API was not queried.
+      description: Rule chains; null if the REST API was not queried.
       type: list
       elements: dict
       contains:
@@ -172,7 +171,7 @@ topology:
         device_kind: {description: 'port, bridge or router.', type: str}
         device: {description: UUID of the device., type: str}
         created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
-        limit: {description: 'Packets that are traced at most (count); null: no limit.', type: int}
+        limit: {description: 'Maximum packets to trace (count); null: no limit.', type: int}
         enabled: {description: It is enabled., type: bool}
     bgp_peers:
       description: BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no
@@ -183,14 +182,13 @@ topology:
         id: {description: UUID., type: str}
         router: {description: UUID of the router (5.x)., type: str}
         port: {description: UUID of the port (2015.06)., type: str}
-        local_as: {description: Own AS number (2015.06; in 5.x it is the router's)., type: int}
+        local_as: {description: Local AS number (2015.06; in 5.x it is set on the router)., type: int}
         remote_as: {description: The peer's AS number., type: int}
         address: {description: The peer's address., type: str}
         keepalive_s: {description: 'Keepalive interval, in seconds; null: the agent''s default.', type: int}
         hold_time_s: {description: 'Hold time, in seconds; null: the agent''s default.', type: int}
-        connect_retry_s: {description: 'Time between two attempts to connect, in seconds; null: the agent''s default.',
-          type: int}
-        password: {description: The session is protected by a password; null where the release has none., type: bool}
+        connect_retry_s: {description: 'Connect retry interval, in seconds; null: the agent''s default.', type: int}
+        password: {description: The session has a password; null if the release does not support one., type: bool}
         status: {description: The status reported by the daemon (2015.06)., type: str}
     bgp_networks:
       description: Networks to be announced; null when the REST API was not queried or no router speaks BGP.
@@ -200,7 +198,7 @@ topology:
         id: {description: UUID., type: str}
         router: {description: UUID of the router (5.x)., type: str}
         peer: {description: UUID of the BGP peer (2015.06)., type: str}
-        network: {description: The network with its length., type: str}
+        network: {description: The network in CIDR notation., type: str}
     routes:
       description: Routes of virtual routers (in a fleet run, only BGP routers); null if not requested.
       type: list
@@ -210,13 +208,13 @@ topology:
         router: {description: UUID of the router., type: str}
         type: {description: 'normal, blackhole, reject, local or fip64.', type: str}
         destination: {description: 'Destination, with prefix length.', type: str}
-        source: {description: 'Source that it is for, with prefix length.', type: str}
+        source: {description: 'Source network, with prefix length.', type: str}
         gateway: {description: 'Next hop; null: on the port''s own network.', type: str}
-        port: {description: UUID of the port that it leaves by., type: str}
+        port: {description: UUID of the outgoing port., type: str}
         weight: {description: Weight; the lowest wins., type: int}
         learned: {description: It came from BGP; null if not reported., type: bool}
     interfaces:
-      description: Interfaces of hosts as their agents last reported them; null if not requested.
+      description: Host interfaces as last reported by the agents; null if not requested.
       type: list
       elements: dict
       contains:
@@ -230,19 +228,19 @@ topology:
         endpoint: {description: 'DATAPATH, PHYSICAL, VM, GRE, CAPWAP, LOCALHOST, TUNTAP or UNKNOWN.', type: str}
         addresses: {description: Its addresses., type: list, elements: str}
     subnets:
-      description: What DHCP announces on bridges; null if not requested.
+      description: DHCP subnets; null if not requested.
       type: list
       elements: dict
       contains:
         bridge: {description: UUID of the bridge., type: str}
-        network: {description: Network with its length., type: str}
+        network: {description: The network in CIDR notation., type: str}
         gateway: {description: Default gateway., type: str}
         server: {description: Address of the DHCP server., type: str}
         dns_servers: {description: Addresses of name servers., type: list, elements: str}
-        mtu: {description: 'MTU that it announces, in bytes; null: what the agent works out.', type: int}
+        mtu: {description: 'Announced MTU, in bytes; null if the agent chooses it.', type: int}
         enabled: {description: It is enabled., type: bool}
     leases:
-      description: Addresses that DHCP gives VMs; null if not requested.
+      description: DHCP assignments; null if not requested.
       type: list
       elements: dict
       contains:
@@ -259,15 +257,15 @@ topology:
         mac: {description: MAC address., type: str}
         port: {description: UUID of the port that it is behind., type: str}
         vlan: {description: VLAN., type: int}
-        address: {description: Address that has it., type: str}
+        address: {description: The IP address of an ARP entry., type: str}
     rules:
-      description: Rules of chains; null if not requested.
+      description: Chain rules; null if not requested.
       type: list
       elements: dict
       contains:
         id: {description: UUID., type: str}
         chain: {description: UUID of the chain., type: str}
-        position: {description: 'Place in the chain, from 1.', type: int}
+        position: {description: 'Position in the chain, starting at 1.', type: int}
         type: {description: 'accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …', type: str}
         ether_type: {description: 'EtherType; null: any.', type: int}
         protocol: {description: 'IP protocol number; null: any.', type: int}
@@ -311,7 +309,7 @@ topology:
             host: {description: The host that it is bound to; only administrators see it., type: str}
             admin_up: {description: It is administratively up., type: bool}
         security_group_rules:
-          description: Rules of security groups; null when they were not listed.
+          description: Security group rules; null if not listed.
           type: list
           elements: dict
           contains:
@@ -321,16 +319,16 @@ topology:
             ether_type: {description: ipv4 or ipv6., type: str}
             protocol: {description: 'IP protocol; null: any.', type: str}
             ports: {description: 'First and last port as printed (22:22); null: any.', type: str}
-            remote: {description: 'The network at the other end; null: any.', type: str}
-            remote_group: {description: The group whose members are at the other end., type: str}
+            remote: {description: 'The remote network; null: any.', type: str}
+            remote_group: {description: The remote security group., type: str}
         floating_ips:
-          description: Floating addresses; null when they were not listed.
+          description: Floating IPs; null if not listed.
           type: list
           elements: dict
           contains:
             id: {description: UUID., type: str}
             address: {description: The external address., type: str}
-            fixed_address: {description: 'The address that it leads to; null: none.', type: str}
+            fixed_address: {description: 'The associated fixed address, if any.', type: str}
             port: {description: UUID of the port that has that address., type: str}
         security_groups:
           description: Security groups.
@@ -354,9 +352,9 @@ topology:
           elements: dict
           contains:
             id: {description: UUID., type: str}
-            agent_type: {description: What kind of agent., type: str}
+            agent_type: {description: The agent type., type: str}
             host: {description: The host on which it runs., type: str}
-            alive: {description: It has reported lately., type: bool}
+            alive: {description: It has sent a recent heartbeat., type: bool}
             admin_up: {description: It is administratively up., type: bool}
         changing: {description: UUIDs of objects that changed in MidoNet while Neutron was listing., type: list, elements: str}
         error: {description: 'Why lists are missing: no client, no credentials, or the client''s error.', type: str}
@@ -389,7 +387,7 @@ topology:
             host: {description: The host that it is bound to; only administrators see it., type: str}
             admin_up: {description: It is administratively up., type: bool}
         security_group_rules:
-          description: Rules of security groups; null when they were not listed.
+          description: Security group rules; null if not listed.
           type: list
           elements: dict
           contains:
@@ -399,16 +397,16 @@ topology:
             ether_type: {description: ipv4 or ipv6., type: str}
             protocol: {description: 'IP protocol; null: any.', type: str}
             ports: {description: 'First and last port as printed (22:22); null: any.', type: str}
-            remote: {description: 'The network at the other end; null: any.', type: str}
-            remote_group: {description: The group whose members are at the other end., type: str}
+            remote: {description: 'The remote network; null: any.', type: str}
+            remote_group: {description: The remote security group., type: str}
         floating_ips:
-          description: Floating addresses; null when they were not listed.
+          description: Floating IPs; null if not listed.
           type: list
           elements: dict
           contains:
             id: {description: UUID., type: str}
             address: {description: The external address., type: str}
-            fixed_address: {description: 'The address that it leads to; null: none.', type: str}
+            fixed_address: {description: 'The associated fixed address, if any.', type: str}
             port: {description: UUID of the port that has that address., type: str}
         security_groups:
           description: Security groups.
@@ -484,7 +482,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

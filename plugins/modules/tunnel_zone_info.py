@@ -58,11 +58,10 @@ tunnel_zones:
       elements: dict
       contains:
         host_id: {description: UUID of the host., returned: always, type: str}
-        host: {description: The name of the host; null when the network state database knows no such host., returned: always,
-          type: str}
+        host: {description: The name of the host; null if it is not in NSDB., returned: always, type: str}
         alive: {description: Whether its agent has a session with the network state database; null when not known., returned: always,
           type: bool}
-        address: {description: The address of the host to which tunnels lead., returned: always, type: str}
+        address: {description: The host's tunnel address., returned: always, type: str}
   sample:
     - id: 80162ae9-8198-5698-99d7-22e44bcac9c4
       name: overlay
@@ -82,7 +81,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: known
     reason: ''

@@ -19,7 +19,7 @@ options:
     type: path
     required: true
   diagnosed:
-    description: What M(midonet.diagnostics.diagnose) returned for it.
+    description: The result of M(midonet.diagnostics.diagnose).
     type: dict
   kind:
     description: Use V(gather) for a run without checks, to report only failures of the collection itself.
@@ -57,7 +57,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: How it ended, in one line.
+  description: The verdict in one line.
   returned: always
   type: str
   sample: "faults: 2 causes"

@@ -45,7 +45,7 @@ zookeeper:
   returned: when the host answered
   type: dict
   contains:
-    running: {description: A ZooKeeper process runs., type: bool}
+    running: {description: ZooKeeper is running., type: bool}
     config:
       description: Settings from zoo.cfg and myid; null when they were not read.
       type: dict
@@ -62,42 +62,40 @@ zookeeper:
             observer: {description: It is an observer and does not vote., type: bool}
         my_id: {description: This server's own number; null when the myid file was not read., type: int}
         client_port: {description: TCP port for clients; null if not set., type: int}
-        data_dir: {description: Directory of the snapshots., type: str}
-        data_log_dir: {description: 'Directory of the transaction log; null: that of the snapshots.', type: str}
-    ruok: {description: 'Answer to ruok: imok, not_allowed (the word is not on the server''s list), silent (connected,
-        no answer), refused (nothing listens), timeout. One of V(imok), V(not_allowed), V(silent), V(refused), V(timeout).',
-      type: str}
-    serving: {description: 'It accepts reads and writes from clients: a member of a quorum, or alone. False also when
-        nothing listens, when it answers none of the questions, and when it serves read-only clients only.', type: bool}
+        data_dir: {description: The snapshot directory., type: str}
+        data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
+    ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
+        or timeout. One of V(imok), V(not_allowed), V(silent), V(refused), V(timeout).', type: str}
+    serving: {description: 'It accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
     mode: {description: 'Its role in the ensemble. One of V(leader), V(follower), V(observer), V(standalone), V(read-only).',
       type: str}
     version: {description: Version number., type: str}
     zxid: {description: 'Last transaction, hexadecimal.', type: str}
     latency_ms:
-      description: Time to answer requests since the start or the last reset of the counters.
+      description: Request latency since startup or the last counter reset.
       type: dict
       contains:
-        min: {description: 'Shortest, in milliseconds.', type: float}
+        min: {description: 'Minimum, in milliseconds.', type: float}
         avg: {description: 'Mean, in milliseconds.', type: float}
-        max: {description: 'Longest, in milliseconds.', type: float}
+        max: {description: 'Maximum, in milliseconds.', type: float}
     outstanding: {description: Requests waiting (count)., type: int}
     connections: {description: 'Open client connections, including ours (count).', type: int}
-    read_only: {description: It serves read-only clients only., type: bool}
-    followers_synced: {description: Followers in step with this leader (count); null on other servers., type: int}
+    read_only: {description: It is in read-only mode., type: bool}
+    followers_synced: {description: Followers in sync with this leader (count); null on other servers., type: int}
     clients:
-      description: Clients that have a session, by address; null if not reported (an older one, or the word is not allowed).
+      description: Clients with a session, by address; null if not reported.
       type: list
       elements: dict
       contains:
-        address: {description: Where the connections come from., type: str}
+        address: {description: The client address., type: str}
         connections: {description: Connections with a session (count)., type: int}
         queued: {description: Outstanding requests (count)., type: int}
-        latency_max_ms: {description: 'Longest answer so far, in milliseconds.', type: int}
+        latency_max_ms: {description: 'Maximum latency, in milliseconds.', type: int}
     limits:
       description: Effective limits; null if not reported.
       type: dict
       contains:
-        max_client_connections: {description: 'Connections from one address (count); 0: no limit.', type: int}
+        max_client_connections: {description: Connection limit per address (count); 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
     outstanding_again: {description: Outstanding requests at the second sample (count); null without a second round.,
@@ -110,11 +108,11 @@ zookeeper:
         server: {description: 'The server as address:port.', type: str}
         address: {description: Its address or name., type: str}
         port: {description: Its TCP port., type: int}
-        result: {description: 'open, refused (nothing listens there), timeout (no answer), unreachable (no route), unresolved
-            (no such name), no_tool (the host has nothing to try it with). One of V(open), V(refused), V(timeout), V(unreachable),
-            V(unresolved), V(no_tool).', type: str}
+        result: {description: 'open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown
+            name) or no_tool (nothing to test with). One of V(open), V(refused), V(timeout), V(unreachable), V(unresolved),
+            V(no_tool).', type: str}
     tree:
-      description: Nodes at the root of the tree and where MidoNet keeps its own; null if not requested or not reported.
+      description: Top-level nodes and MidoNet's root nodes; null if not requested or not reported.
       type: list
       elements: dict
       contains:
@@ -128,12 +126,10 @@ zookeeper:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Records of level ERROR or worse in the part that was read (count)., type: int}
-        warnings: {description: Records of level WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Those of level ERROR or worse within the last hour (count); null when the end
-            of the log is missing., type: int}
-        warnings_last_hour: {description: Those of level WARN within the last hour (count); null when the end of the log
-            is missing., type: int}
+        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
+        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
+        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
         signatures:
           description: Known messages by id.
           type: list
@@ -141,29 +137,29 @@ zookeeper:
           contains:
             signature: {description: ID of a known message., type: str}
             count: {description: Occurrences in the part of the log that was read (count)., type: int}
-            last: {description: 'When it was last printed, in seconds since 1970-01-01 UTC.', type: float}
-            age_s: {description: 'How long ago that was by the host''s own clock, in seconds.', type: float}
+            last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
+            age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
         loggers:
           description: Up to 20 loggers with errors or warnings, most errors first.
           type: list
           elements: dict
           contains:
-            logger: {description: Name of the logger; empty where the log has none., type: str}
-            errors: {description: Its records of level ERROR or worse (count)., type: int}
-            warnings: {description: Its records of level WARN (count)., type: int}
+            logger: {description: Logger name; empty if the log has none., type: str}
+            errors: {description: Entries at ERROR or above (count)., type: int}
+            warnings: {description: Entries at WARN (count)., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
           contains:
             file: {description: The log file that contains it., type: str}
-            age_s: {description: 'How long ago it was printed by the host''s own clock, in seconds.', type: float}
+            age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
             logger: {description: Name of the logger., type: str}
             message: {description: 'The message, limited to 160 characters.', type: str}
-            signature: {description: 'ID of a known message; null: not known.', type: str}
-            stack: {description: The first lines after it., type: list, elements: str}
+            signature: {description: ID of a known message; null for other messages., type: str}
+            stack: {description: The first lines of its stack trace., type: list, elements: str}
   sample:
     running: true
     config:
@@ -212,7 +208,7 @@ about:
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
-    crash: {description: 'What failed and where, when the tool itself failed; null when it did not.', type: str}
+    crash: {description: The internal error and its location; null if there was none., type: str}
   sample:
     state: partial
     reason: zookeeper.log covers only the last 0 minutes

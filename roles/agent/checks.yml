@@ -62,7 +62,7 @@ checks:
       - the agent restarted {restarts_last_hour} times in the last hour
     remedy: >-
       Read /var/log/midolman/midolman.log on {host} just before a restart. Exit codes: 1 missing configuration, 2 lost host ID or kernel interface,
-      113 unhandled error, 114 dead packet thread, 115 host service. Signals: 6 or 11 a crash of Java, 9 the watchdog or lack of memory.
+      113 unhandled error, 114 dead packet thread, 115 host service. Signals: 6 or 11 JVM crash, 9 the watchdog or lack of memory.
     unknown_reason: the watchdog's log was not read
 
   - id: agent.jvm.memory

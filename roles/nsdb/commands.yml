@@ -2,7 +2,7 @@
 # How a client of the network state database reaches it.
 commands:
   - id: nsdb.sessions
-    describes: Established connections to ZooKeeper (on whatever port, if Java programs hold them), with their owners.
+    describes: Established connections to ZooKeeper (on any port for Java processes), with their owners.
     groups: [compute, gateway, api]
     command: |
       if command -v ss >/dev/null 2>&1

@@ -86,4 +86,4 @@ checks:
     message: "{name} {difference}"
     remedy: >-
       Search Neutron's log for {key} to see which call to MidoNet failed. Then update or recreate the object in Neutron, so that it is sent again;
-      delete one that only MidoNet has through MidoNet's API, below /neutron.
+      if only MidoNet has it, delete it under /neutron in the MidoNet API.

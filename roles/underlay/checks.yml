@@ -86,7 +86,7 @@ checks:
     message:
       - when: half_duplex
         text: "{name} runs at half duplex and {speed_mbps} Mb/s; it is used for {used_for:words}"
-      - "{name} runs at {speed_mbps} Mb/s, most of its peers at {common_speed_mbps} Mb/s; it is used for {used_for:words}"
+      - "{name} runs at {speed_mbps} Mb/s, but most of its peers run at {common_speed_mbps} Mb/s; it is used for {used_for:words}"
     remedy: >-
       Give {name} on {host} and its switch port the same settings (`ethtool -s {name} autoneg on`). If it stays slow, replace the cable or transceiver.
 
@@ -114,7 +114,7 @@ checks:
     skip_when: not up
     skip_reason: the bond is down, which underlay.link.carrier reports if it is in use
     warns_when: len(down_members) > 0
-    message: "{name} works without {down_members}: no link"
+    message: "{name} is degraded: no link on {down_members}"
     remedy: Check the cable, transceiver and switch port of {down_members} on {host}.
 
   - id: underlay.link.aggregation
@@ -266,7 +266,7 @@ checks:
     none_reason: no interface in use has an IPv4 network
     # Harmless as long as routes or proxy ARP make up for it.
     info_when: prefix_length != common_prefix_length
-    message: "{link} has {address}/{prefix_length}, the other hosts in its network have the netmask /{common_prefix_length}"
+    message: "{link} has {address}/{prefix_length}, but the other hosts in its network use /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
 
   - id: underlay.route.default
@@ -424,7 +424,7 @@ checks:
     skip_when: received == 0 or filtered != 'none'
     skip_reason: a firewall drops some or all pings, which is not a fault
     fails_when: full_size_received == 0
-    message: "{address} answers no packets of {full_size_bytes} bytes, but {received} of {sent} small ones"
+    message: "{address} answered {received} of {sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
 
   - id: underlay.firewall.ports
@@ -551,7 +551,7 @@ checks:
         - "the kernel reports: {troubles}"
       info: "the kernel reports: {troubles}"
     remedy:
-      fail: Find what uses the memory on {host} with `ps aux --sort=-rss`. Give VMs, heaps or caches less, then restart what was killed.
+      fail: Find what uses the memory on {host} with `ps aux --sort=-rss`. Shrink VMs, heaps or caches, then restart what was killed.
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
 
@@ -565,7 +565,7 @@ checks:
       used_ratio >= limit('underlay_conntrack_warn_ratio') and known(facts.kernel_log)
       and any(one.signature == 'conntrack_full' and known(one.age_s) and one.age_s <= 120 for one in facts.kernel_log.events)
     warns_when: used_ratio >= limit('underlay_conntrack_warn_ratio')
-    message: "the table of connections (conntrack) is {used_ratio:.0%} full, {count} of {limit}; a full table drops new connections"
+    message: "the conntrack table is {used_ratio:.0%} full, {count} of {limit}; a full table drops new connections"
     remedy: >-
       Run `sysctl -w net.netfilter.nf_conntrack_max={limit * 2}` on {host}, and make it permanent. Then see what fills the table (`conntrack -L`); tunnel
       packets need no tracking.
@@ -585,7 +585,7 @@ checks:
     info_when: delta.reassembly_failures > 2
     message: "reassembly of fragmented packets failed {delta.reassembly_failures} times in {delta.seconds:.0f} s"
     remedy: >-
-      Find who sends fragments to {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
+      Find the source of fragments on {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
       net.ipv4.ipfrag_high_thresh.
 
   - id: underlay.name.unique

@@ -52,7 +52,7 @@ commands:
 
   - id: underlay.filesystems
     describes: Space and inode usage of local file systems. Network file systems are skipped because they can hang.
-    # The df of busybox has no -l: there, it is given the local ones by name.
+    # busybox df has no -l, so name the local file systems instead.
     command: |
       places=-l
       text=$(df -l -P -k)
@@ -240,7 +240,7 @@ commands:
     cap: 131072
 
   - id: underlay.names
-    describes: What the host's own name and the names of the servers in the agent's configuration resolve to.
+    describes: Lookups of the host's own name and of the servers in the agent's configuration.
     command: |
       section "$(uname -n)"
       getent hosts "$(uname -n)"

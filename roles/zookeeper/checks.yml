@@ -46,7 +46,7 @@ checks:
           text: ZooKeeper returns an empty answer to ruok
         - when: ruok == 'timeout'
           text: ZooKeeper does not answer ruok in time
-        - ZooKeeper refuses the connection for ruok
+        - ZooKeeper refuses connections (ruok)
       info: ruok is not in the server's whitelist; its mode was checked instead
     log: zookeeper
     remedy:

@@ -6,11 +6,11 @@ expect: {causes: [underlay.firewall.ports@B], never: [overlay.tunnel.oneway, ove
 simulator:
   - {host: B, tunnels: vxlan}
   - {host: B, packet_filter: {text: -A INPUT -p udp -m udp --dport 6677 -j DROP, packets: 106, stops: drop, protocol: udp, port: 6677}}
-  # The kernel takes tunnels out behind the packet filter.
+  # The kernel decapsulates after the firewall.
   - {host: B, set: tunnel_rx.more_packets, to: 0}
 lab:
   hosts: {B: compute3}
-  # Open vSwitch in userspace takes its packets before any filter of the kernel.
+  # Userspace Open vSwitch bypasses the kernel's firewall.
   tunnels: kernel
   inject:
     - {on: compute3, run: iptables -A INPUT -p udp --dport 6677 -j DROP}
@@ -20,7 +20,7 @@ lab:
     - on: compute3
       item: underlay.firewall
       broken: '-A INPUT .*--dport 6677 .*-j DROP'
-    # Virtual machines on other hosts do not reach those of compute3 any more.
+    # VMs on other hosts can no longer reach those on compute3.
     - on: compute1
       run: ip netns exec vm0 ping -n -q -c 2 -W 1 10.0.0.43
       healthy: ' 0% packet loss'

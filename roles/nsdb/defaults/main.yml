@@ -1,5 +1,5 @@
 ---
-# Thresholds of the checks of how clients reach the network state database. Set them in the inventory or with -e.
+# Thresholds of the NSDB connectivity checks. Set them in the inventory or with -e.
 
 # Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A single disconnect is normal
 # when a server restarts.

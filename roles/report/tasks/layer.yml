@@ -11,7 +11,7 @@
   delegate_to: localhost
   become: false
 
-- name: Run the commands that concern the host
+- name: Run the host's commands
   midonet.diagnostics.collect:
     record: "{{ report_opened.record }}"
     problem: "{{ report_opened.problem | default('') }}"
@@ -47,7 +47,7 @@
     "{{ role_name }}_findings": "{{ report_judged.findings | default([]) }}" # noqa: var-naming[no-jinja]
   run_once: true # noqa: run-once[task]
 
-- name: Fail for a host with findings at or above the role's own threshold
+- name: Fail hosts with findings at or above the role's threshold
   midonet.diagnostics.verdict:
     record: "{{ report_opened.record }}"
     problem: "{{ report_judged.problem | default('') }}"

@@ -52,21 +52,21 @@ underlay_ping_slow_ms: 2
 # at another site.
 underlay_ping_server_slow_ms: 50
 
-# A tunnel or uplink card that is slower than this, and than its peers, gets a warning. Megabits per second.
+# Warn if a tunnel or uplink NIC is slower than both its peers and this speed, in megabits per second.
 underlay_link_slow_mbps: 1000
 
-# Link losses of one card within an hour that count as flapping. Twice as many are a failure while the flapping goes on. Count.
+# Number of link losses per hour that counts as flapping. The check fails at twice this number if the link is still flapping.
 underlay_link_losses_warn: 5
 
 # Packets per second that the reverse path filter may drop, or that may fail reassembly, without a warning.
 underlay_stack_drops_per_s: 10
 
-# Share of the connection tracking table in use that gets a warning. Ratio, 0 to 1.
+# Warn when this fraction of the conntrack table is in use (0 to 1).
 underlay_conntrack_warn_ratio: 0.95
 
-# Available memory below which a host is short of it, and swapped memory of MidoNet's services above which they may stall. Megabytes.
+# Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes.
 underlay_memory_low_mb: 1024
 underlay_memory_swapped_mb: 256
 
-# Share of CPU time in I/O wait or steal that can explain a slow service. Twice as much steal gets a warning. Ratio, 0 to 1.
+# Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as much steal causes a warning.
 underlay_cpu_wait_ratio: 0.2

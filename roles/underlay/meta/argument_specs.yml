@@ -156,14 +156,14 @@ argument_specs:
         type: raw
         default: 1000
         description:
-          - A tunnel or uplink card that is slower than this, and than its peers, gets a warning. Megabits per second.
+          - Warn if a tunnel or uplink NIC is slower than both its peers and this speed, in megabits per second.
           - A number.
       underlay_link_losses_warn:
         type: raw
         default: 5
         description:
-          - Link losses of one card within an hour that count as flapping. Twice as many are a failure while the flapping
-            goes on. Count.
+          - Number of link losses per hour that counts as flapping. The check fails at twice this number if the link is still
+            flapping.
           - A number.
       underlay_stack_drops_per_s:
         type: raw
@@ -175,26 +175,24 @@ argument_specs:
         type: raw
         default: 0.95
         description:
-          - Share of the connection tracking table in use that gets a warning. Ratio, 0 to 1.
+          - Warn when this fraction of the conntrack table is in use (0 to 1).
           - A number.
       underlay_memory_low_mb:
         type: raw
         default: 1024
         description:
-          - Available memory below which a host is short of it, and swapped memory of MidoNet's services above which they
-            may stall. Megabytes.
+          - Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes.
           - A number.
       underlay_memory_swapped_mb:
         type: raw
         default: 256
         description:
-          - Available memory below which a host is short of it, and swapped memory of MidoNet's services above which they
-            may stall. Megabytes.
+          - Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes.
           - A number.
       underlay_cpu_wait_ratio:
         type: raw
         default: 0.2
         description:
-          - Share of CPU time in I/O wait or steal that can explain a slow service. Twice as much steal gets a warning. Ratio,
-            0 to 1.
+          - Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as much steal
+            causes a warning.
           - A number.

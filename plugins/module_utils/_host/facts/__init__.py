@@ -79,7 +79,7 @@ class About(TypedDict):
         "IDs of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.",
     ]
     unread: Annotated[int, "Lines of evidence that no parser understood (count)."]
-    crash: Annotated[str | None, "What failed and where, when the tool itself failed; null when it did not."]
+    crash: Annotated[str | None, "The internal error and its location; null if there was none."]
 
 
 class HostFacts(TypedDict):
@@ -92,13 +92,13 @@ class HostFacts(TypedDict):
     routes: Annotated[list[Route] | None, "Routes of the main IPv4 table, one entry for each next hop."]
     routing_rules: Annotated[list[RoutingRule] | None, "IPv4 policy routing rules, in the kernel's order."]
     neighbours: Annotated[list[Neighbour] | None, "Entries of the IPv4 neighbour table."]
-    filesystems: Annotated[list[Filesystem] | None, "Local file systems; network file systems are never asked."]
+    filesystems: Annotated[list[Filesystem] | None, "Local file systems; network file systems are skipped."]
     kernel: Kernel | None
     clock: Clock | None
     firewall: Firewall | None
     sockets: Annotated[list[Socket] | None, "Listening sockets."]
-    link_settings: Annotated[list[LinkSettings] | None, "Physical interfaces; an empty list where there is none."]
-    bonds: Annotated[list[Bond] | None, "Bonds; an empty list when there is none."]
+    link_settings: Annotated[list[LinkSettings] | None, "Physical interfaces, if any."]
+    bonds: Annotated[list[Bond] | None, "Bonds, if any."]
     memory: Memory | None
     processors: Processors | None
     conntrack: Conntrack | None
@@ -107,7 +107,7 @@ class HostFacts(TypedDict):
     kernel_log: KernelLog | None
     names: Annotated[
         list[Name] | None,
-        "The host's own name first, then the names of the servers in its configuration (addresses there need no name).",
+        "Lookups of the host's own name, then of the server names in its configuration.",
     ]
     files: Files | None
     processes: Annotated[list[Process] | None, "Processes of MidoNet, its dependencies and conflicting services."]
@@ -122,7 +122,7 @@ class HostFacts(TypedDict):
     bgp: Bgp | None
     topology: Topology | None
     probes: Probes | None
-    server_pings: Annotated[list[ServerPing] | None, "Packets to some of the servers, in the second round."]
+    server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
 
 
 # Name -> the module that builds it. The imports above name each one, because Ansible packs what it finds there.

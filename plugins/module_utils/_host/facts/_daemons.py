@@ -20,8 +20,8 @@ class Connection(TypedDict):
     port: Annotated[int, "Its TCP port."]
     result: Annotated[
         Literal["open", "refused", "timeout", "unreachable", "unresolved", "no_tool"],
-        "open, refused (nothing listens there), timeout (no answer), unreachable (no route), unresolved (no such name), no_tool "
-        "(the host has nothing to try it with).",
+        "open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown name) or no_tool (nothing to test "
+        "with).",
     ]
 
 

@@ -15,25 +15,25 @@ from ._context import Evidence, first_line
 class Signature(TypedDict):
     signature: Annotated[str, "ID of a known message."]
     count: Annotated[int, "Occurrences in the part of the log that was read (count)."]
-    last: Annotated[float | None, "When it was last printed, in seconds since 1970-01-01 UTC."]
-    age_s: Annotated[float | None, "How long ago that was by the host's own clock, in seconds."]
+    last: Annotated[float | None, "When it was last logged, in seconds since 1970-01-01 UTC."]
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
     message: Annotated[str, "The last such message, limited to 160 characters."]
 
 
 class Logger(TypedDict):
-    logger: Annotated[str, "Name of the logger; empty where the log has none."]
-    errors: Annotated[int, "Its records of level ERROR or worse (count)."]
-    warnings: Annotated[int, "Its records of level WARN (count)."]
+    logger: Annotated[str, "Logger name; empty if the log has none."]
+    errors: Annotated[int, "Entries at ERROR or above (count)."]
+    warnings: Annotated[int, "Entries at WARN (count)."]
 
 
 class Message(TypedDict):
     file: Annotated[str | None, "The log file that contains it."]
-    age_s: Annotated[float | None, "How long ago it was printed by the host's own clock, in seconds."]
+    age_s: Annotated[float | None, "Age of the entry, in seconds."]
     level: Annotated[str | None, "trace, debug, info, warn, error or fatal; null where the log has no levels."]
     logger: Annotated[str | None, "Name of the logger."]
     message: Annotated[str, "The message, limited to 160 characters."]
-    signature: Annotated[str | None, "ID of a known message; null: not known."]
-    stack: Annotated[list[str], "The first lines after it."]
+    signature: Annotated[str | None, "ID of a known message; null for other messages."]
+    stack: Annotated[list[str], "The first lines of its stack trace."]
 
 
 class Log(TypedDict):
@@ -45,13 +45,13 @@ class Log(TypedDict):
         "Time covered by the part that was read, in seconds; null if each file was read from the start. If less than an hour, the "
         "hourly counts are lower bounds.",
     ]
-    errors: Annotated[int, "Records of level ERROR or worse in the part that was read (count)."]
-    warnings: Annotated[int, "Records of level WARN in the part that was read (count)."]
+    errors: Annotated[int, "Entries at ERROR or above in the part that was read (count)."]
+    warnings: Annotated[int, "Entries at WARN in the part that was read (count)."]
     errors_last_hour: Annotated[
         int | None,
-        "Those of level ERROR or worse within the last hour (count); null when the end of the log is missing.",
+        "Errors in the last hour (count); null if the end of the log is missing.",
     ]
-    warnings_last_hour: Annotated[int | None, "Those of level WARN within the last hour (count); null when the end of the log is missing."]
+    warnings_last_hour: Annotated[int | None, "Warnings in the last hour (count); null if the end of the log is missing."]
     signatures: Annotated[list[Signature], "Known messages by id."]
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]

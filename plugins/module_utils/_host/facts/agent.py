@@ -27,28 +27,27 @@ from ._context import Evidence, Missing, first_line
 
 
 class Config(TypedDict):
-    """Settings from the host's configuration files; null when there is none."""
+    """Settings from the host's configuration files; null if there are none."""
 
     zookeeper_servers: Annotated[
         list[str] | None,
         "Configured ZooKeeper servers as address:port. The startup environment overrides the file.",
     ]
-    root_key: Annotated[str | None, "The path in ZooKeeper below which MidoNet keeps its data."]
+    root_key: Annotated[str | None, "MidoNet's root path in ZooKeeper."]
     cassandra_servers: Annotated[
         list[str] | None,
         "Configured Cassandra servers as address:port; null when the file does not name them (5.x keeps them in ZooKeeper).",
     ]
-    max_flow_count: Annotated[int | None, "Flows that the file lets the agent install (count); null if not set."]
-    vxlan_overlay_udp_port: Annotated[int | None, "UDP port for tunnels, as the file has it; null if not set."]
-    vxlan_vtep_udp_port: Annotated[int | None, "UDP port for hardware VTEPs, as the file has it; null if not set."]
-    dhcp_mtu_bytes: Annotated[int | None, "MTU that the file lets DHCP announce at most, in bytes; null if not set."]
+    max_flow_count: Annotated[int | None, "Configured flow limit (count); null if not set."]
+    vxlan_overlay_udp_port: Annotated[int | None, "Configured UDP port for tunnels; null if not set."]
+    vxlan_vtep_udp_port: Annotated[int | None, "Configured UDP port for hardware VTEPs; null if not set."]
+    dhcp_mtu_bytes: Annotated[int | None, "Configured maximum MTU for DHCP, in bytes; null if not set."]
     log_level: Annotated[
         str | None,
-        "Level of the root logger in logback.xml, in upper case; null if not set. From 2015.03 on the level in "
-        "settings counts.",
+        "Root log level in logback.xml, in upper case; null if not set. Since 2015.03, mn-conf overrides it.",
     ]
-    max_heap_bytes: Annotated[int | None, "The heap that the start script gives the agent, in bytes; null if not set."]
-    watchdog_disabled: Annotated[bool | None, "The start script leaves the watchdog out; null when it was not read."]
+    max_heap_bytes: Annotated[int | None, "Maximum heap size in the start script, in bytes; null if not set."]
+    watchdog_disabled: Annotated[bool | None, "The start script disables the watchdog; null if it was not read."]
 
 
 class Package(TypedDict):
@@ -65,39 +64,39 @@ class Settings(TypedDict):
     ]
     log_level: Annotated[str | None, "Level of the agent's root logger, in upper case."]
     cluster_log_level: Annotated[str | None, "Level of the cluster's root logger, in upper case; null if not set."]
-    max_flow_count: Annotated[int | None, "Flows that the agent installs at most (count)."]
+    max_flow_count: Annotated[int | None, "Flow limit (count)."]
     vxlan_overlay_udp_port: Annotated[int | None, "UDP port for tunnels between hosts."]
     vxlan_vtep_udp_port: Annotated[int | None, "UDP port for hardware VTEPs."]
-    dhcp_mtu_bytes: Annotated[int | None, "MTU that DHCP announces at most, in bytes; null if not set."]
+    dhcp_mtu_bytes: Annotated[int | None, "Maximum MTU announced by DHCP, in bytes; null if not set."]
     max_bgp_peer_routes: Annotated[
         int | None,
-        "Routes that the agent takes from one BGP peer at most (count); null if not set.",
+        "Route limit per BGP peer (count); null if not set.",
     ]
     cassandra_servers: Annotated[list[str] | None, "Cassandra servers as address:port; empty: none are used."]
 
 
 class Pipeline(TypedDict):
-    """The agent's own measurements of its queues (5.x); null where it writes none."""
+    """The agent's queue metrics (5.x); null if it logs none."""
 
-    age_s: Annotated[float | None, "How long ago the newest was written by the host's own clock, in seconds."]
-    packets_on_hold: Annotated[float | None, "Packets that wait for the network state database, over all workers (count)."]
+    age_s: Annotated[float | None, "Age of the latest sample, in seconds."]
+    packets_on_hold: Annotated[float | None, "Packets waiting for NSDB, across all workers (count)."]
     queue_overflows_per_s: Annotated[
         float | None,
-        "Packets dropped because the queue of a worker was full, over the last minute (per second).",
+        "Packets dropped by full worker queues in the last minute (per second).",
     ]
-    htb_drops_per_s: Annotated[float | None, "Packets dropped because a port had used up its share, over the last minute (per second)."]
+    htb_drops_per_s: Annotated[float | None, "Packets dropped by per-port rate limits in the last minute (per second)."]
 
 
 class Agent(TypedDict):
     """The MidoNet agent."""
 
-    running: Annotated[bool | None, "At least one agent process runs; null on hosts that have no agent."]
+    running: Annotated[bool | None, "An agent process is running; null on hosts without an agent."]
     count: Annotated[int | None, "Agent processes (count)."]
-    pid: Annotated[int | None, "Process id of the newest one."]
-    uptime_s: Annotated[int | None, "Age of the newest one, in seconds."]
-    watchdog: Annotated[bool | None, "The watchdog runs."]
-    host_id: Annotated[str | None, "The UUID by which the network state database knows this host."]
-    version: Annotated[str | None, "Version of the installed MidoNet package: midolman, else midonet-cluster, else midonet-api."]
+    pid: Annotated[int | None, "Process id of the newest agent."]
+    uptime_s: Annotated[int | None, "Uptime of the newest agent, in seconds."]
+    watchdog: Annotated[bool | None, "The watchdog is running."]
+    host_id: Annotated[str | None, "The host's UUID in NSDB."]
+    version: Annotated[str | None, "Version of the first installed package among midolman, midonet-cluster and midonet-api."]
     config: Config | None
     restarts_last_hour: Annotated[
         int | None,
@@ -107,11 +106,10 @@ class Agent(TypedDict):
         int | None,
         "The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper was lost.",
     ]
-    jvm_error: Annotated[str | None, "Why Java last gave up, from the standard error of the agent; null when it did not."]
+    jvm_error: Annotated[str | None, "The last fatal JVM error on the agent's stderr, if any."]
     session_lost: Annotated[
         bool | None,
-        "Whether the agent's log says, within the last hour, that it ended because ZooKeeper was lost; null when the log was not "
-        "read to its end, or not for an hour back.",
+        "The agent logged an exit after losing ZooKeeper in the last hour; null if the log does not cover that hour.",
     ]
     log: Annotated[_log.Log | None, "Summary of the end of midolman.log; null if it could not be read."]
     packages: Annotated[list[Package] | None, "Installed MidoNet packages; null when they were not read."]
@@ -122,7 +120,7 @@ class Agent(TypedDict):
     ]
     pipeline: Pipeline | None
     tracers: Annotated[list[mm_trace.Tracer] | None, "Tracers in the agent; null if not requested."]
-    meters: Annotated[list[mm_meter.Meter] | None, "Meters that the agent keeps; null if not requested."]
+    meters: Annotated[list[mm_meter.Meter] | None, "The agent's meters; null if not requested."]
     hosts: Annotated[
         list[mm_ctl.Host] | None,
         "All hosts in NSDB, from mm-ctl 2015.03 or earlier; null when it is not available.",

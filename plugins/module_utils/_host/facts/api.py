@@ -19,46 +19,44 @@ from ._rest import Answers
 class Config(TypedDict):
     """Settings from the server and client configuration files; null if there are none."""
 
-    files: Annotated[list[str], "Which they are."]
+    files: Annotated[list[str], "The files that were read."]
     auth_provider: Annotated[
         str | None,
         "The authentication provider in web.xml (up to 2015.06); MockAuthService accepts everyone.",
     ]
     zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in web.xml as address:port."]
-    root_key: Annotated[str | None, "The path in ZooKeeper below which MidoNet keeps its data, in web.xml."]
+    root_key: Annotated[str | None, "MidoNet's root path in ZooKeeper, from web.xml."]
     log_level: Annotated[str | None, "Level of the root logger in logback.xml, in upper case."]
-    client_api_url: Annotated[str | None, "Where midonet-cli expects the API."]
+    client_api_url: Annotated[str | None, "The API URL that midonet-cli uses."]
 
 
 class Login(TypedDict):
     """The result of logging in with midonet-cli's credentials; null if not attempted."""
 
-    http_status: Annotated[int | None, "HTTP status of its answer to the login."]
+    http_status: Annotated[int | None, "HTTP status of the login request."]
     accepted: Annotated[bool | None, "The login succeeded."]
     blamed: Annotated[
         Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"] | None,
-        "Why the login failed: identity_service (the API cannot reach Keystone), silence (it does not answer the login, as when "
-        "Keystone hangs), credentials, own_credentials (Keystone refuses those of the API), role (the user is not an admin), token, or "
-        "other; null when it let the client in.",
+        "Why the login failed: identity_service (Keystone is unreachable), silence (no response), credentials, own_credentials (Keystone "
+        "rejects the API's own), role (not an admin), token or other; null on success.",
     ]
 
 
 class Api(TypedDict):
     """The REST API on this host."""
 
-    running: Annotated[bool | None, "A Tomcat or a MidoNet cluster process runs."]
+    running: Annotated[bool | None, "Tomcat or the MidoNet cluster is running."]
     kind: Annotated[Literal["tomcat", "cluster"] | None, "tomcat (up to 2015.06) or cluster (5.x)."]
-    answers: Annotated[bool | None, "It answers HTTP on its port."]
-    http_status: Annotated[int | None, "HTTP status of the answer to an anonymous request for the API's root."]
-    http_json: Annotated[bool | None, "That answer is JSON."]
+    answers: Annotated[bool | None, "It responds to HTTP requests."]
+    http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
+    http_json: Annotated[bool | None, "The response is JSON."]
     config: Config | None
     log: Annotated[_log.Log | None, "Summary of the server's recent logs; null if they were not read."]
-    open: Annotated[bool | None, "Anybody may read it without a token; null when it answers neither 200 nor 401."]
-    reads_database: Annotated[bool | None, "It can read the network state database; null when that did not show."]
+    open: Annotated[bool | None, "It can be read without a token; null unless the status is 200 or 401."]
+    reads_database: Annotated[bool | None, "It can read NSDB; null if unknown."]
     trouble: Annotated[
         str | None,
-        "What is wrong with it, as the end of a sentence (accepts requests but does not answer them); null when nothing is, "
-        "or it is not known.",
+        "The problem as a phrase, such as 'does not answer'; null if none was found.",
     ]
     login: Login | None
     system_state: Annotated[

@@ -45,7 +45,7 @@ class RouterLink(TypedDict):
     name: Annotated[str, "Name."]
     admin_up: Annotated[bool | None, "It is enabled."]
     carrier: Annotated[bool | None, "It has a carrier."]
-    oper_state: Annotated[str | None, "Operational state as the kernel says."]
+    oper_state: Annotated[str | None, "The kernel's operational state."]
 
 
 class Peer(TypedDict):
@@ -70,35 +70,35 @@ class Session(TypedDict):
     address: Annotated[str, "The peer's address."]
     state: Annotated[
         SessionState | None,
-        "State of the session, as of peers; or restarting: the peer is to be back soon, and its routes stay in use until then.",
+        "Session state, or restarting during a graceful restart of the peer.",
     ]
     hold_time_s: Annotated[int | None, "Hold time in effect, in seconds."]
     keepalive_s: Annotated[int | None, "Keepalive interval in effect, in seconds."]
     configured_hold_time_s: Annotated[int | None, "Hold time configured here, in seconds; FRR only."]
     configured_keepalive_s: Annotated[int | None, "Keepalive interval configured here, in seconds; FRR only."]
-    connect_retry_s: Annotated[int | None, "Time between two attempts to connect, in seconds; FRR only."]
+    connect_retry_s: Annotated[int | None, "Connect retry interval, in seconds; FRR only."]
     accepted_prefixes: Annotated[int | None, "Prefixes accepted (count)."]
     in_queue: Annotated[int | None, "Messages in the input queue (count)."]
     out_queue: Annotated[int | None, "Messages in the output queue (count)."]
-    notifications_sent: Annotated[int | None, "Notifications sent since the start (count)."]
-    notifications_received: Annotated[int | None, "Notifications received since the start (count)."]
-    connections_established: Annotated[int | None, "Sessions established since the start (count)."]
-    connections_dropped: Annotated[int | None, "Sessions lost since the start (count)."]
-    last_reset_s: Annotated[int | None, "Since the last reset, in seconds; null: never."]
+    notifications_sent: Annotated[int | None, "Notifications sent since startup (count)."]
+    notifications_received: Annotated[int | None, "Notifications received since startup (count)."]
+    connections_established: Annotated[int | None, "Sessions established since startup (count)."]
+    connections_dropped: Annotated[int | None, "Sessions lost since startup (count)."]
+    last_reset_s: Annotated[int | None, "Time since the last reset, in seconds; null if never reset."]
     last_reset_reason: Annotated[str | None, "The reason as the daemon prints it, with any shutdown message from the peer in quotes."]
     local_as: Annotated[int | None, "The AS number that the daemon uses towards the peer."]
     password: Annotated[bool | None, "The session is protected by a password; null if not reported."]
 
 
 class DefaultRoute(TypedDict):
-    network: Annotated[str, "The network with its length."]
-    next_hop: Annotated[str | None, "Where it leads."]
-    valid: Annotated[bool, "It can be used."]
-    best: Annotated[bool, "It is in use."]
+    network: Annotated[str, "The network in CIDR notation."]
+    next_hop: Annotated[str | None, "The next hop."]
+    valid: Annotated[bool, "The path is valid."]
+    best: Annotated[bool, "It is the best path."]
 
 
 class OwnRoute(TypedDict):
-    network: Annotated[str, "The network with its length."]
+    network: Annotated[str, "The network in CIDR notation."]
     valid: Annotated[bool, "It can be announced."]
     best: Annotated[bool, "It is in use, so it is announced."]
 
@@ -107,9 +107,9 @@ class Routes(TypedDict):
     """The daemon's table; null if unavailable."""
 
     networks: Annotated[int | None, "Networks in the table (count)."]
-    paths: Annotated[int | None, "Paths to them (count)."]
+    paths: Annotated[int | None, "Paths in the table (count)."]
     complete: Annotated[bool, "The whole table was seen."]
-    default: Annotated[list[DefaultRoute], "Paths to the default network, or to its first half (0.0.0.0/1)."]
+    default: Annotated[list[DefaultRoute], "Paths for the default route or 0.0.0.0/1."]
     own: Annotated[list[OwnRoute], "Networks that this router originates."]
 
 
@@ -117,33 +117,33 @@ class NextHop(TypedDict):
     address: Annotated[str | None, "The gateway; null when directly connected."]
     link: Annotated[str | None, "The interface."]
     installed: Annotated[bool, "It is in the kernel's table."]
-    discards: Annotated[str | None, "How packets are thrown away (blackhole, unreachable, …); null when they are not."]
+    discards: Annotated[str | None, "The discard type (blackhole, unreachable, …); null for a normal route."]
 
 
 class ZebraRoute(TypedDict):
-    network: Annotated[str, "The network with its length."]
-    protocol: Annotated[str | None, "kernel, connected, static, bgp, or another word of the daemons."]
+    network: Annotated[str, "The network in CIDR notation."]
+    protocol: Annotated[str | None, "The route's source, such as kernel, connected, static or bgp."]
     selected: Annotated[bool, "It is the selected route for its network."]
     distance: Annotated[int | None, "Its administrative distance; lower is better."]
     metric: Annotated[int | None, "Its metric; lower is better."]
     up_s: Annotated[int | None, "Its age in seconds."]
-    next_hops: Annotated[list[NextHop], "Where it leads."]
+    next_hops: Annotated[list[NextHop], "The next hop."]
 
 
 class Zebra(TypedDict):
-    """The routing daemons and all their routes; null when this one host was not asked for them."""
+    """The routing daemons and all their routes; null if not requested."""
 
-    software: Annotated[Literal["quagga", "frr"] | None, "Which routing software."]
+    software: Annotated[Literal["quagga", "frr"] | None, "The routing software."]
     version: Annotated[str | None, "Its release."]
     complete: Annotated[bool | None, "All routes were seen."]
     routes: Annotated[list[ZebraRoute] | None, "One route per network and source."]
 
 
 class Path(TypedDict):
-    network: Annotated[str, "The network with its length."]
-    next_hop: Annotated[str | None, "Where it leads."]
-    valid: Annotated[bool, "It can be used."]
-    best: Annotated[bool, "It is in use."]
+    network: Annotated[str, "The network in CIDR notation."]
+    next_hop: Annotated[str | None, "The next hop."]
+    valid: Annotated[bool, "The path is valid."]
+    best: Annotated[bool, "It is the best path."]
     multipath: Annotated[bool, "It is a multipath route, used alongside the best one."]
     internal: Annotated[bool, "It was learned from a peer of the same AS."]
     metric: Annotated[int | None, "Its multi-exit discriminator."]
@@ -169,28 +169,28 @@ class Configured(TypedDict):
 class Router(TypedDict):
     namespace: Annotated[str, "The network namespace."]
     daemon_pids: Annotated[list[int] | None, "PIDs of its BGP daemons; null without root."]
-    links: Annotated[list[RouterLink] | None, "Interfaces in it."]
-    addresses: Annotated[list[str] | None, "Addresses in it, each with its prefix length (203.0.113.10/30)."]
+    links: Annotated[list[RouterLink] | None, "Interfaces in the namespace."]
+    addresses: Annotated[list[str] | None, "Addresses in the namespace, in CIDR notation."]
     router_id: Annotated[str | None, "BGP identifier."]
     local_as: Annotated[int | None, "Its AS number."]
     peers: Annotated[list[Peer] | None, "Its sessions; null if not reported."]
     sessions: Annotated[list[Session] | None, "Sessions in detail; null if unavailable."]
     routes: Routes | None
     zebra: Zebra | None
-    paths: Annotated[list[Path] | None, "Paths to the one network that was asked for; null when none was asked for, or nothing was found."]
+    paths: Annotated[list[Path] | None, "Paths to the requested prefix; null if not requested or not found."]
     configured: Configured | None
     has_router: Annotated[
         bool | None,
-        "The daemon has a BGP router; without one it takes no session. Null when it did not answer.",
+        "The daemon has a BGP router configured; null if it did not answer.",
     ]
 
 
 class Files(TypedDict):
-    """The files that routing daemons are started with; null when they were not asked for."""
+    """Configuration files of the routing daemons; null if not requested."""
 
-    files: Annotated[list[str], "Which there are."]
+    files: Annotated[list[str], "The files that were found."]
     daemons: Annotated[list[str], "Daemons that the host starts on its own, outside of the agent's namespaces."]
-    vtysh_enable: Annotated[bool | None, "vtysh keeps the configuration."]
+    vtysh_enable: Annotated[bool | None, "vtysh manages the configuration."]
     default_password: Annotated[
         bool | None,
         "A vty still has MidoNet's default password; null if no file sets one.",
@@ -200,7 +200,7 @@ class Files(TypedDict):
 class Bgp(TypedDict):
     """The BGP routers that the agent runs on this gateway."""
 
-    software: Annotated[Literal["quagga", "frr"] | None, "Which routing software answers."]
+    software: Annotated[Literal["quagga", "frr"] | None, "The routing software in use."]
     routers: Annotated[list[Router], "One per network namespace."]
     namespaces: Annotated[list[str] | None, "All network namespaces of the host, sorted; null when they were not listed."]
     log: Annotated[_log.Log | None, "Summary of the daemons' recent logs; null if they were not read."]

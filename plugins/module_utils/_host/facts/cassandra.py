@@ -26,7 +26,7 @@ from ._daemons import running, silence, takes_connections
 
 
 class Config(TypedDict):
-    """Settings from cassandra.yaml; null when it was not read. A null value is not in the file."""
+    """Settings from cassandra.yaml; null if it was not read. Unset values are null."""
 
     cluster_name: Annotated[str | None, "Name of the cluster."]
     seeds: Annotated[list[str] | None, "Addresses of the seeds."]
@@ -34,7 +34,7 @@ class Config(TypedDict):
     rpc_address: Annotated[str | None, "Address for clients."]
     native_transport_port: Annotated[int | None, "TCP port of the native protocol."]
     start_native_transport: Annotated[bool | None, "The native protocol is enabled."]
-    max_heap_bytes: Annotated[int | None, "The heap that cassandra-env.sh gives the server, in bytes; null if not set."]
+    max_heap_bytes: Annotated[int | None, "Maximum heap size in cassandra-env.sh, in bytes; null if not set."]
 
 
 class RingMember(TypedDict):
@@ -42,30 +42,30 @@ class RingMember(TypedDict):
     datacenter: Annotated[str | None, "Its data centre."]
     rack: Annotated[str | None, "Its rack."]
     up: Annotated[bool | None, "This node sees it as up; null if unknown."]
-    state: Annotated[Literal["normal", "joining", "leaving", "moving", "stopped"] | None, "Its place in the ring."]
+    state: Annotated[Literal["normal", "joining", "leaving", "moving", "stopped"] | None, "Its state in the ring."]
     load_bytes: Annotated[int | None, "Size of its data, in bytes."]
-    owns_ratio: Annotated[float | None, "Its share of the data (0 to 1); null when that has no meaning."]
+    owns_ratio: Annotated[float | None, "Its share of the data (0 to 1); null if not reported."]
     host_id: Annotated[str | None, "Its UUID."]
 
 
 class Cassandra(TypedDict):
     """A Cassandra server."""
 
-    running: Annotated[bool | None, "A Cassandra process runs."]
+    running: Annotated[bool | None, "Cassandra is running."]
     native_answers: Annotated[bool | None, "The native port answers a CQL handshake correctly."]
-    native_versions: Annotated[list[int] | None, "Versions of the native protocol that the server names; null when it names none."]
+    native_versions: Annotated[list[int] | None, "Supported native protocol versions; null if not reported."]
     config: Config | None
     ring: Annotated[list[RingMember] | None, "The nodes of the ring as this node sees them; null if not reported."]
-    uptime_s: Annotated[int | None, "Since the daemon started, in seconds."]
-    native_transport: Annotated[bool | None, "The daemon says that it serves clients."]
+    uptime_s: Annotated[int | None, "Uptime, in seconds."]
+    native_transport: Annotated[bool | None, "The native transport is active."]
     heap_used_bytes: Annotated[int | None, "Heap in use, in bytes."]
-    heap_max_bytes: Annotated[int | None, "Limit of the heap, in bytes."]
+    heap_max_bytes: Annotated[int | None, "Maximum heap size, in bytes."]
     exceptions: Annotated[int | None, "Uncaught exceptions since startup (count)."]
     pools: Annotated[list[nodetool_tpstats.Pool] | None, "Thread pools; null if unavailable."]
-    dropped: Annotated[list[nodetool_tpstats.Dropped] | None, "Messages dropped since the start, by type; null if unavailable."]
+    dropped: Annotated[list[nodetool_tpstats.Dropped] | None, "Messages dropped since startup, by type; null if unavailable."]
     schema_versions: Annotated[
         list[nodetool_describecluster.SchemaVersion] | None,
-        "Versions of the schema in the cluster as this node sees it; null if unavailable.",
+        "The cluster's schema versions as seen by this node; null if unavailable.",
     ]
     log: Annotated[_log.Log | None, "Summary of the server's recent log; null if it was not read."]
     compactions: Annotated[nodetool_compactionstats.Compactions | None, "Compactions; null if not requested."]

@@ -15,23 +15,23 @@ from ._context import Evidence, Missing, instant
 
 
 class Source(TypedDict):
-    name: Annotated[str, "Its address, or what the daemon calls it."]
+    name: Annotated[str, "The source's address or name."]
     state: Annotated[
         Literal["selected", "candidate", "rejected", "falseticker", "unreachable"],
         "selected, candidate, rejected (not good enough), falseticker, or unreachable.",
     ]
-    stratum: Annotated[int | None, "How many steps it is from a reference clock (count); 16: it is not synchronised itself."]
-    reach: Annotated[int | None, "The last eight polls as bits, the newest lowest: 255 when all were answered."]
+    stratum: Annotated[int | None, "Hops from a reference clock (count); 16 means unsynchronised."]
+    reach: Annotated[int | None, "Bit mask of the last eight polls; 255 if all were answered."]
     answered: Annotated[int | None, "How many of the last eight polls were answered (count)."]
-    offset_s: Annotated[float | None, "The host's clock minus the source's, in seconds; above 0 the host is ahead."]
+    offset_s: Annotated[float | None, "Offset from this source, in seconds; positive if the host is ahead."]
 
 
 class Clock(TypedDict):
-    """The wall clock and what disciplines it."""
+    """The system clock and its synchronisation."""
 
     utc_offset_s: Annotated[int | None, "Local time minus UTC, in seconds."]
     timezone: Annotated[str | None, "The time zone's abbreviation: JST, UTC, +09, …"]
-    epoch_s: Annotated[int | None, "The host's clock when it was asked, in seconds since 1970-01-01 UTC."]
+    epoch_s: Annotated[int | None, "The host's time, in seconds since 1970-01-01 UTC."]
     daemon: Annotated[
         Literal["chrony", "ntpd", "openntpd", "timesyncd"] | None,
         "The time daemon that answered; null if none did or it could not be identified.",
@@ -40,17 +40,17 @@ class Clock(TypedDict):
         bool | None,
         "A time daemon has selected a source other than the host's own clock. It may still follow a wrong source.",
     ]
-    source: Annotated[str | None, "The selected source, as the daemon calls it."]
-    stratum: Annotated[int | None, "How many steps this host is from a reference clock (count)."]
-    offset_s: Annotated[float | None, "The host's clock minus that of its source, in seconds; above 0 the host is ahead."]
+    source: Annotated[str | None, "The selected source."]
+    stratum: Annotated[int | None, "Hops from a reference clock (count)."]
+    offset_s: Annotated[float | None, "Offset from the selected source, in seconds; positive if the host is ahead."]
     sources: Annotated[list[Source] | None, "The daemon's sources; null if not reported (timesyncd, openntpd)."]
     disagreeing: Annotated[
         list[str] | None,
-        "Sources that answer and contradict each other, so that the daemon follows none; null if not reported.",
+        "Sources that disagree, so that none is selected; null if not reported.",
     ]
-    disagree_s: Annotated[float | None, "How far the times of the disagreeing sources are apart, in seconds."]
-    skew_s: Annotated[float | None, "The host's clock minus the controller's, in seconds; above 0 the host is ahead."]
-    skew_error_s: Annotated[float | None, "By how much skew_s may be wrong in either direction (half the round trip), in seconds."]
+    disagree_s: Annotated[float | None, "Spread of the disagreeing sources, in seconds."]
+    skew_s: Annotated[float | None, "Offset from the controller's clock, in seconds; positive if the host is ahead."]
+    skew_error_s: Annotated[float | None, "Margin of error of skew_s (half the round trip), in seconds."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.clock", "underlay.time_daemon")

@@ -13,11 +13,11 @@ from ._context import Evidence, NotApplicable
 
 
 class Conntrack(TypedDict):
-    """The table of tracked connections; not applicable where the kernel tracks none."""
+    """The conntrack table; not applicable without connection tracking."""
 
     count: Annotated[int | None, "Connections in the table (count)."]
     limit: Annotated[int | None, "The table's capacity (count)."]
-    used_ratio: Annotated[float | None, "count as a share of limit."]
+    used_ratio: Annotated[float | None, "The share of the table in use (0 to 1)."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.resources",)

@@ -23,16 +23,16 @@ class LinuxBridge(TypedDict):
 class OpenVswitchDatapath(TypedDict):
     provider: Annotated[str, "system (the kernel) or netdev."]
     name: Annotated[str, "Its name."]
-    flows: Annotated[int | None, "Flows installed at that moment (count)."]
-    hits: Annotated[int | None, "Packets that matched a flow, since it was created (count)."]
-    lost: Annotated[int | None, "Packets that could not be handed to a program, since it was created (count)."]
-    misses: Annotated[int | None, "Packets that matched no flow, since it was created (count)."]
+    flows: Annotated[int | None, "Installed flows (count)."]
+    hits: Annotated[int | None, "Total flow hits (count)."]
+    lost: Annotated[int | None, "Total lost upcalls (count)."]
+    misses: Annotated[int | None, "Total flow misses (count)."]
     ports: Annotated[list[str], "Names of its ports."]
 
 
 class InterfaceError(TypedDict):
     interface: Annotated[str, "The interface."]
-    error: Annotated[str, "What Open vSwitch says."]
+    error: Annotated[str, "The error from Open vSwitch."]
 
 
 class OpenVswitchBridge(TypedDict):
@@ -45,51 +45,51 @@ class OpenVswitch(TypedDict):
     """Output of the Open vSwitch tools; null if they are missing or were not run."""
 
     version: Annotated[str | None, "Its release."]
-    datapaths: Annotated[list[OpenVswitchDatapath] | None, "All datapaths, MidoNet's among them."]
-    bridges: Annotated[list[OpenVswitchBridge] | None, "The bridges that ovs-vswitchd keeps."]
+    datapaths: Annotated[list[OpenVswitchDatapath] | None, "All datapaths, including MidoNet's."]
+    bridges: Annotated[list[OpenVswitchBridge] | None, "Bridges managed by ovs-vswitchd."]
 
 
 class Port(TypedDict):
     number: Annotated[int, "Port number in the datapath."]
-    name: Annotated[str, "The port's name; for an interface the interface's name."]
-    kind: Annotated[str, "internal, netdev (an interface), gre, vxlan, or another word as printed."]
+    name: Annotated[str, "The port or interface name."]
+    kind: Annotated[str, "The port type, such as internal, netdev (an interface), gre or vxlan."]
     rx_packets: Annotated[int | None, "Packets received since the port was created (count)."]
     tx_packets: Annotated[int | None, "Packets sent since the port was created (count)."]
     rx_bytes: Annotated[int | None, "Bytes received since the port was created."]
     tx_bytes: Annotated[int | None, "Bytes sent since the port was created."]
-    rx_errors: Annotated[int | None, "Packets with errors while receiving, since the port was created (count)."]
-    tx_errors: Annotated[int | None, "Packets with errors while sending, since the port was created (count)."]
-    rx_dropped: Annotated[int | None, "Packets dropped while receiving, since the port was created (count)."]
-    tx_dropped: Annotated[int | None, "Packets dropped while sending, since the port was created (count)."]
+    rx_errors: Annotated[int | None, "Receive errors since the port was created (count)."]
+    tx_errors: Annotated[int | None, "Transmit errors since the port was created (count)."]
+    rx_dropped: Annotated[int | None, "Receive drops since the port was created (count)."]
+    tx_dropped: Annotated[int | None, "Transmit drops since the port was created (count)."]
     delta: Annotated[
         links.Growth | None,
-        "Growth of the counters between the two samples; null without a second sample or when a counter was reset.",
+        "Counter deltas between the two samples; null without a second sample or after a reset.",
     ]
 
 
 class Growth(TypedDict):
-    """Growth of the datapath's counters between the two samples; null without a second sample or when a counter was reset."""
+    """Datapath counter deltas between the two samples; null without a second sample or after a reset."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
     hits: Annotated[int | None, "Packets that matched a flow in that time (count)."]
     lost: Annotated[int | None, "Packets lost on the way to the agent in that time (count)."]
     misses: Annotated[int | None, "Packets that matched no flow in that time (count)."]
-    lost_ratio: Annotated[float | None, "Share of lost packets among those that matched no flow (0 to 1); 0 when there were none."]
+    lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
 
 
 class Datapath(TypedDict):
-    """The kernel datapath through which all virtual traffic goes."""
+    """The kernel datapath that carries all virtual traffic."""
 
     exists: Annotated[bool, "The datapath exists."]
     name: Annotated[str | None, "Its name."]
     index: Annotated[int | None, "Its interface index."]
-    flows: Annotated[int | None, "Flows installed at that moment (count)."]
+    flows: Annotated[int | None, "Installed flows (count)."]
     hits: Annotated[int | None, "Packets that matched a flow, since the datapath was created (count)."]
     lost: Annotated[int | None, "Upcalls that did not reach the agent since the datapath was created (count)."]
     misses: Annotated[int | None, "Packets that matched no flow, since the datapath was created (count)."]
     linux_bridges: Annotated[
         list[LinuxBridge] | None,
-        "The kernel's own bridges; null when this one host was not asked for them, or has no brctl.",
+        "Linux bridges; null if not requested or brctl is missing.",
     ]
     open_vswitch: OpenVswitch | None
     ports: Annotated[list[Port] | None, "Its ports; null when there is no datapath."]

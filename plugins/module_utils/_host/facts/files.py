@@ -15,24 +15,24 @@ from ._context import Evidence, first_line
 class File(TypedDict):
     path: Annotated[str, "Its path."]
     service: Annotated[str | None, "The service: agent, api, bgp, zookeeper or cassandra."]
-    kind: Annotated[Literal["config", "identity", "log", "heap_dump"], "What it is."]
+    kind: Annotated[Literal["config", "identity", "log", "heap_dump"], "The file type."]
     size_bytes: Annotated[int, "Its size, in bytes."]
-    age_s: Annotated[int | None, "How long ago it was last written by the host's own clock, in seconds."]
-    mode: Annotated[str, "Its permissions, in octal digits."]
+    age_s: Annotated[int | None, "Time since the last modification, in seconds."]
+    mode: Annotated[str, "Permissions, in octal."]
     owner: Annotated[str, "Its owner's name."]
 
 
 class NeededFile(TypedDict):
-    service: Annotated[str, "Whose it is."]
-    name: Annotated[str, 'Its name without the directory; of "a or b" one is enough.']
+    service: Annotated[str, "The service that needs it."]
+    name: Annotated[str, "The file name, or alternatives such as 'a or b'."]
     exists: Annotated[bool | None, "It exists; null if a directory is not readable."]
 
 
 class Files(TypedDict):
     """Configuration and log files of MidoNet and its dependencies."""
 
-    found: Annotated[list[File], "Those that exist."]
-    needed: Annotated[list[NeededFile], "Configuration files that the services of this host's groups cannot do without."]
+    found: Annotated[list[File], "The files that exist."]
+    needed: Annotated[list[NeededFile], "Configuration files required by this host's services."]
 
 
 ITEMS: Tuple[str, ...] = ("agent.files",)

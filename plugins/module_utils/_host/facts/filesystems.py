@@ -13,12 +13,12 @@ from ._context import Evidence, Missing
 
 
 class Filesystem(TypedDict):
-    device: Annotated[str, "The device or the kind of file system."]
-    mount: Annotated[str, "Where it is mounted."]
+    device: Annotated[str, "The device or file system type."]
+    mount: Annotated[str, "The mount point."]
     size_bytes: Annotated[int | None, "Its size, in bytes."]
     available_bytes: Annotated[int | None, "Space available to ordinary users, in bytes; negative when root has used some of its reserve."]
     used_ratio: Annotated[float | None, "The fraction of non-reserved space in use (0 to 1); null for a file system without a size."]
-    inodes_used_ratio: Annotated[float | None, "The used share of its inodes (0 to 1); null where inodes are not limited."]
+    inodes_used_ratio: Annotated[float | None, "The share of inodes in use (0 to 1); null if inodes are unlimited."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.filesystems",)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The packet filter: the tables of iptables, and the rules of nftables."""
+"""The firewall: iptables and nftables rules."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ class Nftables(TypedDict):
     """IPv4 nftables rules, except those already listed by iptables; null if unknown."""
 
     chains: Annotated[list[Chain], "Chains. A packet must pass every chain of its hook."]
-    rules: Annotated[list[Rule], "Rules. Verdict maps are taken apart into one rule for each entry."]
+    rules: Annotated[list[Rule], "Rules. Verdict maps are expanded to one rule per entry."]
 
 
 class Firewall(TypedDict):
-    """The packet filter: the tables of iptables, and the rules of nftables."""
+    """The firewall: iptables and nftables rules."""
 
-    loaded: Annotated[bool, "The kernel has tables of (legacy) iptables. False says nothing about rules of nftables."]
-    chains: Annotated[list[Chain], "Chains of iptables."]
-    rules: Annotated[list[Rule], "Rules of iptables."]
+    loaded: Annotated[bool, "Legacy iptables tables are loaded. There may be nftables rules either way."]
+    chains: Annotated[list[Chain], "iptables chains."]
+    rules: Annotated[list[Rule], "iptables rules."]
     firewalld: Annotated[
         firewall_cmd.Firewalld | None,
         "The firewalld configuration; null if it is not installed or was not queried.",

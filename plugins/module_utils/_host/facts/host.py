@@ -12,7 +12,7 @@ from ._context import Evidence
 
 
 class Host(TypedDict):
-    """The host itself, and how well it answered."""
+    """The host and its collection status."""
 
     name: Annotated[str, "The host's name in the inventory."]
     groups: Annotated[list[str], "The inventory groups that it belongs to."]
@@ -21,13 +21,13 @@ class Host(TypedDict):
         "Agent groups that the host is in although it has no MidoNet agent. They are omitted from groups.",
     ]
     uid: Annotated[int | None, "The numeric id of the user that ran the commands: 0 is root; null when it is not known."]
-    address: Annotated[str | None, "The address by which the inventory reaches it; null when it gives none."]
+    address: Annotated[str | None, "Its address in the inventory; null if not set."]
     generation: Annotated[
         Literal["legacy", "v5"] | None,
         "MidoNet's generation: legacy is up to 2015.06, v5 is 5.x; null if it cannot be detected.",
     ]
-    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How well the host answered the collector."]
-    answer_reason: Annotated[str, "Why it did not answer completely; empty when it did."]
+    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "The collection status."]
+    answer_reason: Annotated[str, "Why collection was incomplete; empty if it was complete."]
     missing: Annotated[
         list[str],
         "IDs of commands that were skipped, could not start or did not finish.",
@@ -36,7 +36,7 @@ class Host(TypedDict):
     os_id: Annotated[str | None, "The operating system, as os-release's ID: ubuntu, centos, debian, …"]
     os_version: Annotated[str | None, "The operating system's version."]
     kernel: Annotated[str | None, "The running kernel's release (uname -r)."]
-    uptime_s: Annotated[float | None, "Time since the host was started, in seconds."]
+    uptime_s: Annotated[float | None, "Time since boot, in seconds."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.system",)

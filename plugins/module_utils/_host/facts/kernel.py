@@ -20,7 +20,7 @@ class Kernel(TypedDict):
     ovs_loaded: Annotated[bool | None, "The Open vSwitch module is loaded."]
     ovs_built_in: Annotated[bool | None, "Open vSwitch is built into the kernel and needs no module."]
     ovs_file: Annotated[str | None, "The file that would be loaded for the Open vSwitch module."]
-    ovs_matches_running: Annotated[bool | None, "That file was built for the running kernel; false too when there is no file."]
+    ovs_matches_running: Annotated[bool | None, "The module file exists and was built for the running kernel."]
     modules: Annotated[list[str] | None, "Names of the loaded modules."]
 
 

@@ -17,12 +17,12 @@ class Event(TypedDict):
         str,
         "Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full, …; see SIGNATURES in parsers/kernel_log.py.",
     ]
-    subject: Annotated[str | None, "The process, interface, device, … that it is about."]
-    count: Annotated[int, "How often (count)."]
-    last_hour: Annotated[int, "How often within the last hour (count)."]
+    subject: Annotated[str | None, "The affected process, interface or device."]
+    count: Annotated[int, "Occurrences (count)."]
+    last_hour: Annotated[int, "Occurrences in the last hour (count)."]
     last_epoch_s: Annotated[float | None, "Time of the last occurrence, in seconds since 1970-01-01 UTC."]
-    age_s: Annotated[float | None, "How long ago that was, in seconds."]
-    message: Annotated[str, "The last one's text."]
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
+    message: Annotated[str, "The latest message."]
 
 
 class KernelLog(TypedDict):

@@ -17,12 +17,12 @@ class Growth(TypedDict):
     seconds: Annotated[float, "Time between the two samples, in seconds."]
     rx_packets: Annotated[int | None, "Packets received between the samples (count)."]
     rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
-    rx_dropped: Annotated[int | None, "Received packets that were dropped, or missed by the card, between the samples (count)."]
+    rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
     tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
-    tx_errors: Annotated[int | None, "Send errors between the samples (count)."]
-    tx_dropped: Annotated[int | None, "Packets to be sent that were dropped between the samples (count)."]
-    error_ratio: Annotated[float | None, "Errors of both directions as a share of packets and errors (0 to 1); 0 when there was no error."]
-    drop_ratio: Annotated[float | None, "Drops of both directions as a share of packets and drops (0 to 1); 0 when nothing was dropped."]
+    tx_errors: Annotated[int | None, "Transmit errors between the samples (count)."]
+    tx_dropped: Annotated[int | None, "Transmit drops between the samples (count)."]
+    error_ratio: Annotated[float | None, "The share of packets with errors, in both directions (0 to 1)."]
+    drop_ratio: Annotated[float | None, "The share of dropped packets, in both directions (0 to 1)."]
 
 
 class Link(ip_link.Link):

@@ -16,13 +16,13 @@ from .processes import program
 class Swapped(TypedDict):
     pid: Annotated[int, "Process id."]
     bytes: Annotated[int, "Swapped memory of the process, in bytes."]
-    program: Annotated[str | None, "The program, as in the list of processes; null for any other."]
+    program: Annotated[str | None, "The program type, as in processes; null for other programs."]
 
 
 class Memory(TypedDict):
-    """Memory of the host."""
+    """Memory usage."""
 
-    total_bytes: Annotated[int | None, "Memory that the kernel manages, in bytes."]
+    total_bytes: Annotated[int | None, "Total memory, in bytes."]
     available_bytes: Annotated[
         int | None,
         "Memory available without swapping, in bytes; before Linux 3.14, free memory plus buffers and cache.",

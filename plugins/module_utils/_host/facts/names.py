@@ -14,9 +14,9 @@ from ._context import Evidence, Missing
 
 class Name(TypedDict):
     name: Annotated[str, "The name."]
-    own: Annotated[bool, "It is the host's own."]
-    resolves: Annotated[bool, "It has an address here."]
-    addresses: Annotated[list[str], "Its addresses, as this host knows them."]
+    own: Annotated[bool, "It is the host's own name."]
+    resolves: Annotated[bool, "The name resolves on this host."]
+    addresses: Annotated[list[str], "The addresses it resolves to."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.names",)

@@ -22,17 +22,17 @@ class Session(TypedDict):
 class Events(TypedDict):
     """NSDB session events from the event logs; null if there is no event log."""
 
-    disconnects_last_hour: Annotated[int | None, "Sessions interrupted within the last hour (count)."]
-    expirations_last_hour: Annotated[int | None, "Sessions that expired within the last hour (count); the agent then ends."]
-    last: Annotated[Literal["connected", "disconnected", "expired"] | None, "What happened last."]
-    last_age_s: Annotated[float | None, "How long ago that was by the host's own clock, in seconds."]
+    disconnects_last_hour: Annotated[int | None, "Sessions interrupted in the last hour (count)."]
+    expirations_last_hour: Annotated[int | None, "Sessions that expired in the last hour (count). Expiry makes the agent exit."]
+    last: Annotated[Literal["connected", "disconnected", "expired"] | None, "The latest event."]
+    last_age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
 
 
 class Nsdb(TypedDict):
-    """How this host reaches the network state database."""
+    """Connectivity to NSDB."""
 
     zookeeper_sessions: Annotated[int | None, "Established connections from this host to ZooKeeper servers (count)."]
-    sessions: Annotated[list[Session] | None, "These connections."]
+    sessions: Annotated[list[Session] | None, "Established ZooKeeper connections."]
     event_log: Annotated[bool | None, "The agent, or the API server, keeps an event log."]
     zookeeper: Annotated[
         list[_daemons.Connection] | None,

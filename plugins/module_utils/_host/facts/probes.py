@@ -46,14 +46,14 @@ class Arping(TypedDict):
     link: Annotated[str | None, "The interface."]
     sent: Annotated[int | None, "Requests sent (count)."]
     received: Annotated[int | None, "Answers (count)."]
-    macs: Annotated[list[str], "MAC addresses that answered; two of them: two hosts have the address."]
+    macs: Annotated[list[str], "MAC addresses that replied. More than one indicates a duplicate address."]
 
 
 class Path(TypedDict):
     peer: Annotated[str, "The peer's address."]
     path_mtu_bytes: Annotated[int | None, "The path MTU reported by routers, in bytes."]
-    reached: Annotated[bool, "The peer answered in the end."]
-    hops: Annotated[list[str | None], "Addresses on the way; null: no answer."]
+    reached: Annotated[bool, "The probe reached the peer."]
+    hops: Annotated[list[str | None], "The address of each hop; null for hops that did not reply."]
     error: Annotated[str | None, "The last error reported by a hop: host_unreachable, network_unreachable, prohibited, …"]
 
 
@@ -64,11 +64,11 @@ class Probes(TypedDict):
     ping_full_size: Annotated[list[FullSizePing] | None, "Full-size packets with the don't-fragment bit, by peer."]
     arping: Annotated[
         list[Arping] | None,
-        "ARP to peers on the local link that did not answer small packets; empty when there was none, null without a second round.",
+        "ARP probes of on-link peers that did not answer pings; null without a second round.",
     ]
     paths: Annotated[
         list[Path] | None,
-        "The way to peers that did not answer large packets, hop by hop; empty when there was none, null without a second round.",
+        "Traced paths to peers that did not answer full-size pings; null without a second round.",
     ]
 
 

@@ -13,28 +13,28 @@ from ._context import Evidence, Missing
 
 
 class Growth(TypedDict):
-    """Between the two samples; null without a second one."""
+    """CPU usage between the two samples; null without a second sample."""
 
     seconds: Annotated[float, "Time between the samples, in seconds."]
-    user_ratio: Annotated[float | None, "Share of CPU time in programs (0 to 1)"]
+    user_ratio: Annotated[float | None, "Share of CPU time in user space (0 to 1)"]
     system_ratio: Annotated[float | None, "Share of CPU time in the kernel (0 to 1)"]
-    idle_ratio: Annotated[float | None, "Share of CPU time with nothing to do (0 to 1)"]
-    iowait_ratio: Annotated[float | None, "Share of CPU time idle, waiting for a disk (0 to 1)"]
+    idle_ratio: Annotated[float | None, "Share of CPU time spent idle (0 to 1)"]
+    iowait_ratio: Annotated[float | None, "Share of CPU time waiting for I/O (0 to 1)"]
     softirq_ratio: Annotated[
         float | None,
         "Share of CPU time in soft interrupts, which is where packets are handled (0 to 1)",
     ]
     busiest_softirq_ratio: Annotated[float | None, "The largest share that a single processor spent in soft interrupts (0 to 1)"]
-    steal_ratio: Annotated[float | None, "Share of CPU time that a hypervisor gave to others (0 to 1)"]
+    steal_ratio: Annotated[float | None, "Share of CPU time stolen by the hypervisor (0 to 1)"]
 
 
 class Processors(TypedDict):
     """CPU usage."""
 
-    count: Annotated[int | None, "Processors that are online (count)."]
-    boot_epoch_s: Annotated[int | None, "When the host was started, in seconds since 1970-01-01 UTC."]
-    running: Annotated[int | None, "Processes that run or could run when the first sample was taken (count)."]
-    blocked: Annotated[int | None, "Processes that waited for a disk then (count)."]
+    count: Annotated[int | None, "Online CPUs (count)."]
+    boot_epoch_s: Annotated[int | None, "Boot time, in seconds since 1970-01-01 UTC."]
+    running: Annotated[int | None, "Runnable processes at the first sample (count)."]
+    blocked: Annotated[int | None, "Processes blocked on I/O at the first sample (count)."]
     delta: Growth | None
 
 

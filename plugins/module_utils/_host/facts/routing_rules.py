@@ -14,8 +14,8 @@ from ._context import Evidence, Missing
 
 
 class RoutingRule(ip_rule.Rule):
-    usual: Annotated[bool, "It is one of the three that every host has."]
-    routes: Annotated[list[routes.Route] | None, "Routes of its table; null for the usual tables, and for one that was not reported."]
+    usual: Annotated[bool, "It is one of the three default rules."]
+    routes: Annotated[list[routes.Route] | None, "Routes in its table; null for the default tables or if not reported."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.ip_route",)

@@ -13,13 +13,13 @@ from ._context import Evidence, Missing, first_line
 
 
 class Selinux(TypedDict):
-    """SELinux; null when it could not be asked."""
+    """SELinux status; null if unavailable."""
 
     mode: Annotated[Literal["enforcing", "permissive", "disabled"] | None, "The enforcement mode."]
 
 
 class Apparmor(TypedDict):
-    """AppArmor; null when it could not be asked."""
+    """AppArmor status; null if unavailable."""
 
     enabled: Annotated[bool | None, "It is enabled."]
     enforced: Annotated[list[str], "Profiles that are enforced."]
@@ -34,9 +34,9 @@ class Denial(TypedDict):
     subject: Annotated[str | None, "SELinux context of the process, or the AppArmor profile."]
     object: Annotated[str | None, "The target: a name, path or capability."]
     object_class: Annotated[str | None, "SELinux: file, tcp_socket, …"]
-    count: Annotated[int, "How often (count)."]
+    count: Annotated[int, "Occurrences (count)."]
     last_epoch_s: Annotated[float | None, "Time of the last occurrence, in seconds since 1970-01-01 UTC."]
-    age_s: Annotated[float | None, "How long ago that was, in seconds."]
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
 
 
 class Security(TypedDict):

@@ -19,8 +19,8 @@ class ServerPing(TypedDict):
     peer: Annotated[str | None, "The server's address."]
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."]
     full_size_received: Annotated[int | None, "Replies to full-size packets (count); null when none could be sent."]
-    sent: Annotated[int | None, "Packets sent (count): full-size ones, or small ones where no full-size one was answered."]
-    received: Annotated[int | None, "Replies to these (count)."]
+    sent: Annotated[int | None, "Pings sent (count): full-size ones, or small ones if those all failed."]
+    received: Annotated[int | None, "Replies received (count)."]
     rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
 
 

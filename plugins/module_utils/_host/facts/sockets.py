@@ -13,7 +13,7 @@ from ._context import Evidence, Missing, first_line
 
 
 class Socket(listening.Socket):
-    namespace: Annotated[str | None, "The namespace of BGP that it is in; null for the host itself."]
+    namespace: Annotated[str | None, "Its BGP namespace; null for the host's own namespace."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.sockets",)

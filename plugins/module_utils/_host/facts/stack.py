@@ -20,10 +20,10 @@ class ReversePathFilter(TypedDict):
 
 
 class Counters(TypedDict):
-    """Since the host was started."""
+    """Counters since boot."""
 
     received_packets: Annotated[int | None, "IPv4 packets received (count)."]
-    reverse_path_drops: Annotated[int | None, "Packets dropped because an answer would leave by another interface (count)."]
+    reverse_path_drops: Annotated[int | None, "Packets dropped by the reverse path filter (count)."]
     address_errors: Annotated[int | None, "Packets dropped because they were not addressed to this host (count)."]
     no_routes: Annotated[int | None, "Packets not sent because there was no route (count)."]
     reassembly_failures: Annotated[int | None, "Fragments that could not be reassembled (count)."]
@@ -35,15 +35,15 @@ class Counters(TypedDict):
 
 
 class Growth(Counters):
-    """Growth between the two samples; null without a second one."""
+    """Counter deltas between the two samples; null without a second sample."""
 
     seconds: Annotated[float, "Time between the samples, in seconds."]
 
 
 class CarrierChanges(TypedDict):
     link: Annotated[str, "The interface."]
-    changes: Annotated[int | None, "How often it got or lost its carrier since it was created (count)."]
-    delta: Annotated[int | None, "The same between the two samples (count)."]
+    changes: Annotated[int | None, "Carrier changes since the interface was created (count)."]
+    delta: Annotated[int | None, "Carrier changes between the two samples (count)."]
 
 
 class Sysctl(TypedDict):
@@ -52,14 +52,14 @@ class Sysctl(TypedDict):
 
 
 class Stack(TypedDict):
-    """The network stack: the reverse path filter, errors, changes of carrier."""
+    """The network stack: reverse path filtering, errors and carrier changes."""
 
     ip_forward: Annotated[bool | None, "The host forwards IPv4 packets."]
-    reverse_path_filter: Annotated[list[ReversePathFilter] | None, "By interface; null if unknown."]
-    sysctls: Annotated[list[Sysctl], "Other network settings, by which a suspected host is compared with its peers."]
+    reverse_path_filter: Annotated[list[ReversePathFilter] | None, "The rp_filter setting of each interface; null if unknown."]
+    sysctls: Annotated[list[Sysctl], "Other network sysctls, used to compare a host with its peers."]
     counters: Counters | None
     delta: Growth | None
-    carrier_changes: Annotated[list[CarrierChanges] | None, "By interface; null before Linux 3.15, which does not count them."]
+    carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.resources", "underlay.activity")

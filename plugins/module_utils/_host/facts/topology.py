@@ -73,22 +73,22 @@ class BgpSession(TypedDict):
 
 class Port(TypedDict):
     id: Annotated[str, "UUID."]
-    kind: Annotated[str | None, "router, bridge, vxlan or the API's own word."]
+    kind: Annotated[str | None, "The port type, such as router, bridge or vxlan."]
     device: Annotated[str | None, "UUID of the router or bridge."]
     host_id: Annotated[str | None, "UUID of the host that it is bound to."]
     interface: Annotated[str | None, "Interface that it is bound to."]
     peer: Annotated[str | None, "UUID of the virtual port at the other end."]
-    vif: Annotated[str | None, "UUID of Neutron's port."]
+    vif: Annotated[str | None, "UUID of the Neutron port."]
     admin_up: Annotated[bool | None, "It is enabled."]
-    active: Annotated[bool | None, "The agent of its host has it; null if not reported."]
+    active: Annotated[bool | None, "The port is active on its host; null if not reported."]
     mac: Annotated[str | None, "MAC address of a router's port."]
     address: Annotated[str | None, "IP address of a router's port."]
     network: Annotated[str | None, "Its network, with prefix length."]
     vlan: Annotated[int | None, "VLAN of a bridge's port."]
     in_filter: Annotated[str | None, "UUID of the chain for packets from the port."]
     out_filter: Annotated[str | None, "UUID of the chain for packets to the port."]
-    tunnel_key: Annotated[int | None, "The key that tunnels have for this port; 5.2 and newer choose others."]
-    bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of the port's BGP daemon (5.x); null where it said nothing."]
+    tunnel_key: Annotated[int | None, "The port's tunnel key; 5.2 and later use different keys on the wire."]
+    bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of the port's BGP daemon (5.x); null if not reported."]
 
 
 class Lease(rest_bridges.Lease):
@@ -126,9 +126,9 @@ class NeutronPort(TypedDict):
 
 class NeutronAgent(TypedDict):
     id: Annotated[str, "UUID."]
-    agent_type: Annotated[str | None, "What kind of agent."]
+    agent_type: Annotated[str | None, "The agent type."]
     host: Annotated[str | None, "The host on which it runs."]
-    alive: Annotated[bool | None, "It has reported lately."]
+    alive: Annotated[bool | None, "It has sent a recent heartbeat."]
     admin_up: Annotated[bool | None, "It is administratively up."]
 
 
@@ -137,8 +137,8 @@ class NeutronObjects(TypedDict):
 
     networks: Annotated[list[NeutronNetwork] | None, "Networks."]
     ports: Annotated[list[NeutronPort] | None, "Ports."]
-    security_group_rules: Annotated[list[neutron_list.Rule] | None, "Rules of security groups; null when they were not listed."]
-    floating_ips: Annotated[list[neutron_list.FloatingAddress] | None, "Floating addresses; null when they were not listed."]
+    security_group_rules: Annotated[list[neutron_list.Rule] | None, "Security group rules; null if not listed."]
+    floating_ips: Annotated[list[neutron_list.FloatingAddress] | None, "Floating IPs; null if not listed."]
     security_groups: Annotated[list[NeutronName] | None, "Security groups."]
 
 
@@ -166,13 +166,13 @@ class Topology(TypedDict):
     ports: Annotated[list[RouterPort] | None, "Ports of the virtual routers."]
     all_ports: Annotated[
         list[Port] | None,
-        "Every virtual port, of routers and bridges, from the REST API; null if not requested.",
+        "All router and bridge ports, from the REST API; null if not requested.",
     ]
     bridges: Annotated[
         list[rest_bridges.Bridge] | None,
-        "Virtual bridges, which are networks of Neutron; null when the REST API was not queried.",
+        "Virtual bridges (Neutron networks); null if the REST API was not queried.",
     ]
-    chains: Annotated[list[rest_chains.Chain] | None, "Chains of rules; null when the REST API was not queried."]
+    chains: Annotated[list[rest_chains.Chain] | None, "Rule chains; null if the REST API was not queried."]
     traces: Annotated[list[rest_traces.Trace] | None, "Trace requests (5.x); null when the REST API was not queried or has none."]
     bgp_peers: Annotated[
         list[rest_bgp.Peer] | None,
@@ -188,15 +188,15 @@ class Topology(TypedDict):
     ]
     interfaces: Annotated[
         list[rest_hosts.Interface] | None,
-        "Interfaces of hosts as their agents last reported them; null if not requested.",
+        "Host interfaces as last reported by the agents; null if not requested.",
     ]
-    subnets: Annotated[list[rest_bridges.Subnet] | None, "What DHCP announces on bridges; null if not requested."]
-    leases: Annotated[list[Lease] | None, "Addresses that DHCP gives VMs; null if not requested."]
+    subnets: Annotated[list[rest_bridges.Subnet] | None, "DHCP subnets; null if not requested."]
+    leases: Annotated[list[Lease] | None, "DHCP assignments; null if not requested."]
     table_entries: Annotated[
         list[rest_bridges.Entry] | None,
         "Entries in the bridges' MAC and ARP tables; null if not requested.",
     ]
-    rules: Annotated[list[rest_chains.Rule] | None, "Rules of chains; null if not requested."]
+    rules: Annotated[list[rest_chains.Rule] | None, "Chain rules; null if not requested."]
     neutron: Neutron | None
     neutron_copy: NeutronObjects | None
 

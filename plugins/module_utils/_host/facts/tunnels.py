@@ -18,8 +18,8 @@ class Growth(TypedDict):
 
     active: Annotated[bool | None, "A packet used one of the flows in that time; null when the flows were removed."]
     packets: Annotated[int, "Packets in that time (count)."]
-    large_packets: Annotated[int, "Packets of flows with 1200 bytes a packet or more, in that time (count)."]
-    dropped_packets: Annotated[int, "Packets of flows that drop what they match, in that time (count)."]
+    large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
+    dropped_packets: Annotated[int, "New packets in drop flows (count)."]
 
 
 class Peer(TypedDict):
@@ -28,12 +28,12 @@ class Peer(TypedDict):
     address: Annotated[str, "Tunnel address of the peer."]
     direction: Annotated[Literal["to", "from"], "to: sent to the peer; from: received from it."]
     flows: Annotated[int, "Flows (count)."]
-    packets: Annotated[int, "Their packets since each was created (count)."]
-    bytes: Annotated[int, "Their bytes since each was created."]
-    large_packets: Annotated[int, "Packets of flows with 1200 bytes a packet or more (count)."]
-    largest_mean_bytes: Annotated[int, "The largest mean size of packets that a flow has, in bytes."]
-    dropped_packets: Annotated[int, "Packets of flows that drop what they match (count)."]
-    idle_s: Annotated[float | None, "Seconds since a packet last used one of the flows; null when none did."]
+    packets: Annotated[int, "Total packets in these flows (count)."]
+    bytes: Annotated[int, "Total bytes in these flows."]
+    large_packets: Annotated[int, "Packets in flows that average at least 1200 bytes per packet (count)."]
+    largest_mean_bytes: Annotated[int, "The highest mean packet size of any flow, in bytes."]
+    dropped_packets: Annotated[int, "Packets in drop flows (count)."]
+    idle_s: Annotated[float | None, "Seconds since any of the flows was last used; null if never."]
     delta: Growth | None
 
 
@@ -41,7 +41,7 @@ class Losses(TypedDict):
     """Flows that lead nowhere, exist in both samples, and carried packets in between; null without a second sample."""
 
     ports: Annotated[list[str], "The five ports with the most packets, by name, or by number when they have none."]
-    packets: Annotated[int, "Packets of all ports between the samples (count)."]
+    packets: Annotated[int, "Packets on all ports between the samples (count)."]
 
 
 class Tunnels(TypedDict):

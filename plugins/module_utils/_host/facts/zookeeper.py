@@ -32,29 +32,29 @@ class Config(TypedDict):
     ]
     my_id: Annotated[int | None, "This server's own number; null when the myid file was not read."]
     client_port: Annotated[int | None, "TCP port for clients; null if not set."]
-    data_dir: Annotated[str | None, "Directory of the snapshots."]
-    data_log_dir: Annotated[str | None, "Directory of the transaction log; null: that of the snapshots."]
+    data_dir: Annotated[str | None, "The snapshot directory."]
+    data_log_dir: Annotated[str | None, "The transaction log directory; null if it is data_dir."]
 
 
 class Latency(TypedDict):
-    """Time to answer requests since the start or the last reset of the counters."""
+    """Request latency since startup or the last counter reset."""
 
-    min: Annotated[float | None, "Shortest, in milliseconds."]
+    min: Annotated[float | None, "Minimum, in milliseconds."]
     avg: Annotated[float | None, "Mean, in milliseconds."]
-    max: Annotated[float | None, "Longest, in milliseconds."]
+    max: Annotated[float | None, "Maximum, in milliseconds."]
 
 
 class Client(TypedDict):
-    address: Annotated[str, "Where the connections come from."]
+    address: Annotated[str, "The client address."]
     connections: Annotated[int, "Connections with a session (count)."]
     queued: Annotated[int, "Outstanding requests (count)."]
-    latency_max_ms: Annotated[int | None, "Longest answer so far, in milliseconds."]
+    latency_max_ms: Annotated[int | None, "Maximum latency, in milliseconds."]
 
 
 class Limits(TypedDict):
     """Effective limits; null if not reported."""
 
-    max_client_connections: Annotated[int | None, "Connections from one address (count); 0: no limit."]
+    max_client_connections: Annotated[int | None, "Connection limit per address (count); 0 means unlimited."]
     min_session_timeout_ms: Annotated[int | None, "Shortest session timeout a client can have, in milliseconds."]
     max_session_timeout_ms: Annotated[int | None, "Longest session timeout a client can have, in milliseconds."]
 
@@ -68,17 +68,15 @@ class Node(TypedDict):
 class Zookeeper(TypedDict):
     """A ZooKeeper server."""
 
-    running: Annotated[bool | None, "A ZooKeeper process runs."]
+    running: Annotated[bool | None, "ZooKeeper is running."]
     config: Config | None
     ruok: Annotated[
         Literal["imok", "not_allowed", "silent", "refused", "timeout"] | None,
-        "Answer to ruok: imok, not_allowed (the word is not on the server's list), silent (connected, no answer), refused "
-        "(nothing listens), timeout.",
+        "The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused or timeout.",
     ]
     serving: Annotated[
         bool | None,
-        "It accepts reads and writes from clients: a member of a quorum, or alone. False also when nothing listens, when it answers"
-        " none of the questions, and when it serves read-only clients only.",
+        "It accepts reads and writes. False if it is down, unresponsive or read-only.",
     ]
     mode: Annotated[Literal["leader", "follower", "observer", "standalone", "read-only"] | None, "Its role in the ensemble."]
     version: Annotated[str | None, "Version number."]
@@ -86,11 +84,11 @@ class Zookeeper(TypedDict):
     latency_ms: Latency | None
     outstanding: Annotated[int | None, "Requests waiting (count)."]
     connections: Annotated[int | None, "Open client connections, including ours (count)."]
-    read_only: Annotated[bool | None, "It serves read-only clients only."]
-    followers_synced: Annotated[int | None, "Followers in step with this leader (count); null on other servers."]
+    read_only: Annotated[bool | None, "It is in read-only mode."]
+    followers_synced: Annotated[int | None, "Followers in sync with this leader (count); null on other servers."]
     clients: Annotated[
         list[Client] | None,
-        "Clients that have a session, by address; null if not reported (an older one, or the word is not allowed).",
+        "Clients with a session, by address; null if not reported.",
     ]
     limits: Limits | None
     outstanding_again: Annotated[
@@ -103,7 +101,7 @@ class Zookeeper(TypedDict):
     ]
     tree: Annotated[
         list[Node] | None,
-        "Nodes at the root of the tree and where MidoNet keeps its own; null if not requested or not reported.",
+        "Top-level nodes and MidoNet's root nodes; null if not requested or not reported.",
     ]
     log: Annotated[_log.Log | None, "Summary of the server's recent logs; null if they were not read."]
 

@@ -16,8 +16,7 @@ class Match(TypedDict):
 
     field: Annotated[
         str | None,
-        "What is compared: protocol, source, destination, in_link, out_link, port, source_port, state, mark, flags, destination_type, …; "
-        'several joined with " . ", as their values are; null when it is not understood, and may hold or not.',
+        "The matched field, such as protocol, source, port or state. Concatenations are joined with ' . '. Null if not understood.",
     ]
     one_of: Annotated[
         list[str],
@@ -33,7 +32,7 @@ class Rule(TypedDict):
     chain: Annotated[str, "The rule's chain. Rules are listed in order."]
     target: Annotated[str | None, "ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts."]
     goto: Annotated[bool, "The rule is a goto, so evaluation does not return to this chain."]
-    option: Annotated[str | None, "Where a redirected packet goes, or the mark that it is given."]
+    option: Annotated[str | None, "The redirect target, or the mark to set."]
     matches: Annotated[list[Match], "Conditions, all of which must hold; empty for any packet."]
     packets: Annotated[int | None, "Packets that matched since the counters were reset (count)."]
     bytes: Annotated[int | None, "Bytes that matched since the counters were reset (bytes)."]
@@ -43,16 +42,16 @@ class Rule(TypedDict):
 class Chain(TypedDict):
     """One chain; one with a hook is where packets come in from the kernel, the others are jumped to."""
 
-    name: Annotated[str, 'INPUT or "nat PREROUTING" of iptables, "family table chain" of nftables.']
+    name: Annotated[str, "The chain name: INPUT or 'nat PREROUTING' for iptables, 'family table chain' for nftables."]
     hook: Annotated[
         str | None,
-        "Where packets come in from the kernel (prerouting, input, forward, output, …); null for a chain that is jumped to.",
+        "The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.",
     ]
     priority: Annotated[int | None, "Chains on the same hook are evaluated in this order."]
     policy: Annotated[str | None, "The default policy, ACCEPT or DROP; null for a chain that is only jumped to."]
-    packets: Annotated[int | None, "Packets that met the policy since the counters were reset (count)."]
-    bytes: Annotated[int | None, "Bytes that met the policy since the counters were reset (bytes)."]
-    links: Annotated[list[str], "Interfaces that it is for; empty for all."]
+    packets: Annotated[int | None, "Packets handled by the policy since the counters were reset (count)."]
+    bytes: Annotated[int | None, "Bytes handled by the policy since the counters were reset (bytes)."]
+    links: Annotated[list[str], "The interfaces it applies to; empty for all."]
 
 
 def match(field: Optional[str], values: List[str], negated: bool = False) -> Match:

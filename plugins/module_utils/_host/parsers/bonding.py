@@ -26,11 +26,11 @@ class Member(TypedDict):
     """One interface of a bond. None is what was not printed."""
 
     name: Annotated[str, "The interface."]
-    up: Annotated[Optional[bool], "The bond's monitoring finds it usable."]
+    up: Annotated[Optional[bool], "Link monitoring reports it as up."]
     speed_mbps: Annotated[Optional[int], "Its speed, in megabits per second."]
     duplex: Annotated[Optional[str], "Full or Half."]
-    failures: Annotated[Optional[int], "How often its link failed since it joined (count)."]
-    mac: Annotated[Optional[str], "Its own address."]
+    failures: Annotated[Optional[int], "Link failures since it joined the bond (count)."]
+    mac: Annotated[Optional[str], "Its permanent MAC address."]
     aggregator: Annotated[Optional[int], "802.3ad: its aggregator; it carries no traffic if this differs from the bond's (id)."]
     partner_mac: Annotated[Optional[str], "802.3ad: the partner's address; zeros if there is no partner."]
     distributing: Annotated[Optional[bool], "802.3ad: LACP lets it send traffic."]
@@ -40,10 +40,10 @@ class Bond(TypedDict):
     """One bond."""
 
     mode: Annotated[Optional[str], "The bonding mode, as the kernel prints it."]
-    up: Annotated[Optional[bool], "The bond's own monitoring finds a usable member."]
-    active: Annotated[Optional[str], "The member in use, where only one is."]
+    up: Annotated[Optional[bool], "Link monitoring reports at least one member as up."]
+    active: Annotated[Optional[str], "The active member, in modes that have one."]
     aggregator: Annotated[Optional[int], "802.3ad: the aggregator in use (id)."]
-    partner_mac: Annotated[Optional[str], "802.3ad: the switch's address; zeros when nobody answers."]
+    partner_mac: Annotated[Optional[str], "802.3ad: the switch's MAC address; zeros if there is no partner."]
     members: Annotated[List[Member], "Its members."]
 
 

@@ -29,21 +29,21 @@ class Zone(TypedDict):
     """One zone; interfaces and sources say what comes into it."""
 
     name: Annotated[str, "Name."]
-    active: Annotated[bool, "It is in use."]
+    active: Annotated[bool, "It is the best path."]
     target: Annotated[Optional[str], "The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%."]
-    interfaces: Annotated[List[str], "Interfaces whose packets come into it."]
-    sources: Annotated[List[str], "Networks whose packets come into it."]
+    interfaces: Annotated[List[str], "Interfaces bound to the zone."]
+    sources: Annotated[List[str], "Source networks bound to the zone."]
     services: Annotated[List[str], "Allowed services, by name."]
     ports: Annotated[List[str], "Allowed ports (6677/udp)."]
     protocols: Annotated[List[str], "Allowed IP protocols."]
-    rich_rules: Annotated[List[str], "Further rules as printed."]
+    rich_rules: Annotated[List[str], "Rich rules, as printed."]
 
 
 class Firewalld(TypedDict):
     """running is None when nothing told."""
 
-    running: Annotated[Optional[bool], "The daemon runs."]
-    zones: Annotated[List[Zone], "Zones that packets can come into."]
+    running: Annotated[Optional[bool], "The daemon is running."]
+    zones: Annotated[List[Zone], "Active zones."]
 
 
 _ZONE = re.compile(r"([\w.-]{1,64})(?: \(((?:active|default|permanent)(?:, (?:active|default|permanent))*)\))?")

@@ -33,16 +33,16 @@ class Link(TypedDict):
     index: Annotated[Optional[int], "The interface index."]
     flags: Annotated[List[str], "The interface's flags as iproute2 prints them: UP, LOWER_UP, NO-CARRIER, …"]
     admin_up: Annotated[bool, "It is administratively up."]
-    carrier: Annotated[Optional[bool], "It has a carrier; null while it is administratively down, when the kernel does not look."]
+    carrier: Annotated[Optional[bool], "It has a carrier; null while it is administratively down."]
     oper_state: Annotated[
         Optional[str],
         "The kernel's operational state in upper case: UP, DOWN, UNKNOWN (loopback, tunnels), LOWERLAYERDOWN, DORMANT, …",
     ]
-    mtu: Annotated[Optional[int], "The largest packet, in bytes, without the link layer's header."]
+    mtu: Annotated[Optional[int], "The MTU, in bytes."]
     mac: Annotated[Optional[str], "The MAC address in lower case."]
     kind: Annotated[Optional[str], "The interface type: ether, loopback, veth, tun, bridge, bond, vxlan, vlan, openvswitch, …"]
     qdisc: Annotated[Optional[str], "Its root queueing discipline."]
-    master: Annotated[Optional[str], "The bridge, bond or datapath that it belongs to; null when it belongs to none."]
+    master: Annotated[Optional[str], "The bridge, bond or datapath that it belongs to, if any."]
     parent: Annotated[
         Optional[str],
         "The lower device, or the peer of a veth pair; null if that is in another namespace.",
@@ -56,15 +56,15 @@ class Link(TypedDict):
     rx_errors: Annotated[Optional[int], "Receive errors since the interface was created (count)."]
     rx_dropped: Annotated[
         Optional[int],
-        "Received packets that were dropped since the interface was created (count). It counts unknown protocols too.",
+        "Receive drops since the interface was created (count), including unknown protocols.",
     ]
-    rx_missed: Annotated[Optional[int], "Packets that the card had no buffer for since the interface was created (count)."]
-    rx_crc_errors: Annotated[Optional[int], "Received packets with a wrong checksum since the interface was created (count)."]
+    rx_missed: Annotated[Optional[int], "Packets missed for lack of NIC buffers since the interface was created (count)."]
+    rx_crc_errors: Annotated[Optional[int], "CRC errors since the interface was created (count)."]
     tx_packets: Annotated[Optional[int], "Packets sent since the interface was created (count)."]
     tx_bytes: Annotated[Optional[int], "Bytes sent since the interface was created (bytes)."]
-    tx_errors: Annotated[Optional[int], "Send errors since the interface was created (count)."]
-    tx_dropped: Annotated[Optional[int], "Packets to be sent that were dropped since the interface was created (count)."]
-    tx_carrier_errors: Annotated[Optional[int], "Losses of carrier while sending since the interface was created (count)."]
+    tx_errors: Annotated[Optional[int], "Transmit errors since the interface was created (count)."]
+    tx_dropped: Annotated[Optional[int], "Transmit drops since the interface was created (count)."]
+    tx_carrier_errors: Annotated[Optional[int], "Carrier errors since the interface was created (count)."]
 
 
 # A counter's name here, the table it stands in, the column there, and where JSON has it.

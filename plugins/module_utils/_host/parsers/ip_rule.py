@@ -27,10 +27,10 @@ class Rule(TypedDict):
     destination: Annotated[Optional[str], "Destination network; null: any."]
     in_link: Annotated[Optional[str], "Incoming interface; null: any."]
     out_link: Annotated[Optional[str], "Interface that the packet's socket is bound to; null: any."]
-    mark: Annotated[Optional[str], "Mark of the packet, with its mask; null: any."]
+    mark: Annotated[Optional[str], "Packet mark and mask; null: any."]
     action: Annotated[str, "lookup, blackhole, unreachable, prohibit, goto or nop."]
     table: Annotated[Optional[str], "Name or number of the table, for lookup."]
-    other: Annotated[List[str], "Matches that have no field of their own."]
+    other: Annotated[List[str], "Any other matches."]
 
 
 _PRIORITY = re.compile(r"([0-9]{1,10}):")

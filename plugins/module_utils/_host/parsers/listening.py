@@ -32,7 +32,7 @@ class Socket(TypedDict):
     address: Annotated[str, "The address that it is bound to; * for all."]
     port: Annotated[int, "The port."]
     link: Annotated[Optional[str], "The interface that it is bound to; null for any."]
-    owners: Annotated[List[Owner], "Processes that hold it; empty for one of the kernel (VXLAN), or without privileges."]
+    owners: Annotated[List[Owner], "Owning processes; empty for kernel sockets (VXLAN) or without root."]
 
 
 # netstat's title in any language.

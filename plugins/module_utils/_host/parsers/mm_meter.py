@@ -27,8 +27,8 @@ class Meter(TypedDict):
     key: Annotated[str, "Its name in the agent."]
     kind: Annotated[str, "device, port_tx, port_rx, tunnel or user."]
     id: Annotated[Optional[str], "The device or port, or the user's name."]
-    source: Annotated[Optional[str], "Source address of a tunnel; null of other meters."]
-    destination: Annotated[Optional[str], "Destination address of a tunnel; null of other meters."]
+    source: Annotated[Optional[str], "Tunnel source address; null for other meters."]
+    destination: Annotated[Optional[str], "Tunnel destination address; null for other meters."]
 
 
 class Sample(TypedDict):

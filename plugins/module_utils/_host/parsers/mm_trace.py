@@ -22,7 +22,7 @@ class Tracer(TypedDict):
     """What is not matched on is None; numbers that Java prints signed are unsigned."""
 
     level: Annotated[str, "debug or trace."]
-    limit: Annotated[Optional[int], "Packets to trace in all (count)."]
+    limit: Annotated[Optional[int], "Maximum packets to trace (count)."]
     ethertype: Annotated[Optional[int], "EtherType."]
     mac_src: Annotated[Optional[str], "Source MAC address."]
     mac_dst: Annotated[Optional[str], "Destination MAC address."]

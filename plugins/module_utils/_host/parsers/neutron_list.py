@@ -57,8 +57,8 @@ class Rule(TypedDict):
     ether_type: Annotated[Optional[str], "ipv4 or ipv6."]
     protocol: Annotated[Optional[str], "IP protocol; null: any."]
     ports: Annotated[Optional[str], "First and last port as printed (22:22); null: any."]
-    remote: Annotated[Optional[str], "The network at the other end; null: any."]
-    remote_group: Annotated[Optional[str], "The group whose members are at the other end."]
+    remote: Annotated[Optional[str], "The remote network; null: any."]
+    remote_group: Annotated[Optional[str], "The remote security group."]
 
 
 class FloatingAddress(TypedDict):
@@ -66,7 +66,7 @@ class FloatingAddress(TypedDict):
 
     id: Annotated[str, "UUID."]
     address: Annotated[Optional[str], "The external address."]
-    fixed_address: Annotated[Optional[str], "The address that it leads to; null: none."]
+    fixed_address: Annotated[Optional[str], "The associated fixed address, if any."]
     port: Annotated[Optional[str], "UUID of the port that has that address."]
 
 

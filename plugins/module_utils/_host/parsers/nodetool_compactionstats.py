@@ -29,14 +29,14 @@ class Compaction(TypedDict):
     type: Annotated[str, "The operation: Compaction, Cleanup, Validation, …"]
     keyspace: Annotated[str, "Keyspace."]
     table: Annotated[str, "Table."]
-    progress_ratio: Annotated[Optional[float], "How much of it is done, from 0 to 1."]
+    progress_ratio: Annotated[Optional[float], "Progress, from 0 to 1."]
 
 
 class Compactions(TypedDict):
     """pending: tasks that wait."""
 
     pending: Annotated[Optional[int], "Pending compactions (count)."]
-    running: Annotated[List[Compaction], "Those that run."]
+    running: Annotated[List[Compaction], "Running compactions."]
 
 
 _PENDING = re.compile(r"pending tasks(?:: *| +)([0-9]{1,12})")

@@ -28,15 +28,15 @@ class Pool(TypedDict):
     name: Annotated[str, "Name of the pool."]
     active: Annotated[int, "Active tasks (count)."]
     pending: Annotated[int, "Pending tasks (count)."]
-    completed: Annotated[int, "Tasks done since the start (count)."]
-    blocked: Annotated[int, "Tasks that found the queue full (count)."]
-    blocked_ever: Annotated[int, "The same since the start (count)."]
+    completed: Annotated[int, "Completed tasks (count)."]
+    blocked: Annotated[int, "Currently blocked tasks (count)."]
+    blocked_ever: Annotated[int, "Blocked tasks since startup (count)."]
 
 
 class Dropped(TypedDict):
     """Messages of a type that were dropped since the start."""
 
-    type: Annotated[str, "Type of message, as this version calls it."]
+    type: Annotated[str, "The message type."]
     count: Annotated[int, "Dropped messages (count)."]
 
 

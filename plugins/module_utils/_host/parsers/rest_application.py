@@ -20,7 +20,7 @@ class Application(TypedDict):
     """What the root tells."""
 
     version: Annotated[Optional[str], "Version."]
-    uri: Annotated[Optional[str], "Its own address."]
+    uri: Annotated[Optional[str], "Its permanent MAC address."]
     resources: Annotated[List[str], "The collections it offers."]
     templates: Annotated[List[str], "The objects it has URL templates for."]
 

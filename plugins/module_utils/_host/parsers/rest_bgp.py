@@ -28,13 +28,13 @@ class Peer(TypedDict):
     id: Annotated[Optional[str], "UUID."]
     router: Annotated[Optional[str], "UUID of the router (5.x)."]
     port: Annotated[Optional[str], "UUID of the port (2015.06)."]
-    local_as: Annotated[Optional[int], "Own AS number (2015.06; in 5.x it is the router's)."]
+    local_as: Annotated[Optional[int], "Local AS number (2015.06; in 5.x it is set on the router)."]
     remote_as: Annotated[Optional[int], "The peer's AS number."]
     address: Annotated[Optional[str], "The peer's address."]
     keepalive_s: Annotated[Optional[int], "Keepalive interval, in seconds; null: the agent's default."]
     hold_time_s: Annotated[Optional[int], "Hold time, in seconds; null: the agent's default."]
-    connect_retry_s: Annotated[Optional[int], "Time between two attempts to connect, in seconds; null: the agent's default."]
-    password: Annotated[Optional[bool], "The session is protected by a password; null where the release has none."]
+    connect_retry_s: Annotated[Optional[int], "Connect retry interval, in seconds; null: the agent's default."]
+    password: Annotated[Optional[bool], "The session has a password; null if the release does not support one."]
     status: Annotated[Optional[str], "The status reported by the daemon (2015.06)."]
 
 
@@ -44,7 +44,7 @@ class Network(TypedDict):
     id: Annotated[Optional[str], "UUID."]
     router: Annotated[Optional[str], "UUID of the router (5.x)."]
     peer: Annotated[Optional[str], "UUID of the BGP peer (2015.06)."]
-    network: Annotated[Optional[str], "The network with its length."]
+    network: Annotated[Optional[str], "The network in CIDR notation."]
 
 
 def parse(text: str) -> Parsed[List[Peer]]:

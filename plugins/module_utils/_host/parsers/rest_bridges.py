@@ -31,19 +31,19 @@ class Bridge(TypedDict):
     name: Annotated[Optional[str], "Name."]
     tenant: Annotated[Optional[str], "Tenant."]
     admin_up: Annotated[Optional[bool], "It is enabled."]
-    in_filter: Annotated[Optional[str], "UUID of the chain for packets that come in."]
-    out_filter: Annotated[Optional[str], "UUID of the chain for packets that go out."]
+    in_filter: Annotated[Optional[str], "UUID of the inbound chain."]
+    out_filter: Annotated[Optional[str], "UUID of the outbound chain."]
 
 
 class Subnet(TypedDict):
     """What DHCP announces on a bridge."""
 
     bridge: Annotated[Optional[str], "UUID of the bridge."]
-    network: Annotated[Optional[str], "Network with its length."]
+    network: Annotated[Optional[str], "The network in CIDR notation."]
     gateway: Annotated[Optional[str], "Default gateway."]
     server: Annotated[Optional[str], "Address of the DHCP server."]
     dns_servers: Annotated[List[str], "Addresses of name servers."]
-    mtu: Annotated[Optional[int], "MTU that it announces, in bytes; null: what the agent works out."]
+    mtu: Annotated[Optional[int], "Announced MTU, in bytes; null if the agent chooses it."]
     enabled: Annotated[Optional[bool], "It is enabled."]
 
 
@@ -62,7 +62,7 @@ class Entry(TypedDict):
     mac: Annotated[Optional[str], "MAC address."]
     port: Annotated[Optional[str], "UUID of the port that it is behind."]
     vlan: Annotated[Optional[int], "VLAN."]
-    address: Annotated[Optional[str], "Address that has it."]
+    address: Annotated[Optional[str], "The IP address of an ARP entry."]
 
 
 def parse(text: str) -> Parsed[List[Bridge]]:

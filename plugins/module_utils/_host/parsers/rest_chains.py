@@ -34,7 +34,7 @@ class Rule(TypedDict):
 
     id: Annotated[Optional[str], "UUID."]
     chain: Annotated[Optional[str], "UUID of the chain."]
-    position: Annotated[Optional[int], "Place in the chain, from 1."]
+    position: Annotated[Optional[int], "Position in the chain, starting at 1."]
     type: Annotated[str, "accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …"]
     ether_type: Annotated[Optional[int], "EtherType; null: any."]
     protocol: Annotated[Optional[int], "IP protocol number; null: any."]

@@ -39,9 +39,9 @@ class Route(TypedDict):
     router: Annotated[Optional[str], "UUID of the router."]
     type: Annotated[Optional[str], "normal, blackhole, reject, local or fip64."]
     destination: Annotated[Optional[str], "Destination, with prefix length."]
-    source: Annotated[Optional[str], "Source that it is for, with prefix length."]
+    source: Annotated[Optional[str], "Source network, with prefix length."]
     gateway: Annotated[Optional[str], "Next hop; null: on the port's own network."]
-    port: Annotated[Optional[str], "UUID of the port that it leaves by."]
+    port: Annotated[Optional[str], "UUID of the outgoing port."]
     weight: Annotated[Optional[int], "Weight; the lowest wins."]
     learned: Annotated[Optional[bool], "It came from BGP; null if not reported."]
 

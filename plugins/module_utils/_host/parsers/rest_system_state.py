@@ -21,7 +21,7 @@ class SystemState(TypedDict):
 
     active: Annotated[Optional[bool], "No upgrade is under way."]
     writable: Annotated[Optional[bool], "The API accepts changes."]
-    version: Annotated[Optional[str], "Version that writes."]
+    version: Annotated[Optional[str], "The write version."]
 
 
 _STATES = {"ACTIVE": True, "UPGRADE": False}

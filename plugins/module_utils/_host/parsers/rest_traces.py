@@ -25,7 +25,7 @@ class Trace(TypedDict):
     device_kind: Annotated[Optional[str], "port, bridge or router."]
     device: Annotated[Optional[str], "UUID of the device."]
     created_s: Annotated[Optional[float], "When it was created, in seconds since 1970-01-01 UTC."]
-    limit: Annotated[Optional[int], "Packets that are traced at most (count); null: no limit."]
+    limit: Annotated[Optional[int], "Maximum packets to trace (count); null: no limit."]
     enabled: Annotated[Optional[bool], "It is enabled."]
 
 

@@ -20,18 +20,18 @@ class Source(TypedDict):
 
 
 class Waiver(TypedDict):
-    """The operator's decision not to act on it."""
+    """The waiver that covers it."""
 
-    reason: Annotated[str, "Why."]
-    until: Annotated[str, "The last day on which it holds, YYYY-MM-DD."]
+    reason: Annotated[str, "The reason."]
+    until: Annotated[str, "The last day it applies, YYYY-MM-DD."]
 
 
 class StoredSubject(TypedDict, total=False):
-    """The one thing that the finding is about. What is empty is left out."""
+    """The subject of the finding. What is empty is left out."""
 
     kind: Annotated[str, "The type of subject: host, link, pair, port, peer, ensemble, …"]
     host: Annotated[str, "Inventory name of the host on which it was observed; empty for the whole fleet."]
-    name: Annotated[str, "What it is called on that host; empty for the host itself."]
+    name: Annotated[str, "Its name on that host; empty for the host itself."]
     peer: Annotated[str, "Inventory name of the other host, where there is one."]
     key: Annotated[str, "Identifies the same object across hosts, such as a UUID or an address."]
 
@@ -41,7 +41,7 @@ class StoredFinding(TypedDict, total=False):
 
     check: Annotated[str, "ID of the check."]
     status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check crashed."
+        Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."
     ]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
     message: Annotated[str, "What was found, one sentence; left out when it is what the check asserts."]
@@ -49,8 +49,8 @@ class StoredFinding(TypedDict, total=False):
     reason: Annotated[str, "Why it is unknown, skipped or an error; empty otherwise."]
     values: Annotated[dict[str, Any], "Every value that the verdict used, by its name in the check; units are in the names."]
     evidence: Annotated[list[Source], "Where the values were read."]
-    waiver: Annotated[Waiver | None, "The operator's decision not to act on it."]
-    subject: Annotated[StoredSubject, "The one thing that the finding is about. What is empty is left out."]
+    waiver: Annotated[Waiver | None, "The waiver that covers it."]
+    subject: Annotated[StoredSubject, "The subject of the finding. What is empty is left out."]
     kind: Annotated[str, "What sort of thing the members are."]
     members: Annotated[
         list[list[Any]],
@@ -73,18 +73,18 @@ class RoleFindings(TypedDict):
 
 
 class Tool(TypedDict):
-    """What made the diagnosis."""
+    """The tool that wrote the diagnosis."""
 
     name: Annotated[str, "Name of the collection."]
     version: Annotated[str, "Version of the collection."]
 
 
 class Times(TypedDict, total=False):
-    """When the run took place. The only part that differs between two runs that saw the same."""
+    """When the run took place. Runs with the same findings differ only here."""
 
     started: Annotated[str | None, "ISO 8601."]
     finished: Annotated[str | None, "ISO 8601; null when the run was interrupted."]
-    seconds: Annotated[float | None, "How long it took, seconds."]
+    seconds: Annotated[float | None, "Duration in seconds."]
 
 
 class IncompleteHost(TypedDict):
@@ -93,38 +93,38 @@ class IncompleteHost(TypedDict):
     host: Annotated[str, "Inventory name."]
     groups: Annotated[list[str], "Its groups."]
     state: Annotated[str, "partial: something is missing; not_reached: no connection; failed: no usable answer."]
-    reason: Annotated[str, "Why, one line."]
-    missing: Annotated[list[str], "IDs of the items that were not obtained."]
+    reason: Annotated[str, "The reason, in one line."]
+    missing: Annotated[list[str], "IDs of the commands that did not complete."]
     reached_by: Annotated[list[str], "Hosts that can reach it over the network, although we could not."]
     missed_by: Annotated[list[str], "Hosts that cannot reach it either."]
 
 
 class HostCoverage(TypedDict):
-    """Hosts by how they answered."""
+    """Hosts by collection status."""
 
-    total: Annotated[int, "Hosts of the run."]
+    total: Annotated[int, "Hosts in the run."]
     complete: Annotated[int, "Hosts that answered everything."]
     partial: Annotated[int, "Hosts with a partial answer."]
-    not_reached: Annotated[int, "Hosts that could not be connected to."]
+    not_reached: Annotated[int, "Unreachable hosts."]
     failed: Annotated[int, "Hosts that gave no usable answer."]
     incomplete: Annotated[list[IncompleteHost], "Every host that is not complete."]
 
 
 class CheckCoverage(TypedDict):
-    """Checks by whether they came to a verdict."""
+    """Checks by completeness."""
 
-    total: Annotated[int, "Checks of the run."]
+    total: Annotated[int, "Checks in the run."]
     judged: Annotated[int, "Checks with at least one verdict."]
-    partly_judged: Annotated[int, "Those of them which could not check all their subjects."]
-    not_judged: Annotated[int, "Checks that could check none of their subjects."]
+    partly_judged: Annotated[int, "Checks with a verdict on only some of their subjects."]
+    not_judged: Annotated[int, "Checks without any verdict."]
     not_applicable: Annotated[int, "Checks that do not apply to this fleet."]
 
 
 class Coverage(TypedDict):
-    """How much was seen."""
+    """Host and check coverage."""
 
-    hosts: Annotated[HostCoverage, "Hosts by how they answered."]
-    checks: Annotated[CheckCoverage, "Checks by whether they came to a verdict."]
+    hosts: Annotated[HostCoverage, "Hosts by collection status."]
+    checks: Annotated[CheckCoverage, "Checks by completeness."]
     unread: Annotated[list[str], "Parts of the record that could not be read, one line each."]
 
 
@@ -140,17 +140,17 @@ class PossibleCause(TypedDict):
 
     check: Annotated[str, "ID of the check."]
     hosts: Annotated[list[str], "Where it could not be checked."]
-    reason: Annotated[str, "Why it could not be checked; what was found when it was."]
-    judged: Annotated[bool, "Whether it was checked, and failed: then it is the connection to the cause that could not be seen."]
+    reason: Annotated[str, "Why it was not checked, or its message if it failed."]
+    judged: Annotated[bool, "True if the check failed but could not be linked to this cause."]
     because: Annotated[str, "Why it would explain the cause if it had failed."]
 
 
 class Subject(TypedDict):
-    """The one thing that the finding is about."""
+    """The subject of the finding."""
 
     kind: Annotated[str, "The type of subject: host, link, pair, port, peer, ensemble, …"]
     host: Annotated[str, "Inventory name of the host on which it was observed; empty for the whole fleet."]
-    name: Annotated[str, "What it is called on that host; empty for the host itself."]
+    name: Annotated[str, "Its name on that host; empty for the host itself."]
     peer: Annotated[str, "Inventory name of the other host, where there is one."]
     key: Annotated[str, "Identifies the same object across hosts, such as a UUID or an address."]
     text: Annotated[str, "The subject as text."]
@@ -160,17 +160,17 @@ class FindingEntry(TypedDict):
     """The outcome of one check on one subject."""
 
     check: Annotated[str, "ID of the check."]
-    subject: Annotated[Subject, "The one thing that the finding is about."]
+    subject: Annotated[Subject, "The subject of the finding."]
     status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: the evidence does not show; error: the check crashed."
+        Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."
     ]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
-    message: Annotated[str, "What was found, one sentence."]
+    message: Annotated[str, "The result in one sentence."]
     remedy: Annotated[str, "What to do about it; may be empty."]
     reason: Annotated[str, "Why it is unknown, skipped or an error; empty otherwise."]
     values: Annotated[dict[str, Any], "Every value that the verdict used, by its name in the check; units are in the names."]
     evidence: Annotated[list[Source], "Where the values were read."]
-    waiver: Annotated[Waiver | None, "The operator's decision not to act on it."]
+    waiver: Annotated[Waiver | None, "The waiver that covers it."]
 
 
 class Explains(TypedDict):
@@ -188,7 +188,7 @@ class SymptomGroup(TypedDict):
     count: Annotated[int, "Number of findings."]
     hosts: Annotated[list[str], "The hosts on which they were observed."]
     explained_by: Annotated[list[str], "IDs of the checks that explain them directly."]
-    because: Annotated[list[str], "Why they follow from that."]
+    because: Annotated[list[str], "How the cause leads to them."]
     findings: Annotated[list[FindingEntry], "The findings in full."]
 
 
@@ -202,29 +202,29 @@ class DifferenceEntry(TypedDict):
 class CauseEntry(TypedDict):
     """One thing that is broken, with what follows from it."""
 
-    title: Annotated[str, "What is broken, one line."]
+    title: Annotated[str, "A one-line description of the fault."]
     certainty: Annotated[
         Literal["direct evidence", "inferred", "possible"],
-        "direct evidence: seen on the thing itself; inferred: concluded from what others saw; possible: seen, but it may itself follow "
+        "direct evidence: observed directly; inferred: deduced from other findings; possible: seen, but it may itself follow "
         "from what could not be checked (may_follow_from).",
     ]
-    may_follow_from: Annotated[list[PossibleCause], "What could explain the cause and could not be checked; empty when nothing could."]
+    may_follow_from: Annotated[list[PossibleCause], "Inconclusive checks that might explain this cause."]
     layer: Annotated[Layer, "The lowest layer of its findings."]
-    findings: Annotated[list[FindingEntry], "The findings that are the cause; several when they fold into one."]
+    findings: Annotated[list[FindingEntry], "The findings that make up the cause."]
     explains: Annotated[Explains, "The extent of its symptoms."]
     symptoms: Annotated[list[SymptomGroup], "Its symptoms by check, most frequent first."]
     remedy: Annotated[str, "What to do; may be empty."]
     differences: Annotated[
-        list[DifferenceEntry], "Where its findings show only an effect: how the hosts differ from their peers, the rarest first."
+        list[DifferenceEntry], "How the hosts differ from their peers, rarest first. Only set if the findings show just an effect."
     ]
-    folded: Annotated[str, "The rule that made one cause of several findings; empty when there is one."]
+    folded: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
 class NumberedCause(CauseEntry):
-    number: Annotated[int, "Its place: the most important cause is 1."]
+    number: Annotated[int, "Its rank, starting at 1."]
     prove: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
-    confirm: Annotated[list[str], "Commands that show whether it is fixed, as they can be pasted where the run was started."]
+    confirm: Annotated[list[str], "Commands that show whether it is fixed, ready to paste where the run was started."]
 
 
 class WarningGroup(TypedDict):
@@ -242,7 +242,7 @@ class WarningGroup(TypedDict):
 class UnknownGroup(TypedDict):
     """Checks that could not be judged on some hosts for one reason."""
 
-    reason: Annotated[str, "Why."]
+    reason: Annotated[str, "The reason."]
     checks: Annotated[list[str], "IDs of the checks."]
     hosts: Annotated[list[str], "The hosts; empty for the whole fleet."]
     count: Annotated[int, "Number of findings."]
@@ -253,7 +253,7 @@ class Note(TypedDict):
     """One note."""
 
     check: Annotated[str, "Check id."]
-    message: Annotated[str, "What there is to know."]
+    message: Annotated[str, "The text of the note."]
     remedy: Annotated[str, "What to do about it."]
 
 
@@ -261,8 +261,8 @@ class NotChecked(TypedDict):
     """One gap."""
 
     text: Annotated[str, "What was not checked, and why."]
-    hosts: Annotated[list[str], "Where."]
-    fix: Annotated[str, "What completes the run."]
+    hosts: Annotated[list[str], "The affected hosts."]
+    fix: Annotated[str, "How to complete the run."]
 
 
 class Verdict(TypedDict):
@@ -294,27 +294,27 @@ class Diagnosis(TypedDict):
     """
 
     format: Annotated[int, "Version of this format."]
-    tool: Annotated[Tool, "What made the diagnosis."]
+    tool: Annotated[Tool, "The tool that wrote the diagnosis."]
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
-    times: Annotated[Times, "When the run took place. The only part that differs between two runs that saw the same."]
-    coverage: Annotated[Coverage, "How much was seen."]
-    counts: Annotated[Counts, "All findings, counted."]
-    asserts: Annotated[dict[str, str], "By check id the sentence that is true when the check passes."]
+    times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
+    coverage: Annotated[Coverage, "Host and check coverage."]
+    counts: Annotated[Counts, "Finding counts."]
+    asserts: Annotated[dict[str, str], "The assertion of each check, by ID."]
     causes: Annotated[list[NumberedCause], "The root causes, most important first."]
     unconfirmed: Annotated[
         list[FindingEntry], "Failures that are not causes by themselves: a host that merely did not answer, old log lines."
     ]
     warnings: Annotated[list[WarningGroup], "Warnings by check, except those that a cause explains."]
-    waived: Annotated[list[FindingEntry], "Findings on which the operator decided not to act."]
+    waived: Annotated[list[FindingEntry], "Waived findings."]
     waived_causes: Annotated[
         list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."
     ]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
-    tool_errors: Annotated[list[str], "What failed in this program, one line each; the diagnosis is then incomplete."]
+    tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
     verdict: Annotated[Verdict, "The overall result, which determines the exit code."]
-    next: Annotated[list[NextStep], "What would be worth doing next."]
+    next: Annotated[list[NextStep], "Suggested next steps."]
 
 
 class RecordSummary(TypedDict):
