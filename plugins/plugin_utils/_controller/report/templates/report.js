@@ -21,11 +21,12 @@ if (field) {
 
 for (const command of document.querySelectorAll(".copy")) {
   const button = document.createElement("button");
-  button.textContent = words.copy;
+  const label = (word) => Object.assign(button, { textContent: word, ariaLabel: `${word}: ${command.textContent}` });
+  label(words.copy);
   button.addEventListener("click", () => {
     // Unlike navigator.clipboard, this also works when a CI server shows the page over plain HTTP.
     getSelection().selectAllChildren(command);
-    if (document.execCommand("copy")) button.textContent = words.copied;
+    if (document.execCommand("copy")) label(words.copied);
   });
   command.after(" ", button);
 }
