@@ -189,7 +189,7 @@ commands:
   - id: underlay.link_settings
     describes: Speed, driver and offloads of the physical interfaces.
     command: |
-      command -v ethtool >/dev/null 2>&1 || exit 127
+      command -v ethtool >/dev/null 2>&1 || { echo 'command not found: ethtool' >&2; exit 127; }
       for link in /sys/class/net/*/device; do
         [ -e "$link" ] || continue
         link=${link%/device}

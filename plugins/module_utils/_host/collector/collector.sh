@@ -18,15 +18,15 @@
 #:: core
 umask 077
 LC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"
-# Without it midonet-cli breaks off at the first name that is not ASCII.
+# Without this, midonet-cli stops at the first non-ASCII name.
 PYTHONIOENCODING=utf-8
 # Tools written in Python must not leave compiled files behind.
 PYTHONDONTWRITEBYTECODE=1
-# Where nodetool looks for a home directory, it finds none to write its history to. Every release of it passes JAVA_AGENT on to java.
+# Hide the home directory from nodetool so that it writes no history. Every release passes JAVA_AGENT to java.
 JAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"
 export LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT
 unset ENV BASH_ENV CDPATH GREP_OPTIONS
-# Where memory runs out, the kernel ends what asks before what serves.
+# Make the OOM killer choose the collector before any service.
 { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
 nl='
 '
@@ -39,7 +39,7 @@ c_now() {
   fi
 }
 
-# c_mark WORD...: one frame marker. It begins with a line break, because what came before may not have ended in one.
+# c_mark WORD...: print a frame marker. It starts with a newline in case the previous output did not end with one.
 c_mark() {
   printf '\n==%s %s\n' "$nonce" "$*"
 }
@@ -61,10 +61,9 @@ c_work() {
   printf '\n%s %s\n' "$nonce" "$?" >&6
 }
 
-# c_report NUMBER START: reads the item's standard error to its end, which comes after the last byte of standard output went out;
-# then writes it in a frame of its own. Almost always there is nothing to read but the exit code; only much text takes a fork (tail).
-# Ends with the item's exit code when that is 0 or 69 (no tool for it), else with 1.
-# A line "NONCE+TEXT" is a note for later items of the slow lane, which find TEXT in $c_notes. It never leaves the host.
+# c_report NUMBER START: read the command's standard error until it closes, which is after all standard output, and frame it. Only long text
+# costs a fork (tail). Returns the command's exit code if it is 0 or 69 (missing tool), otherwise 1. A line "NONCE+TEXT" passes TEXT to
+# later slow-lane commands in $c_notes, and never leaves the host.
 c_report() {
   exec 7>&-
   rc=- text='' line='' more=''
@@ -91,8 +90,8 @@ c_report() {
   return 1
 }
 
-# c_run NUMBER TIMEOUT CAP [FILTER]: one item. TIMEOUT in hundredths of a second, CAP is one byte more than what is wanted. A filter
-# keeps all that it reads: it is given no more than twice the cap.
+# c_run NUMBER TIMEOUT CAP [FILTER]: run one command. TIMEOUT is in hundredths of a second, and CAP is the size limit plus one byte. Filters
+# buffer their input, so it is limited to twice the cap.
 c_run() {
   c_now
   if [ "$t" -ge "$soft" ]; then
@@ -126,7 +125,7 @@ c_pipe() {
   wait $!
 }
 
-# c_ended EARLIER CODE NUMBER: whether an item of this lane ended with a code, as this one demands; else this one is left out.
+# c_ended EARLIER CODE NUMBER: test whether command EARLIER exited with CODE; if not, skip command NUMBER.
 c_ended() {
   eval "c_code=\$ended_$1"
   [ "$c_code" != "$2" ] || return 0
@@ -139,12 +138,12 @@ then c_cap() { exec head -c "$1"; }
 else c_cap() { exec cat; }
 fi
 
-# c_low: what this lane runs from now on gives way to the host's own programs, at the disk too: there the kernel goes by this number.
+# c_low: lower this lane's CPU priority. The kernel derives the I/O priority from it.
 c_low() {
   renice -n 10 -p "$c_shell" >/dev/null
 }
 
-# c_lane LETTER FUNCTION: run one lane; the keeper learns which process it is.
+# c_lane LETTER FUNCTION: run one lane and report its PID to the keeper.
 c_lane() {
   exec 3>&1
   lane=$1 c_notes=''
@@ -153,7 +152,7 @@ c_lane() {
   $2
 }
 
-# c_ticker: an event every second, until it is told to end. It leaves no sleep behind.
+# c_ticker: emit an event every second until stopped. Leaves no sleep process behind.
 c_ticker() {
   trap 'kill $!; exit' TERM
   exec >&7 3>&-
@@ -185,8 +184,8 @@ c_keeper() {
   [ -z "$victims" ] || kill -KILL $victims
 }
 
-# c_watch LANE: TERM at the limit, KILL with each of the next two ticks; then whatever still holds the lane up is in uninterruptible
-# sleep: end the pipes around it, so that the lane goes on without it. Where nothing is left to kill the output may just be slow.
+# c_watch LANE: send TERM at the limit and KILL on the next two ticks. Survivors are in uninterruptible sleep, so close their pipes and let
+# the lane continue. If there are none, the output may just be slow.
 c_watch() {
   eval "limit=\$limit_$1 stage=\$stage_$1 number=\$item_$1 worker=\$work_$1 shell=\$shell_$1"
   [ -n "$limit" ] && [ "$t" -ge "$limit" ] || return 0
@@ -260,7 +259,7 @@ c_lanes() {
   c_tick=$!
   if [ -n "$buffer" ]
   then
-    # tail keeps all that the slow lane says until the serial lane is done, so that neither waits for the other.
+    # tail buffers the slow lane's output until the serial lane is done, so that neither blocks the other.
     { exec 3>&-; c_lane b c_slow; } | { exec 3>&- 7>&-; exec tail -c "$buffer"; } | (
       c_lane a c_serial
       exec 3>&- 7>&-
@@ -303,7 +302,7 @@ c_generation() {
 c_package_generation() { :; }
 
 #:: c_either
-# c_package_generation: ask the package manager, when files did not tell and some item needs to know.
+# c_package_generation: get the MidoNet generation from the package manager if files did not reveal it.
 c_package_generation() {
   if command -v dpkg-query >/dev/null
   then file=$(dpkg-query -W -f '${Version}\n' midolman midonet-api midonet-cluster 2>/dev/null)
@@ -318,7 +317,7 @@ c_package_generation() {
     [2-9].*) generation=v5 ;;
   esac
 }
-# c_either LEGACY V5: the command of this host's generation; when that is not known, the second, and the first if that fails.
+# c_either LEGACY V5: run the command for this host's generation. If that is unknown, try V5, then LEGACY.
 c_either() {
   case $generation in
     legacy) eval "$1" ;;
@@ -342,8 +341,8 @@ c_filter() {
   case $(($? % 128)) in 9 | 24) cat >/dev/null; printf '\n%s -\n' "$nonce" >&6 ;; esac
 }
 
-# c_scrub PROGRAM: standard input without secrets. The program is for sed and puts each secret between $open and $close (scrub.py);
-# such pairs may lie in each other, then the outer one counts. Text without secrets costs one process, each secret costs another.
+# c_scrub PROGRAM: remove secrets from standard input. The sed PROGRAM wraps each secret in $open and $close (scrub.py); for nested pairs,
+# the outer one counts. Costs one process, plus one per secret.
 c_scrub() {
   c_text=$(sed "$1" && echo x) || return
   c_blanks=$IFS
@@ -375,7 +374,7 @@ c_scrub() {
   done
 }
 
-# c_hide: c_shown = what stands for $c_value. Blanks and quotes around it stay; what else it is must be what pseudonyms.py says.
+# c_hide: set c_shown to the replacement for $c_value, keeping surrounding blanks and quotes. Must match pseudonyms.py.
 c_hide() {
   c_after=${c_value##*[![:space:]]}
   c_value=${c_value%"$c_after"}
@@ -400,8 +399,8 @@ c_hide() {
   c_shown=$c_before${c_value:+$c_name}$c_after
 }
 
-# c_name_it: c_name = the pseudonym of $c_value. The value goes through pipes only; without a key, a tool, or a printf of the shell's
-# own it cannot, and who has more than 200 secrets in one text is not worth the time.
+# c_name_it: set c_name to the pseudonym of $c_value, which only passes through pipes. Needs a key, a hash tool and a built-in printf, and
+# stops hashing after 200 secrets per text.
 c_name_it() {
   c_name='***REDACTED***'
   [ "$c_value" != zebra_password ] || c_name='***REDACTED(default)***'
@@ -432,7 +431,7 @@ c_name_it() {
 }
 
 #:: c_room
-# c_room NUMBER: whether there is memory for a Java program; else the item is not run.
+# c_room NUMBER: test for enough memory to start a JVM; if not, skip the command.
 c_room() {
   c_free=0
   while read -r c_name c_size c_rest; do
@@ -451,13 +450,13 @@ c_room() {
 }
 
 #:: section
-# section NAME: what follows belongs to NAME.
+# section NAME: start a named section of the output.
 section() {
   printf '### %s\n' "$*"
 }
 
 #:: first_file
-# first_file A B…: the first that can be read, else the first with exit code 1.
+# first_file A B…: print the first readable path, or print A and return 1.
 first_file() {
   for c_file in "$@"; do
     if [ -r "$c_file" ]; then
@@ -470,7 +469,7 @@ first_file() {
 }
 
 #:: probe
-# probe NAME COMMAND…: its output below "### NAME", then "rc=N"; in one write, because several run at once. Ends as the command did.
+# probe NAME COMMAND…: print "### NAME", the output and "rc=N" in one write, because probes run concurrently. Returns the exit code.
 probe() {
   c_name=$1
   shift
@@ -481,7 +480,7 @@ probe() {
 }
 
 #:: c_guarded
-# c_guarded SECONDS COMMAND…: end the command after SECONDS (exit code 143 then). Standard input goes through.
+# c_guarded SECONDS COMMAND…: run a command with a timeout (exit code 143). Standard input is passed through.
 c_guarded() {
   exec 4<&0
   c_seconds=$1
@@ -503,7 +502,7 @@ c_guarded() {
   wait "$c_guard" 2>/dev/null
   return "$c_code"
 }
-# c_network: net = the first tool that can speak TCP. bash first: it is one program with one behaviour, where there are six kinds of nc.
+# c_network: set net to the first available TCP client. bash is preferred because nc has six variants.
 c_network() {
   net=none
   if command -v bash >/dev/null && ! bash -c ': 3<>/dev/tcp/127.0.0.1/none' 2>&1 | grep -q 'No such file'
@@ -518,8 +517,8 @@ c_network() {
 }
 
 #:: say
-# say HOST PORT: standard input to a TCP port, what comes back to standard output, until the other side closes or says nothing for 2 s;
-# the first word may take $patience_s.
+# say HOST PORT: send standard input to a TCP port and print the reply, until the peer closes or is silent for 2 s. The first byte may take
+# $patience_s.
 say() {
   c_network
   c_wait=${patience_s:-2}
@@ -536,7 +535,7 @@ say() {
         wait=$3 code=1 dd=$(command -v dd)
         while IFS= read -r -d "" -n 1 -t $wait byte <&3; do
           if [ -n "$byte" ]; then printf %s "$byte"; else printf "\\000"; fi
-          # What is there already comes at once: byte by byte a long list takes minutes.
+          # Read available data in bulk: a long list would take minutes byte by byte.
           [ -z "$dd" ] || ! read -t 0 <&3 || dd bs=65536 count=1 2>/dev/null <&3
           wait=1 code=0
         done
@@ -544,7 +543,7 @@ say() {
       ;;
     busybox*) c_guarded $((c_wait + 2)) $net -w "$c_wait" "$1" "$2" ;;
     *)
-      # Some kinds of nc end with 1 when nobody closes, so that their words have to tell whether they got through.
+      # Some variants of nc exit with 1 if the peer does not close, so check their messages instead.
       exec 5>&1
       c_text=$(c_guarded $((c_wait + 2)) $net -v -w "$c_wait" "$1" "$2" 2>&1 >&5 5>&-)
       c_code=$?
@@ -566,7 +565,7 @@ say() {
 }
 
 #:: ask_api
-# ask_api PORT: the answer of this host's API to somebody without a token; PORT is where it usually listens. Ends with 1 when it takes the request and says nothing.
+# ask_api PORT: send an anonymous request to the local API, whose default port is PORT. Returns 1 if it connects but gets no reply.
 ask_api() {
   patience_s=6
   c_at=$(api_at "$1")
@@ -576,7 +575,7 @@ ask_api() {
 }
 
 #:: connect
-# connect HOST PORT: open a TCP connection and close it; one line says what happened.
+# connect HOST PORT: test a TCP connection and print the result in one line.
 connect() {
   c_network
   c_host=${1#[}
@@ -606,7 +605,7 @@ connect() {
 }
 
 #:: bgp_namespaces
-# bgp_namespaces: the namespaces that the agent made for BGP, one a line.
+# bgp_namespaces: list the agent's BGP namespaces, one per line.
 bgp_namespaces() {
   for c_file in /var/run/netns/mbgp* /var/run/netns/bgp-*; do
     [ ! -e "$c_file" ] || printf '%s\n' "${c_file##*/}"
@@ -614,21 +613,21 @@ bgp_namespaces() {
 }
 
 #:: bgp_routers
-# bgp_routers: the BGP routers of the host, one a line: the namespaces that the agent made for BGP; where there are none, the VRFs of the
-# host's own FRR as vrf:NAME, or "vrf:" for a daemon that lists no VRFs, such as Quagga's or one that does not run.
+# bgp_routers: list the agent's BGP namespaces, or else FRR's VRFs as vrf:NAME. Prints "vrf:" if the daemon lists no VRFs (Quagga, or a
+# stopped daemon).
 bgp_routers() {
   c_names=$(bgp_namespaces)
   if [ -n "$c_names" ]; then
     printf '%s\n' "$c_names"
   elif [ -n "$(bgp_pids vrf:)" ] || grep -qs '^router bgp' /etc/frr/*.conf /etc/quagga/*.conf; then
-    # FRR says nothing when it has no BGP router.
+    # FRR prints nothing if it has no BGP router.
     bgp_shell vrf: 'show bgp vrfs' 2>&1 |
       awk '$1 == "DFLT" || $1 == "VRF" { print "vrf:" $6; found = 1 } END { if (NR && !found) print "vrf:" }'
   fi
 }
 
 #:: bgp_pids
-# bgp_pids ROUTER: the processes in a namespace; of a VRF, the BGP daemons in the host's own namespace.
+# bgp_pids ROUTER: list the processes in a namespace or, for a VRF, the BGP daemons in the host's namespace.
 bgp_pids() {
   case $1 in vrf:*) ;; *)
     ip netns pids "$1"
@@ -638,14 +637,14 @@ bgp_pids() {
     c_name=
     read -r c_name 2>/dev/null <"$c_file/comm"
     [ "$c_name" = bgpd ] || continue
-    # Only root is told the namespaces of others' processes.
+    # Only root can see the namespaces of other users' processes.
     c_name=$(readlink "$c_file/ns/net") && [ "$c_name" != "$(readlink /proc/self/ns/net)" ] || printf '%s\n' "${c_file#/proc/}"
   done
 }
 
 #:: bgp_shell
-# bgp_shell ROUTER 'show …': the routing daemon's answer. Nothing but show is ever sent. The agent takes few routes of a peer; another
-# router may have all of the Internet's, and is not made to print them.
+# bgp_shell ROUTER 'show …': run a show command on the routing daemon. Large tables are not dumped: a router without an agent may have a
+# full Internet table.
 bgp_shell() {
   case $2 in
     'show '*) ;;
@@ -654,7 +653,7 @@ bgp_shell() {
       return 64
       ;;
   esac
-  # Without a history. Old releases of vtysh know only HOME.
+  # Disable the history. Old vtysh releases only honour HOME.
   VTYSH_HISTFILE=/dev/null HOME=/nonexistent
   export VTYSH_HISTFILE HOME
   case $1:$2 in
@@ -671,7 +670,7 @@ bgp_shell() {
       case $2 in
         'show ip bgp '*) vtysh -c "show bgp vrf ${1#*:} ${2#show ip bgp }" ;;
         'show ip '*) vtysh -c "$2 vrf ${1#*:}" ;;
-        # Without the routers of other VRFs.
+        # Omit the routers of other VRFs.
         'show running-config')
           vtysh -c "$2" | awk -v vrf="${1#*:}" '
             /^[^ ]/ { other = /^router bgp / && vrf != ($4 ~ /^(vrf|view)$/ ? $5 : "default") }
@@ -698,9 +697,8 @@ bgp_shell() {
 }
 
 #:: c_rest
-# c_rest METHOD "PATH…" HEADER…: a request for each path to the API that rest_login has found; the responses with their status lines and
-# headers, each followed by a line "=== end". One curl asks for all paths, over one connection. What is secret goes through standard
-# input: arguments can be read by everybody.
+# c_rest METHOD "PATH…" HEADER…: request each path from the API over one connection, and print each full response followed by "=== end".
+# Secrets go through standard input, because any user can read arguments.
 c_rest() {
   c_method=$1 c_paths=$2
   shift 2
@@ -736,8 +734,8 @@ c_rest() {
 }
 
 #:: c_answers
-# c_answers "PATH…": the responses on standard input, each below "### PATH": the status line, the type, and the body without the
-# addresses of its links, passwords and tokens. A name that looks like a link is kept, by escaping a character of it.
+# c_answers "PATH…": print each response from standard input under "### PATH": status line, content type, and body without link URLs,
+# passwords and tokens. Names that look like links are kept by escaping one character.
 c_answers() {
   tr -d '\r' | awk -v paths="$1" '
     function show() {
@@ -761,9 +759,8 @@ c_answers() {
 }
 
 #:: rest_login
-# rest_login: log in to the API that .midonetrc names; "### login" and the status line, and when it is refused the reason. Exit code 1:
-# not let in; 69: this host has no tool for the API. Nothing of the file is printed. The slow lane logs in once: later items reuse the
-# token, or give up if there is none.
+# rest_login: log in with .midonetrc, which is never printed. Prints "### login", the status line and any reason for refusal. Returns 1 if
+# refused, 69 without an HTTP client. The slow lane logs in once; later commands reuse the token or give up.
 rest_login() {
   c_file=$HOME/.midonetrc
   if [ ! -r "$c_file" ]; then
@@ -806,15 +803,15 @@ rest_login() {
   printf '%s\n' "$c_text" | c_answers login
   return 1
 }
-# c_setting NAME: a value of .midonetrc.
+# c_setting NAME: print a value from .midonetrc.
 c_setting() {
   tr -d '\r' <"$c_file" | sed -n "/^[[:blank:]]*$1[[:blank:]]*[=:]/{s///; s/^[[:blank:]]*//; s/[[:blank:]]*\$//; p; }" | tail -n 1
 }
 
 #:: rest_get
-# rest_get PATH TYPE…: an answer of the API below "### PATH", as c_answers shows it. TYPE is what stands between
-# "application/vnd.org.midonet." and "+json", the newest first. Only one is asked for at a time, because 5.x refuses a choice (406); the
-# next after a refusal, and at last any: that gives old forms up to 2015.06.
+# rest_get PATH TYPE…: print an API response in the format of c_answers. TYPE is the part between "application/vnd.org.midonet." and
+# "+json", newest first. Types are tried one at a time because 5.x rejects a list (406). The last resort is any type, which returns old
+# formats up to 2015.06.
 rest_get() {
   c_name=$1
   shift
@@ -827,14 +824,14 @@ rest_get() {
 }
 
 #:: rest_each
-# rest_each PATH TYPE…: the same for each identity on standard input, one a line, which stands for ID in PATH. Of a long list four are asked
-# for at the same time: an API that asks Keystone about each request takes up to a second for the smallest.
+# rest_each PATH TYPE…: rest_get for each line of standard input, substituted for ID in PATH. Long lists use four parallel requests, because
+# Keystone can add a second to each.
 rest_each() {
   c_each=$1
   shift
   c_all=$(sed "s#.*#${c_each%%ID*}&${c_each#*ID}#")
   [ -n "$c_all" ] || return 0
-  # The first tells which type they all have.
+  # The first response determines the type for the rest.
   rest_get "${c_all%%"$nl"*}" "$@"
   case $c_all in *"$nl"*) ;; *) return 0 ;; esac
   printf '%s\n' "${c_all#*"$nl"}" | awk '{ printf "%s%s", $0, NR % 8 ? " " : "\n" } END { print "" }' | while read -r c_1; do
@@ -847,7 +844,7 @@ c_few() {
 }
 
 #:: together
-# together COMMAND…: run the commands at the same time; what they say comes in their order.
+# together COMMAND…: run the commands concurrently and print their output in order.
 together() {
   c_one=$1
   shift
@@ -858,8 +855,7 @@ together() {
 }
 
 #:: rest_lean
-# rest_lean: standard input, an answer of the API, without what is null, links, and the interfaces within hosts. Of a list of ports it is
-# more than a half.
+# rest_lean: strip nulls, links and host interfaces from an API response. This more than halves a port list.
 rest_lean() {
   sed '
     s/"hostInterfaces" *: *\[\({[^{}]*}[, ]*\)*\] *, *//g
@@ -870,7 +866,7 @@ rest_lean() {
 }
 
 #:: rest_ids
-# rest_ids FIELD…: of the objects on standard input that have something in each field, the identities, one a line.
+# rest_ids FIELD…: print the IDs of the objects on standard input that have all these fields set.
 rest_ids() {
   awk -v RS='}' -v fields="$*" '
     BEGIN { n = split(fields, field, " ") }
@@ -897,7 +893,7 @@ rest_neutron() {
 }
 
 #:: rest_subnets
-# rest_subnets: standard input, answers of /bridges/ID/dhcp; of each subnet "BRIDGE/dhcp/10.0.0.0_24", below which its machines are.
+# rest_subnets: print "BRIDGE/dhcp/10.0.0.0_24" for each subnet in the /bridges/ID/dhcp responses on standard input.
 rest_subnets() {
   awk '
     /^### / { split($2, path, "/"); next }
@@ -909,11 +905,10 @@ rest_subnets() {
 }
 
 #:: log_records
-# log_records BYTES WORDS FILE…: of each log that can be read, below "### FILE", the newest records that are errors or warnings or hold
-# one of the WORDS (an extended expression; may be empty), each with the first lines of its stack; BYTES of them at most. Only the last
-# megabyte of a file is read ($log_bytes), and only records of the last $log_age_s seconds are kept when that is set; where that leaves
-# something out, "### FILE from TIME" (or "from ?") tells since when the records are complete. Nothing of a file that does not exist
-# (names may be patterns) or is not regular: a terminal or a pipe would be read for ever.
+# log_records BYTES WORDS FILE…: under "### FILE", print up to BYTES of each log's newest errors, warnings and matches of WORDS (an optional
+# extended regex), with short stack traces. Reads the last $log_bytes and keeps the last $log_age_s seconds, if set. If that omits entries,
+# "### FILE from TIME" (or "from ?") marks where coverage starts. FILE may be a pattern. Only regular files are read, because a terminal or
+# pipe would block.
 log_records() {
   c_bytes=$1 c_words=$2 c_text='' c_since=''
   shift 2
@@ -954,7 +949,7 @@ log_records() {
       }
       END {
         cut = size >= limit + 0
-        # Of a line that was cut nobody knows what it was.
+        # Drop the partial line.
         first = cut ? (whole ? torn : n) : 0
         i = n
         while (i > first && (kept += length(line[i]) + 1) <= budget) i--
@@ -972,8 +967,8 @@ log_records() {
 }
 
 #:: listening
-# listening PORT…: "ADDRESS PORT" for the first of the TCP ports on which somebody listens: 127.0.0.1 when that is among its addresses,
-# and the first port there when nobody listens on any. The kernel tells it to everybody, in hexadecimal and the processor's byte order.
+# listening PORT…: print "ADDRESS PORT" for the first listening TCP port, preferring 127.0.0.1, or 127.0.0.1 and the first port if none is
+# listening. The kernel's table needs no root, and is hexadecimal in host byte order.
 listening() {
   cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v ports="$*" '
     function number(text, at) { return 16 * index(digits, substr(text, at, 1)) + index(digits, substr(text, at + 1, 1)) - 17 }
@@ -1016,8 +1011,8 @@ zookeeper_config() {
 }
 
 #:: show_datapath
-# show_datapath SHOW DUMP: what `mm-dpctl SHOW` tells of the datapath; below "### tunnels", what its flows carry between this host and others.
-# That takes one more start of Java, at lowest priority, and none when there are no flows, or more than 100,000.
+# show_datapath SHOW DUMP: print `mm-dpctl SHOW`, then tunnel traffic totals under "### tunnels". The totals need a second, low-priority
+# JVM, and are skipped if there are no flows or more than 100,000.
 show_datapath() {
   c_text=$(mm-dpctl --timeout 5 $1 midonet)
   c_code=$?
@@ -1033,7 +1028,7 @@ show_datapath() {
     echo "0 of $c_text flows at 0"
     return 0
   fi
-  # The time is taken first: what was used after it was used just now.
+  # Read the clock first, so that any later use counts as current.
   c_now
   c_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_flows "$t" "$c_ports"
 }
@@ -1080,7 +1075,7 @@ tunnel_flows() {
     NR > 1 && (part == "ow:" || part == "ow") { finish(); flow = 1; from = ""; p = b = used = whole = acts = drop = 0 }
     NR == 1 && $2 ~ /^flow/ { announced = $1 }
     END {
-      # 2014.11 does not tell the time of every flow.
+      # 2014.11 does not print a time for every flow.
       if (whole || (!timed && acts && seen + 1 == announced)) finish()
       print seen + 0, "of", (announced == "" ? "?" : announced), "flows at", now
       for (peer in flows)
@@ -1143,7 +1138,7 @@ undo_later() {
 }
 
 #:: zookeeper_port
-# zookeeper_port [FILE]: the port of clients by a configuration, else 2181. From 3.5 on it may stand behind ";" in the lines of servers.
+# zookeeper_port [FILE]: the configured client port, or 2181. Since 3.5 it can follow ";" in a server line.
 zookeeper_port() {
   for c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do
     [ -f "$c_file" ] && [ -r "$c_file" ] || continue
@@ -1156,13 +1151,13 @@ zookeeper_port() {
 }
 
 #:: zookeeper_at
-# zookeeper_at: address and port at which the server takes clients.
+# zookeeper_at: the server's client address and port.
 zookeeper_at() {
   listening "$(zookeeper_port "$(zookeeper_config)")"
 }
 
 #:: cassandra_at
-# cassandra_at: address and port at which the server takes clients.
+# cassandra_at: the server's client address and port.
 cassandra_at() {
   c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)
   c_text=$(sed -n 's/^native_transport_port:[[:space:]]*\([0-9][0-9]*\).*/\1/p' "$c_file" 2>/dev/null | tail -n 1)
@@ -1170,7 +1165,7 @@ cassandra_at() {
 }
 
 #:: api_at
-# api_at PORT: address and port at which the API takes requests: the usual port, or that of ~/.midonetrc where nobody listens there.
+# api_at PORT: the API's address and port. Uses the port in ~/.midonetrc if nothing listens on PORT.
 api_at() {
   c_text=$(sed -n 's#^ *api_url *[=:] *[a-z]*://[^/]*:\([0-9][0-9]*\).*#\1#p' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)
   listening "$1" $c_text
@@ -1185,7 +1180,7 @@ api_at() {
 #:: go_terminal
 {
   exec 3>&1 </dev/null 2>/dev/null
-  # Else it makes two characters of each line end.
+  # Otherwise the terminal turns LF into CRLF.
   stty -opost <&1
   c_main
   exit 0

@@ -18,8 +18,8 @@ Params = Mapping[str, Union[str, int, List[str], Tuple[str, ...]]]
 class Command:
     """A command as roles/<role>/commands.yml declares it; times in seconds, cap in bytes.
 
-    settings   its output is configuration, and facts read the values of these settings; None: it is kept whole
-    arguments  its output is a list of processes, and facts read these Java properties of them; None: it is kept whole
+    settings   the configuration settings to keep; None keeps everything
+    arguments  the Java properties to keep in a process list; None keeps everything
     """
 
     id: str
@@ -45,16 +45,16 @@ class Command:
 
 @dataclass(frozen=True)
 class Output:
-    """What one item gave in one round.
+    """The output of one command in one round.
 
     state      ok         the command ended with 0, or was cut by its size cap
                failed     it ended with another exit code
-               timeout    it was ended at its time-out, or at the deadline of the call
-               killed     it was ended by something else, or the stream broke off within it
+               timeout    it reached its timeout or the host deadline
+               killed     something else stopped it, or the stream was cut off
                abandoned  it could not be ended (uninterruptible sleep) and was left behind
                not_run    it never started; `reason` says why
     stdout     bytes outside UTF-8 are kept as lone surrogates (surrogateescape)
-    truncated  stdout is longer than the cap of the item, and only its beginning is here
+    truncated  stdout was cut at the size limit
     started    ISO 8601 in UTC by the clock of the host, empty when not known
     """
 

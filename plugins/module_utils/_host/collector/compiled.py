@@ -351,8 +351,9 @@ SCRIPT: str = (
     'p_tw_recycle \\\n  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ '
     "-r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9"
     ']*/status\nfor bond in /proc/net/bonding/*; do\n  [ -r "$bond" ] || continue\n  section "bond ${bond##*/}"\n  cat "$bond"\ndone\'\n'
-    'c_47=\'command -v ethtool >/dev/null 2>&1 || exit 127\nfor link in /sys/class/net/*/device; do\n  [ -e "$link" ] || continue\n  link=$'
-    '{link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "${link##*/}"\ndone\'\n'
+    "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
+    '${link##*/}"\ndone\'\n'
     "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\n  "
     'cat "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\n  echo\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/ap'
     'parmor/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi'

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Cut configuration files and command lines down to what facts read, because no list of words knows every secret.
+"""Reduce configuration files and command lines to an allowlist, because no keyword list catches every secret.
 
-Which settings and options facts read is declared with each command in roles/*/commands.yml. All other values become ***, and
-comments become empty. Lines are neither added nor removed. PRIVATE to the collection: may change without notice.
+Each command declares its allowlist in roles/*/commands.yml. Other values become ***, comments are emptied, and the line count is preserved.
+PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ _SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)[
 _OBJECT = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
-# Values that only open what follows.
+# Values that only open a block.
 _OPENING = re.compile(r"[\[{|>][-+]?\s*")
 
-# pid, parent and age stand before the command line.
+# The PID, parent PID and age precede the command line.
 _PROCESS = re.compile(r"(\s*[0-9]+\s+[0-9]+\s+[0-9:-]+\s+)(\S.*)", re.DOTALL)
 _INTERPRETER = re.compile(r"(?:\S*/)?(?:python[0-9.]*|sh|bash|dash|env)")
 _ARGUMENT = re.compile(r"(?:[a-z][\w-]*\.)+[A-Z]\w*|-Xm[sx][0-9]+[kKmMgG]?")
@@ -31,7 +31,7 @@ _PROPERTY = re.compile(r"-D([\w.-]+)=\S*")
 
 
 def settings(text: str, names: Sequence[str]) -> str:
-    """A configuration file in which only the settings with these names (patterns of their last part) keep their values.
+    """Mask all values in a configuration file, except settings whose last name component matches one of the patterns.
 
     Reads `name = value`, `name: value`, shell variables, YAML and HOCON, and XML; a list below a setting belongs to it.
     """
@@ -50,7 +50,7 @@ def settings(text: str, names: Sequence[str]) -> str:
 
 
 def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
-    """A line without what nobody reads, and whether the lines below it belong to a setting that is kept."""
+    """Return the masked line, and whether the following lines belong to an allowed setting."""
     comment, setting = _COMMENT.match(line), _SETTING.fullmatch(line)
     if comment is not None:
         return comment.group(), kept
@@ -62,7 +62,7 @@ def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
 
 
 def arguments(text: str, names: Sequence[str]) -> str:
-    """A list of processes with the program of each, the class and heap of a Java program, and its properties (-D) with these names."""
+    """Reduce a process list to program names and, for Java, the class, heap size and allowed -D properties."""
     return "\n".join(_process(line, names) for line in text.split("\n"))
 
 
@@ -93,7 +93,7 @@ _ALWAYS = ("param-name", "name", "level")
 
 
 class _Xml:
-    """Hides texts and attributes; a <param-value> is known by the <param-name> before it."""
+    """Masks XML text and attributes. A <param-value> is identified by the preceding <param-name>."""
 
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts of the host that this runs on: the body of midonet_facts when gather_facts calls it. PRIVATE to the collection."""
+"""Collect facts locally. Used when gather_facts runs midonet_facts on the host. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def facts(gather_subset: Union[str, Iterable[str]], timeout_s: float) -> Dict[st
     nonce = os.urandom(16).hex()
     pseudonymiser = Pseudonymiser(os.urandom(32))
     answer = read(run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s), nonce)
-    # Ansible carries the facts away and may print them.
+    # Ansible may log or print these facts.
     outputs = {(output.item, 1): output for output in pseudonymiser.scrub_all(answer.outputs, commands(), timeout_s)}
     about = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
     return result(host_facts.build(outputs, {**about, "generation": answer.generation}), wanted)
@@ -40,7 +40,7 @@ def script(nonce: str, timeout_s: float, token_key: str) -> str:
 
 
 def run(text: str, timeout_s: float) -> bytes:
-    """The script's output, as far as it came."""
+    """Run the script and return its output, which may be partial."""
     # run_command has no deadline, and gives no bytes. (What ansible-test thinks of it depends on the Python that it runs with.)
     # pylint: disable-next=ansible-bad-function
     with subprocess.Popen(["/bin/sh", "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
@@ -53,7 +53,7 @@ def run(text: str, timeout_s: float) -> bytes:
 
 
 def read(said: bytes, nonce: str) -> Answer:
-    """The answer to script()."""
+    """Decode the output of script()."""
     return decode(said, nonce, commands())
 
 

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Items become one POSIX shell script, to be run by `sh -s` from standard input.
+"""Compile commands into one POSIX shell script for `sh -s`.
 
-The constant part is collector.sh; this module chooses the parts of it that the items need and adds what varies. The answer is
-read by stream.py. PRIVATE to the collection: may change without notice.
+This module selects the required sections of collector.sh and adds the commands. stream.py decodes the output. PRIVATE to the collection:
+may change without notice.
 """
 
 from __future__ import annotations
@@ -20,32 +20,31 @@ from .scrub import CLOSE, HOST_RULES, OPEN
 # A host accepts a longer argument, but every level of sh -c, sudo and ssh quotes it once more.
 ARGUMENT_LIMIT = 30_000
 
-# Environment variable by which the collector finds its own processes. Set by whoever starts the shell, so that forks that never
-# exec carry it too.
+# Environment variable that marks the collector's processes. It is set before the shell starts, so that subshells have it too.
 MARK = "MIDONET_COLLECTOR"
 
-# Parameters that no item needs and some can do more with.
+# Optional parameters.
 OPTIONAL = ("log_bytes", "log_age_s")
 
 _COLLECTOR = Path(__file__).parent / "collector.sh"
 _TOKEN_KEY = re.compile(r"[0-9a-f]{64}")
 _NONCE = re.compile(r"[0-9a-f]{16,64}")
 _NAME = re.compile(r"[a-z][a-z0-9_]*")
-# Addresses, host:port, integers, interface names. No option can begin here, and nothing that a shell would interpret.
+# Addresses, host:port, integers and interface names. Leading dashes and shell metacharacters are not allowed.
 _WORD = re.compile(r"[0-9A-Za-z\[:][0-9A-Za-z.:_\[\]%@-]*")
 _IN_WORD = re.compile(r"\w")
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 
-# What double quotes need before them; and $q for a single quote, which becomes five characters each time that sudo or ssh quotes it.
+# Escapes for double quotes. $q replaces a single quote, which would grow fivefold each time sudo or ssh quotes it.
 _IN_QUOTES = str.maketrans({"'": "${q}", **{char: f"\\{char}" for char in '\\"$`'}})
 
 
 class ScriptError(ValueError):
-    """Items or parameters from which no script can be made. One line."""
+    """The commands or parameters are invalid. The message is one line."""
 
 
 def process_key(nonce: str) -> str:
-    """What marks the collector's processes in their environment. Not the nonce: that must stay unknown to the commands."""
+    """The marker in the environment of the collector's processes. It must not reveal the nonce."""
     return hashlib.sha256(b"process " + nonce.encode()).hexdigest()[:16]
 
 
@@ -55,7 +54,7 @@ def invocation(nonce: str) -> str:
 
 
 def soft_deadline_s(deadline_s: float) -> float:
-    """When the script stops starting items and begins to end those that run, so that all is over at the deadline."""
+    """When the script must start stopping commands to finish by the deadline."""
     return deadline_s - min(3.0, deadline_s / 3)
 
 
@@ -95,19 +94,19 @@ def compile_script(
 def compile_argument(
     items: Sequence[Command], nonce: str, deadline_s: float, params: Params | None = None, numbers: Sequence[int] | None = None
 ) -> str:
-    """The same as one shell command, for connections where standard input cannot be used. Its answer survives a terminal.
+    """Compile the script as one shell command, for connections without standard input. Its output is terminal-safe.
 
-    Plain text: who guards the host can read it, and a script in disguise is what malware looks like.
+    It stays plain text so that security tools can inspect it. An encoded script would look like malware.
     """
     script = compile_script(items, nonce, deadline_s, params, numbers=numbers, terminal=True)
     return f"{MARK}={process_key(nonce)}/ q=\\' /bin/sh -c 'exec /bin/sh -c \"{script.translate(_IN_QUOTES)}\"'"
 
 
 def split(items: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
-    """Positions of the items, in groups of which each fits into one argument.
+    """Split the command indexes into groups that each fit in one argument.
 
-    Items that depend on each other (`after`, `instead_of`) share the last group: one call knows nothing of another's outcome or login.
-    Raises ScriptError when they, or one item alone, are too long.
+    Dependent commands (`after`, `instead_of`) go in the last group, because calls share no state. Raises ScriptError if they, or a single
+    command, are too long.
     """
     awaited = {name for item in items for name in (item.after, item.instead_of)}
     linked = [position for position, item in enumerate(items) if item.after or item.instead_of or item.id in awaited]
@@ -134,7 +133,7 @@ def is_word(value: object) -> bool:
 
 
 def quote(text: str) -> str:
-    """One word for a POSIX shell, whatever it holds."""
+    """Quote any text as one POSIX shell word."""
     return "'" + text.replace("'", "'\\''") + "'"
 
 
@@ -142,7 +141,7 @@ def _variables(numbered: Iterable[tuple[int, Command]], nonce: str, deadline_s: 
     numbered = list(numbered)
     slow = [item for _number, item in numbered if item.lane == "slow"]
     yield f"nonce={nonce} key={process_key(nonce)} soft={round(soft_deadline_s(deadline_s) * 100)} token_key={token_key}"
-    # As much as the slow lane can say in all; nothing when there is no slow lane.
+    # The maximum total output of the slow lane; empty if there is none.
     yield f"buffer={sum(item.cap_bytes + 20_000 for item in slow) or ''}"
     rules = {rule: item.id for _number, item in numbered for rule in item.scrub}
     if rules:
@@ -178,7 +177,7 @@ def _words(name: str, value: object) -> str:
 
 def _lane(function: str, numbered: Iterable[tuple[int, Command]], lane: str) -> str:
     numbered = list(numbered)
-    # What others wait for comes first, with them; what stands in for another comes last.
+    # Prerequisites and their dependants run first, and fallbacks last.
     awaited = {item.after for _number, item in numbered}
     numbered.sort(key=lambda pair: 2 + bool(pair[1].after) if pair[1].instead_of else 0 if pair[1].after or pair[1].id in awaited else 1)
     numbers = {item.id: number for number, item in numbered if item.lane == lane}
@@ -191,7 +190,7 @@ def _lane(function: str, numbered: Iterable[tuple[int, Command]], lane: str) -> 
 
 
 def _condition(number: int, item: Command, numbers: Mapping[str, int]) -> str:
-    """What must be known first; see `after`, `instead_of` and `java` in command.schema.json."""
+    """A command's precondition; see `after`, `instead_of` and `java` in command.schema.json."""
     room = f"c_room {number} && " if item.java else ""
     if item.after in numbers:
         return f"c_ended {numbers[item.after]} 0 {number} && {room}"
@@ -201,7 +200,7 @@ def _condition(number: int, item: Command, numbers: Mapping[str, int]) -> str:
 
 
 def _filter_of(item: Command) -> str:
-    """What the item's output goes through, as one word; nothing when it goes as it is."""
+    """The filter for a command's output as one shell word; empty if there is none."""
     if not item.scrub:
         return ""
     programs = "$nl".join(f"$c_sed_{rule}" for rule in item.scrub)
@@ -221,7 +220,7 @@ def _bare(text: str) -> str:
 
 
 def _needed(text: str, sections: Mapping[str, str]) -> list[str]:
-    """Names of the helper sections whose name occurs as a word in the text, and those which these need; in the order of the file."""
+    """The helper sections that the text uses, with their dependencies, in file order."""
     helpers = [name for name in sections if name != "core" and not name.startswith("go_")]
     found: set[str] = set()
     texts = [text]
@@ -234,7 +233,7 @@ def _needed(text: str, sections: Mapping[str, str]) -> list[str]:
 
 
 def _mentions(text: str, name: str) -> bool:
-    """Whether the name is a word of the text."""
+    """Whether the text contains the name as a whole word."""
     place = text.find(name)
     while place >= 0:
         end = place + len(name)

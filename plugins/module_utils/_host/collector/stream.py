@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host answered becomes outputs: the counterpart of script.py.
+"""Decode the collector's output stream (the inverse of script.py).
 
-The stream is hostile: login messages before it, binary inside it, broken off anywhere, with markers that somebody imitates. Only a
-marker with the nonce of this call counts. Nothing here raises on text. PRIVATE to the collection: may change without notice.
+The stream is untrusted: it can contain login banners, binary data and forged markers, and can end anywhere. Only markers with this call's
+nonce count. Bad input never raises. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from datetime import datetime, timedelta, timezone
 
 from .command import Command, Output, State
 
-# How the reason begins when a host was reached and its shell ended without running the collector.
+# Prefix of the reason when the remote shell exits without running the collector.
 NOT_RUN = "the remote shell did not run the collector"
 
 _NOISE_LIMIT = 2000
-# head and whoever writes to it end with SIGPIPE when the cap is reached: that is no failure of the command.
+# Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141
 # What follows the nonce in a marker.
 _AFTER_SIGN = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
@@ -27,12 +27,12 @@ _AFTER_SIGN = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
 
 @dataclass(frozen=True)
 class Answer:
-    """All that one call gave.
+    """The result of one call.
 
     outputs       one for each item, in the order of the items
-    complete      the collector came to its end; then only items that did not fit into the deadline are missing
-    reason        one line why it is not complete, else empty
-    noise         what stood before and after the frames (login messages, sudo's words), cut to 2,000 characters
+    complete      the collector finished; only commands that missed the deadline are absent
+    reason        why it is incomplete, or empty
+    noise         text outside the frames (login banners, sudo messages), cut to 2,000 characters
     host_epoch_s  the host's clock when the collector began, seconds since 1970, None when not known
     generation    "legacy", "v5" or None
     duration_ms   how long the collector ran, by the host's own count
@@ -67,8 +67,7 @@ class _Found:
 def decode(text: str | bytes, nonce: str, items: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> Answer:
     """Read a stream. `text` may be several streams of the same nonce, one after the other (the argument form).
 
-    Items that were left out because of what an earlier one found have no output.
-    A str must have been decoded with surrogateescape if bytes outside UTF-8 are to survive.
+    Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
     """
     data = text if isinstance(text, bytes) else text.encode("utf-8", "surrogateescape" if _escapes(text) else "replace")
     sign = b"==" + nonce.encode("ascii", "replace") + b" "
@@ -137,9 +136,9 @@ def decode(text: str | bytes, nonce: str, items: Sequence[Command], round: int =
 
 
 def _markers(data: bytes, sign: bytes) -> Iterator[tuple[int, int, str, list[bytes]]]:
-    """The lines of the framing: where each begins, with the line end before it, where it ends, its kind and its words.
+    """The frame markers: start (including the preceding newline), end, kind and fields.
 
-    Looked for as literal text: a pattern with the nonce in it would have to be compiled for every call.
+    A literal search avoids compiling a pattern for every nonce.
     """
     end = 0
     place = data.find(sign)
@@ -232,13 +231,13 @@ def _state(item: Command, entry: _Found, truncated: bool, reason: str) -> tuple[
 
 
 def _because(stderr: bytes) -> str:
-    """The last line that the command complained in."""
+    """The last non-blank line of standard error."""
     lines = [line.strip() for line in _text(stderr[-2000:]).splitlines() if line.strip()]
     return lines[-1][:200] if lines else ""
 
 
 def _epoch(hello: list[bytes]) -> tuple[float | None, float]:
-    """The host's clock, and half the width of what it leaves open (busybox date tells no fractions)."""
+    """The host's time and its margin of error (busybox date only prints whole seconds)."""
     match = re.fullmatch(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?", hello[1]) if len(hello) > 1 else None
     if match is None:
         return None, 0.0

@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The action plugins, one class in one file each. The only modules here that import Ansible."""
+"""The action plugins, one per file. No other package imports Ansible."""

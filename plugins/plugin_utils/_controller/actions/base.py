@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Base classes of the action plugins, and what loads them.
+"""Base classes and loader of the action plugins.
 
 The strategy imports the class of an action in the parent process before it forks its workers, so everything that an action imports is
 loaded once and shared by all of them.
@@ -83,7 +83,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         return self._templar.template(value)
 
     def say(self, text: str) -> None:
-        """Print lines for people, whatever callback is in use."""
+        """Print text, regardless of the callback in use."""
         display.display(text)
 
     def note(self, text: str, label: str = "note") -> None:
@@ -97,7 +97,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
 
 class FleetAction(BaseAction):
-    """An action of a fleet run, which goes on after a crash: the record keeps the error, and the verdict reports it at the end."""
+    """An action in a fleet run. A crash is logged to the record and reported at the end, and the run continues."""
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         record = str(self._task.args.get("record") or "")
@@ -110,11 +110,11 @@ class FleetAction(BaseAction):
         return {"changed": False, "state": "failed", "reason": reason}
 
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
-        """Write more into the record after a crash. Must not raise."""
+        """Hook to record more details after a crash. Must not raise."""
 
 
 class HostAction(FleetAction):
-    """An action of a fleet run that asks one host: after a crash the record says why that host has no answer."""
+    """A fleet action for one host. A crash is recorded as the reason for its missing answer."""
 
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
         with contextlib.suppress(Exception):
@@ -124,7 +124,7 @@ class HostAction(FleetAction):
 
 
 class InfoAction(BaseAction):
-    """An ordinary module to its users: a wrong argument or a crash fails the task, and only a host that cannot be asked is unreachable."""
+    """Behaves like an ordinary module: invalid arguments and crashes fail the task, and only connection errors are unreachable."""
 
     def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
         return {"failed": True, "changed": False, "msg": errors.refused(error)["msg"]}

@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Run one round of commands on one host.
 
-Whatever happens to the host becomes a state in the record, never a failure of the task: the run exists for hosts in trouble. The answer
-goes into the record, and only its state back to Ansible. Nothing is parsed here, because this is done once per host.
+Host problems are recorded and never fail the task. The output goes to the record, and only the status is returned to Ansible.
 """
 
 from __future__ import annotations
@@ -31,14 +30,14 @@ from .transport import HostSlow, NotReached, Transport
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)
 
-# Read in the parent process too; what is wrong with a file surfaces in the action that opens the record.
+# Also loaded in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(CommandError):
     for _command in common.commands():
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
 script.sections()
 
-# Workers are forked from here: what is frozen, the garbage collector of a worker does not walk through, and no page of it is copied.
+# Freeze before forking, so that garbage collection in workers does not copy shared pages.
 gc.freeze()
 
 _SLOW_API_MS = 5000
@@ -79,7 +78,7 @@ class ActionModule(HostAction):
         )
         record = Record.for_writing(path)
         if number > 1 and not (before := record.host(host)).rounds:
-            # It would cost its deadline once more.
+            # Don't wait for its deadline a second time.
             return {"state": before.state, "reason": before.reason, "asked": 0, "answered": 0}
         params = record.read_json(f"plan/params/{safe_name(host)}.json") if number > 1 else None
         params = arguments.get("params") or params
@@ -123,7 +122,7 @@ def sparing_the_api(wanted: list[Command], listing: Output | None) -> list[Comma
 
 
 def key_of(given: str) -> bytes:
-    """The key of the pseudonyms: as given, else the run's own."""
+    """The pseudonym key: the user's, or a random one for this run."""
     return given.encode() if given else _RUN_KEY
 
 
@@ -154,7 +153,7 @@ def ask(
 
 
 def unanswered(outputs: Iterable[Output]) -> str:
-    """Which commands did not come to their end, in one line; empty when all did. A host where they hang has not answered completely."""
+    """List the unfinished commands in one line; empty if all finished."""
     outputs = list(outputs)
     wanting = sorted((output.state == "not_run", output.item) for output in outputs if output.state not in ("ok", "failed"))
     if not wanting:
@@ -165,7 +164,7 @@ def unanswered(outputs: Iterable[Output]) -> str:
 
 
 def replay(source: str, host: str, wanted: Iterable[Command], number: int) -> HostAnswer:
-    """The same from a record that was made before: states, reasons and clock as they were then."""
+    """Read the host's answer from an earlier record, with its original status and clock."""
     record = common.open_record(source)
     if host not in record.hosts():
         return HostAnswer("not_reached", f"{source} does not contain this host")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Shared by the actions: commands, a host's groups, a record by its path."""
+"""Helpers shared by the actions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ T = TypeVar("T")
 
 
 def as_user_error(call: Callable[[], T]) -> T:
-    """The value of a call; raises UserError for a mistake in a file that it reads."""
+    """Return the result of a call, converting errors in input files to UserError."""
     try:
         return call()
     except FileError as error:
@@ -36,7 +36,7 @@ def commands() -> tuple[Command, ...]:
 
 
 def commands_of_run(skip: Sequence[str]) -> list[Command]:
-    """All commands but those that midonet_skip_evidence leaves out. Raises UserError for a name that fits none."""
+    """All commands except those in midonet_skip_evidence. Raises UserError if a pattern matches nothing."""
     known = as_user_error(commands)
     for pattern in skip:
         if not any(fnmatchcase(command.id, pattern) for command in known):
@@ -58,19 +58,19 @@ def group_names(options: Mapping[str, Any]) -> dict[str, str]:
 
 
 def groups_of(member_of: Iterable[str], names: Mapping[str, str]) -> list[str]:
-    """Which of the five groups a host is in, from the inventory groups that it is in."""
+    """Map a host's inventory groups to the five standard groups."""
     inside = set(member_of)
     return [group for group, name in names.items() if name in inside]
 
 
 def groups_without_inventory(arguments: Mapping[str, Any]) -> list[str]:
-    """What a host is taken to be when a role works alone and the inventory says nothing: the role's first group."""
+    """The default groups of a host when a role is used alone: the role's first group."""
     roles = [arguments["role"]] if arguments.get("role") else list(arguments.get("roles") or ())
     return [group for role in roles[:1] for group in layers.ROLES.get(role, ())[:1]]
 
 
 def file_option(name: str, value: str) -> Path:
-    """The file that an option names, taken from the directory of the playbook run. Raises UserError when it cannot be read."""
+    """Resolve a file option against the working directory. Raises UserError if it cannot be read."""
     path = Path(value).expanduser()
     if not path.exists():
         raise UserError(f"{name}={value}: there is no such file")

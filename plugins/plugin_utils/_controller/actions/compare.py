@@ -18,7 +18,7 @@ from .settings import Settings
 
 
 class ActionModule(BaseAction):
-    """Checks the layers that are not checked yet in either record, compares, prints."""
+    """Evaluates any remaining checks in both records and prints the differences."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         settings = Settings(self, task_vars)

@@ -22,7 +22,7 @@ from .record_dir import prune
 
 
 class ActionModule(FleetAction):
-    """Checks the layers that are not checked yet, names the causes, renders them."""
+    """Evaluates any remaining checks, finds the causes and writes the reports."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, ("midonet_color", "midonet_keep_records", "midonet_record", "midonet_record_dir"))
@@ -39,7 +39,7 @@ class ActionModule(FleetAction):
                 told = f"{self._since(record)} ({told})"
             except UserError as error:
                 self.note(f"not compared with the earlier run: {one_line(error)}")
-        # Only now: neither a full disk nor a slow one keeps the result from whoever waits for it.
+        # Write files after printing, so that a full or slow disk does not delay the result.
         failed = list(diagnosis["tool_errors"])
         try:
             failed += pipeline.render(record, diagnosis)
@@ -70,7 +70,7 @@ class ActionModule(FleetAction):
         }
 
     def _since(self, record: Record) -> str:
-        """Print what is fixed since the record that this one checks again; all changes in one line."""
+        """Print the causes fixed since the rechecked record, and return a one-line summary."""
         before = common.open_record(record.manifest["recheck"]["record"])
         before.manifest["judged_by"] = record.manifest["judged_by"]
         fixed, told = changes(common.as_user_error(lambda: pipeline.compare(before, record)))

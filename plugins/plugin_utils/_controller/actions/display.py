@@ -19,7 +19,7 @@ from ansible.utils import color
 _WIDTH = shutil.get_terminal_size((100, 24)).columns
 _COLOURED = bool(color.ANSIBLE_COLOR)
 
-# Narrower than this nothing reads well, wider neither.
+# The range of readable widths.
 _NARROWEST, _WIDEST = 60, 160
 
 
@@ -52,7 +52,7 @@ class _BrokenPipeSafe:
         return getattr(self._stream, name)
 
     def write(self, text: str) -> int:
-        """As of a file."""
+        """Write `text`, ignoring I/O errors."""
         try:
             self._stream.write(text)
         except OSError:
@@ -60,7 +60,7 @@ class _BrokenPipeSafe:
         return len(text)
 
     def flush(self) -> None:
-        """As of a file."""
+        """Flush, ignoring I/O errors."""
         try:
             self._stream.flush()
         except OSError:
@@ -73,14 +73,14 @@ class _BrokenPipeSafe:
 
 
 def ignore_broken_pipes() -> None:
-    """Let Ansible survive the end of `| head`, a closed terminal and a full disk behind its output.
+    """Keep Ansible running after a broken pipe, a closed terminal or a full disk.
 
-    Ansible prints what a worker says in a thread that takes all results; an error in it ends the thread, and Ansible waits for ever.
+    Ansible prints worker output in its results thread. An error there kills the thread, and the run hangs.
     """
     for name in ("stdout", "stderr"):
         stream = getattr(sys, name)
         if stream is not getattr(sys, f"__{name}__"):
-            continue  # somebody else's, or ours already
+            continue  # already replaced
         if stream is None:
             stream = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115, PTH123
         setattr(sys, name, _BrokenPipeSafe(stream))

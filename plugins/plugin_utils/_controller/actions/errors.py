@@ -2,9 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A crash of our own code must not look like a finding.
 
-`ansible-playbook` ends with 2 both for a task that fails (our verdict) and for a plugin that raises, so nothing that we
-run may raise. A result with `unreachable: true` ends with 4; that holds for ansible-core 2.16 to 2.21 as long as the task
-is neither run_once nor bypasses the host loop, where Ansible makes a failure of it.
+`ansible-playbook` exits with 2 both for a failed task (our verdict) and for a plugin that raises, so our plugins must never raise. A result
+with `unreachable: true` gives exit code 4 in ansible-core 2.16 to 2.21, unless the task is run_once or bypasses the host loop.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from ..texts import translated
 
 NAME = "midonet.diagnostics"
 
-# The file of a record in which crashes of our own code are kept, with their tracebacks.
+# The file in a record that holds tracebacks of internal errors.
 ERRORS = "errors.log"
 
 _HEAD = "==== "
@@ -28,7 +27,7 @@ _LOG_CAP = 16 * 1024 * 1024
 
 
 class UserError(Exception):
-    """The user asked for something that cannot be done: an option, an inventory, a file. The text is one line for people."""
+    """An invalid option, inventory or file. The message is one line for the user."""
 
 
 def one_line(text: object) -> str:
@@ -38,9 +37,9 @@ def one_line(text: object) -> str:
 
 
 def without_secrets(text: str) -> str:
-    """What an exception says may quote evidence that had not gone through the scrubbing yet."""
+    """Remove secrets from an exception's text, which may quote unscrubbed evidence."""
     try:
-        # Only now: this module must do its work even when others cannot be imported.
+        # Imported late, so that a failing import can still be reported.
         from ....module_utils._host.collector.pseudonyms import Pseudonymiser  # noqa: PLC0415
 
         return Pseudonymiser(os.urandom(32)).scrub_text(text)
@@ -65,22 +64,22 @@ def full_text(error: BaseException) -> str:
 
 
 def internal_error_result(message: str, **more: Any) -> dict[str, Any]:
-    """The task result that ends the run with 4 and says why in one line."""
+    """Task result that makes ansible-playbook print `message` and exit with 4."""
     return {"changed": False, "unreachable": True, "msg": message, **more}
 
 
 def refused(error: UserError) -> dict[str, Any]:
-    """The result for something that the user can put right."""
+    """Task result for a user error."""
     return internal_error_result(one_line(translated(without_secrets(str(error)))), midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:
-    """The result for a crash of our own code, when no report can be written any more."""
+    """Task result for an internal error that prevents a report."""
     return internal_error_result(f"{NAME} hit an internal error: {reason_of(error)}", midonet_error="crashed")
 
 
 def log_internal_error(record: str, where: str, error: BaseException) -> None:
-    """Append a crash to the record, so that the verdict at the end of the run knows of it. Never raises.
+    """Append a crash to the record for the final verdict. Never raises.
 
     One write per crash: several worker processes append to the same file.
     """
@@ -97,7 +96,7 @@ def log_internal_error(record: str, where: str, error: BaseException) -> None:
 
 
 def logged_internal_errors(record: str) -> list[str]:
-    """What failed in our own code during this run, one line each."""
+    """The internal errors of this run, one line each."""
     try:
         from ..record.files import Directory  # noqa: PLC0415 (as above)
 

@@ -1,11 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask one host for some of its facts, without a record: the modules *_info.
+"""The *_info modules: query one host for facts, without a record.
 
-The commands that the facts are made of are run in one call; nsdb_info, ping_info, and bgp_info with a prefix need a second one.
+Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one.
 
-To add a module, write an entry in QUERIES and one of the same name in tools/info_modules.yml for its documentation, then run
-`make generate`. Only a module that takes an argument or that the job is known by is worth it: midonet_facts returns all facts.
+To add a module, add entries to QUERIES and tools/info_modules.yml, then run `make generate`. Most facts need no module of their own,
+because midonet_facts returns them all.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ _OPTIONS = (
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
 
-# Commands that a subsystem reads beside its own ITEMS, which decide whether a host was asked for it at all.
+# Commands that a subsystem reads in addition to its ITEMS.
 ALSO: dict[str, tuple[str, ...]] = {
     "api": ("agent.processes",),
     "cassandra": ("agent.processes",),
@@ -71,7 +71,7 @@ class InfoQuery:
 
 
 def _bindings(facts: HostFacts) -> dict[str, Any]:
-    """What is bound to this host's interfaces, and whether the interfaces are there; without an identity, what is bound anywhere."""
+    """This host's bindings and the state of their interfaces; all bindings if it has no host ID."""
     agent, links, datapath, topology = facts["agent"], facts["links"], facts["datapath"], facts["topology"]
     host_id, bindings = agent and agent["host_id"], topology and topology["bindings"]
     up = None if links is None else {link["name"]: link["admin_up"] for link in links}
@@ -90,7 +90,7 @@ def _bindings(facts: HostFacts) -> dict[str, Any]:
 
 
 def _attached(interface: str | None, up: Mapping[str, bool] | None, ports: set[str] | None, own: bool) -> dict[str, bool | None]:
-    """Of an interface of this host, whether it is there, up and in the datapath; None each when not known."""
+    """Whether an interface exists, is up and is in the datapath; None where unknown."""
     return {
         "link_exists": interface in up if own and up is not None else None,
         "link_up": up.get(interface or "") if own and up is not None else None,
@@ -99,7 +99,7 @@ def _attached(interface: str | None, up: Mapping[str, bool] | None, ports: set[s
 
 
 def _zones(facts: HostFacts) -> dict[str, Any]:
-    """Tunnel zones with their members, and who the members are."""
+    """Tunnel zones with member details."""
     topology = facts["topology"]
     if topology is None or topology["zones"] is None:
         return {"tunnel_zones": None}
@@ -118,7 +118,7 @@ def _member(member: ZoneMember, hosts: Mapping[str, Host]) -> dict[str, Any]:
 
 
 def _prefix(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """The network whose paths are asked for, if any."""
+    """The requested prefix, if any."""
     text = str(arguments.get("prefix") or "").strip()
     if not text:
         return {}
@@ -130,7 +130,7 @@ def _prefix(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _servers(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """The servers that this host's configuration names. Raises Missing when it names none that could be read."""
+    """The servers in this host's configuration. Raises Missing if there are none."""
     config = facts["agent"] and facts["agent"]["config"]
     servers = {key: config[key] for key in ("zookeeper_servers", "cassandra_servers")} if config else {}
     named = {name: addresses for name, addresses in servers.items() if addresses}
@@ -141,7 +141,7 @@ def _servers(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _probes(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """Whom to ping, from which address, and with how much. Raises Missing where that is not given and cannot be told."""
+    """The peers, source address and payload size for pings. Raises Missing if they cannot be determined."""
     peers = [_address("peers", peer) for peer in arguments["peers"]]
     if not peers:
         raise UserError("ping_info: peers is empty")
@@ -161,7 +161,7 @@ def _address(option: str, text: str) -> IPv4Address:
 
 
 def _source(facts: HostFacts, peer: IPv4Address) -> IPv4Address | None:
-    """The address that packets to the peer leave with, by the routes."""
+    """The source address of the route to the peer."""
     ways = [
         (network.prefixlen, -route["metric"], route)
         for route in facts["routes"] or ()
@@ -179,7 +179,7 @@ def _network(destination: str) -> IPv4Network:
 
 
 def _payload(facts: HostFacts, source: IPv4Address) -> int | None:
-    """Bytes of an echo request that fills a packet of the interface with this address."""
+    """The ping payload, in bytes, that fills the MTU of the interface with this address."""
     links = {one["link"] for one in facts["addresses"] or () if one["address"] == str(source)}
     sizes = [link["mtu"] for link in facts["links"] or () if link["name"] in links and link["mtu"]]
     return min(sizes) - PING_HEADERS if sizes and min(sizes) > PING_HEADERS else None
@@ -237,7 +237,7 @@ class ActionModule(InfoAction):
 
 
 def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Result of the module `name`. With one subsystem `about` is that of the subsystem, with several it has one for each."""
+    """The result of module `name`. With several subsystems, `about` has one entry for each."""
     query = QUERIES[name]
     facts = host_facts_of(action, task_vars, query, arguments)
     if isinstance(facts, str):
@@ -248,7 +248,7 @@ def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_var
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
-    """The arguments with their types and defaults; `query` is one of every module. Raises UserError for a wrong one."""
+    """Validate the arguments, including `query`, and apply defaults. Raises UserError."""
     spec = {**spec, "query": {"type": "str"}}
     for given in sorted(set(arguments) - set(spec)):
         raise UserError(f"{given} is not an option of {name}{public.did_you_mean(given, spec)}")
@@ -262,7 +262,7 @@ def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec:
 def host_facts_of(
     action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], named: bool = True
 ) -> HostFacts | str:
-    """All facts that the query's commands give, or why the host could not be queried.
+    """Run the query's commands and return the facts, or the reason why the host could not be queried.
 
     named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
     """
@@ -328,7 +328,7 @@ def host_facts_of(
 
 
 def _groups_asked(inside: list[str], commands: Iterable[Command]) -> list[str]:
-    """The host's groups, and those of commands that no host in its groups would run. Empty: any group."""
+    """The host's groups, plus any others that the commands require. Empty means all groups."""
     others = {group for one in commands if not set(one.groups) & set(inside) for group in one.groups}
     return sorted({*inside, *others}) if inside else []
 

@@ -20,7 +20,7 @@ from . import options as public
 from .base import FleetAction
 from .errors import UserError
 
-# In the parent process, so that no worker has to do it again; what is wrong with a check is told when the record is opened.
+# Compile once in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(CheckError):
     pipeline.collection_checks()
 
@@ -42,7 +42,7 @@ class ActionModule(FleetAction):
             self.say(progress(role, judgement.hosts, counts))
         result: dict[str, Any] = {"role": role, "counts": {status: counts[status] for status in STATUSES if counts[status]}}
         if arguments.get("findings"):
-            # The role works alone: nobody else tells what failed, and what to do.
+            # The role is used alone, so no later task prints the causes.
             diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
             if diagnosis["causes"]:
                 color = public.read(task_vars, self.template, ("midonet_color",))["color"]
@@ -52,7 +52,7 @@ class ActionModule(FleetAction):
 
 
 def progress(role: str, hosts: int, counts: Mapping[str, int]) -> str:
-    """One line: what was judged, and how it went."""
+    """The progress line of a role."""
     return f"{role:<10} {count(hosts, 'host') if hosts else '':>10}  {', '.join(_told(counts)) or t('progress.nothing')}"
 
 
@@ -61,7 +61,7 @@ def _told(counts: Mapping[str, int]) -> list[str]:
 
 
 def plain(finding: Finding) -> dict[str, Any]:
-    """A finding as a playbook reads it."""
+    """Convert a finding to a dictionary for playbooks."""
     subject = finding.subject
     return {
         "check": finding.check,

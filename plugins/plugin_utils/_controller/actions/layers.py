@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The layers of a fleet in the order in which they are checked, and the groups of hosts that each concerns.
+"""The layers in the order they are checked, and their host groups.
 
 Data only. playbooks/_check_layers.yml has the same in its `hosts`; a test compares the two.
 """
@@ -14,7 +14,7 @@ from .. import COLLECTION
 # The five node groups of a cloud. Users map their own names with midonet_<group>_group.
 GROUPS: tuple[str, ...] = ("compute", "gateway", "zookeeper", "cassandra", "api")
 
-# Which groups a role judges, bottom to top as the guide walks. The report judges the run itself.
+# The groups that each role checks, lowest layer first. The report role checks the run itself.
 ROLES: dict[str, tuple[str, ...]] = {
     "underlay": GROUPS,
     "zookeeper": ("zookeeper",),
@@ -29,7 +29,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     "report": (),
 }
 
-# The roles that are layers of the walk, for midonet_layers and --tags.
+# The roles that midonet_layers and --tags can select.
 LAYERS: tuple[str, ...] = tuple(name for name in ROLES if name != "report")
 
 
@@ -39,5 +39,5 @@ def role_file(role: str, *parts: str) -> Path:
 
 
 def role_files(*parts: str) -> list[Path]:
-    """That file of every role that has it, in the order of the walk."""
+    """That file from every role that has it, in layer order."""
     return [path for path in (role_file(role, *parts) for role in ROLES) if path.exists()]

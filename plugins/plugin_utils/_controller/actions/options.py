@@ -1,10 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The public options of a run: the variables midonet_*, what they may hold, and what is said when they hold something else.
+"""Define and validate the public options (the midonet_* variables).
 
-One table; reading it is the same for every action, so that an option means the same everywhere. A name that nobody knows
-is an error when it was given for this run (-e), because a misspelt option that is ignored is a wrong answer; names found
-in an inventory are left alone, for they may belong to whoever deploys MidoNet.
+All actions read the same table. Unknown names passed with -e are errors, to catch typos. Unknown names in an inventory are ignored, because
+deployment tools may use the same prefix.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ PREFIX = "midonet_"
 
 
 class _Wrong(ValueError):
-    """What a value should have been, as the end of the sentence "… is not …"."""
+    """An invalid value. The message completes the sentence "… is not …"."""
 
 
 @dataclass(frozen=True)
@@ -136,16 +135,16 @@ def _switch(value: Any) -> bool:
     return _one_of("always", "never", true="always", yes="always", false="never", no="never")(value) == "always"
 
 
-# Whose value is never shown.
+# Options whose values are never shown.
 SECRET = "midonet_pseudonym_key"
 
-# What an item can do more with when it is given: parameters by the names of their options.
+# Optional command parameters, by option name.
 OF_LOGS = ("midonet_log_bytes", "midonet_log_age_s")
 
-# Of a host and not of the run.
+# Per-host options.
 OF_HOST = "midonet_replay"
 
-# What a run leaves as artifacts. AWX passes them to the next job of a workflow as extra variables.
+# Our own artifacts, which AWX passes to the next job as extra variables.
 _ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_causes", "midonet_report")
 
 OPTIONS: dict[str, Option] = {
@@ -211,9 +210,9 @@ def did_you_mean(name: str, known: Iterable[str]) -> str:
 
 
 def read(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str] = ()) -> dict[str, Any]:
-    """The options by name without their prefix, each of its type; all those of the run when no names are given.
+    """Typed option values, keyed by name without the prefix. Defaults to all run-wide options.
 
-    Raises UserError when one has a wrong value.
+    Raises UserError for an invalid value.
     """
     wanted = list(names) or [name for name in OPTIONS if name != OF_HOST]
     return {name[len(PREFIX) :]: _value(OPTIONS[name], task_vars, template) for name in wanted}
@@ -235,12 +234,12 @@ def _value(option: Option, task_vars: Mapping[str, Any], template: Callable[[Any
 def _worked_out(name: str, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
     try:
         return template(task_vars[name])
-    except Exception as error:  # whatever Ansible raises for a variable that names another one that is not there
+    except Exception as error:  # the exception for undefined variables varies
         raise UserError(f"{name} cannot be evaluated: {error}") from error
 
 
 def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
-    """Raise UserError for a name given with -e that looks like ours and is not."""
+    """Raise UserError for an unknown option passed with -e."""
     known_limits = set(limits)
     for name in sorted(extra_vars):
         if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
@@ -253,26 +252,26 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
 
 
 def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:
-    """The templated values of the variables that are set. Raises UserError when one cannot be."""
+    """The templated values of the variables that are set. Raises UserError if templating fails."""
     return {name: _worked_out(name, task_vars, template) for name in names if name in task_vars}
 
 
 def fail_on_of(role: str) -> str:
-    """The variable by which a role that works alone fails for a host."""
+    """The name of a role's fail_on variable."""
     return f"{role}_fail_on"
 
 
 def look_at_fail_on(task_vars: Mapping[str, Any], template: Callable[[Any], Any], roles: Iterable[str]) -> None:
-    """Raise UserError when a role's own threshold is none.
+    """Raise UserError if a role's fail_on value is invalid.
 
-    The roles' argument_specs cannot say so: what they refuse ends ansible-playbook with 2, the exit code of findings.
+    argument_specs cannot do this: its errors exit with 2, which means that faults were found.
     """
     for name in map(fail_on_of, roles):
         _value(Option(name, OPTIONS["midonet_fail_on"].read, "never", ""), task_vars, template)
 
 
 def record_dir(wanted: str) -> Path:
-    """Where the record of a run is made: as asked for, else ./records, else the user's state directory."""
+    """The directory for records: the given one, ./records, or the user's state directory."""
     if wanted:
         return Path(wanted).absolute()
     here = Path.cwd() / "records"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The counter that shows how far a round of collection has come."""
+"""The progress counter for a collection round."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Progress:
         self._waiting[host] = now
 
     def done(self, host: str, answered: bool) -> None:
-        """Note that a host has answered or was given up."""
+        """Note that a host has answered or failed."""
         self._waiting.pop(host, None)
         self._done += 1
         self._answered += answered

@@ -23,7 +23,7 @@ except ImportError:
     jmespath = None
 
 _MODULES = f"{__name__.partition('.plugin_utils.')[0]}.modules"
-# Nothing is known of the value, so any field may exist.
+# The schema is unknown, so any field is allowed.
 _ANY: Schema = {}
 
 
@@ -42,7 +42,7 @@ class Query:
         _schema_of(self._expression.parsed, schema)
 
     def result(self, facts: Mapping[str, Any]) -> dict[str, Any]:
-        """Result of the task: the value of the expression, and `about` for what is not fully known."""
+        """The task result: the expression's value, and `about` for incomplete subsystems."""
         try:
             found: dict[str, Any] = {"result": self._expression.search(facts)}
         except ValueError as error:
@@ -68,7 +68,7 @@ def _documented(value: Mapping[str, Any]) -> Schema:
 
 
 def _schema_of(node: Mapping[str, Any], schema: Schema) -> Schema:
-    """The schema of what a node of the parsed expression gives for a value of this schema. Raises UserError for an unknown field."""
+    """Infer the result schema of an expression node. Raises UserError for an unknown field."""
     kind, children = node["type"], node["children"]
     if kind == "field":
         return _field(node["value"], schema)
@@ -98,7 +98,7 @@ def _schema_of(node: Mapping[str, Any], schema: Schema) -> Schema:
 
 
 def _function(name: str, arguments: list[Mapping[str, Any]], schema: Schema) -> Schema:
-    """sort_by(list, &field) and its like evaluate the field for each entry of the list."""
+    """Functions such as sort_by(list, &field) evaluate the field on each entry."""
     given = [_schema_of(one, schema) for one in arguments if one["type"] != "expref"]
     for one in arguments:
         if one["type"] == "expref":

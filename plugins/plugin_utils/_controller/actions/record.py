@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Open, merge, plan and close the record of a run.
 
-Opening it checks everything that the user may have got wrong, before any host is touched.
+Opening a record validates all user input before any host is contacted.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ class ActionModule(FleetAction):
         return states[state](arguments, task_vars)
 
     def _open(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Look at options, inventory, items and checks; make the record."""
+        """Validate options, inventory, commands and checks, then create the record."""
         settings = Settings(self, task_vars)
         options = settings.options
         hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
@@ -109,7 +109,7 @@ class ActionModule(FleetAction):
         return {**result, "kind": record.manifest["kind"], "deadline": options["host_deadline"]}
 
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Take an existing record to judge it again; a copy where it cannot be written, or where names and addresses are not wanted."""
+        """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
         settings = Settings(self, task_vars)
         refuse_unused_tools("analyse", settings.options, settings.extra_vars)
         record = record_named(settings.options)
@@ -126,7 +126,7 @@ class ActionModule(FleetAction):
         return _result(record.path, len(record.hosts()))
 
     def _recheck(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Copy a record without the answers of the hosts that its causes concern, which are asked again."""
+        """Copy a record without the affected hosts' answers, so that they are queried again."""
         settings = Settings(self, task_vars)
         before = record_named(settings.options)
         rules = self._rules_for(settings, before)
@@ -139,7 +139,7 @@ class ActionModule(FleetAction):
         now = datetime.now(timezone.utc)
         path = free_path(self._with_room(public.record_dir(settings.options["record_dir"]), len(before.hosts())), now)
         record, _notes = common.as_user_error(lambda: merge.merge({str(before.path): before}, path, without=hosts))
-        # It is of two times on purpose.
+        # A recheck mixes old and new evidence on purpose.
         rules["limits"]["report_evidence_apart_s"] = _FOR_EVER_S
         record.update_manifest(
             {
@@ -147,7 +147,7 @@ class ActionModule(FleetAction):
                 "started": now.strftime("%Y-%m-%dT%H:%M:%S+00:00"),
                 "finished": None,
                 "judged_by": rules,
-                "secrets": None,  # of new answers they have no numbers yet
+                "secrets": None,  # new secrets are not numbered yet
                 "given": given(settings.extra_vars),
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
             }
@@ -162,7 +162,7 @@ class ActionModule(FleetAction):
         return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"]}
 
     def _anonymised(self, record: Record, rules: dict[str, Any], directory: Path) -> tuple[Record, dict[str, Any]]:
-        """A copy that can be given away, and the rules for it. Beside it a file tells what stands for what."""
+        """Return an anonymised copy and its rules. The aliases are saved next to it."""
         target = unused_path(directory, f"{record.path.name}-anonymised")
         copy, aliases = common.as_user_error(lambda: merge.anonymised(record, target))
         key = f"{target.name}.aliases.json"
@@ -170,7 +170,7 @@ class ActionModule(FleetAction):
             Directory(directory).write(key, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
         self.note(f"{display.short_path(target)} contains none of your names or addresses", "record")
         self.note(f"{display.short_path(directory / key)} translates them back: keep it to yourself")
-        # Patterns of host names would fit no alias.
+        # Host name patterns would not match the aliases.
         waivers = [
             {**waiver, "host": host}
             for waiver in rules.get("waivers") or record.manifest.get("waivers") or ()
@@ -185,7 +185,7 @@ class ActionModule(FleetAction):
         return rules
 
     def _with_room(self, directory: Path, hosts: int) -> Path:
-        """The directory, or another where it is on a disk that is full or read-only: the controller may be part of the trouble."""
+        """The directory, or a fallback if its disk is full or read-only."""
         if has_room(directory, hosts):
             return directory
         for other in ("/dev/shm", tempfile.gettempdir()):
@@ -196,7 +196,7 @@ class ActionModule(FleetAction):
         return directory
 
     def _merge(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Make one record out of several, each a directory, a tar archive, or a directory of records."""
+        """Merge records given as directories, tar archives or directories of records."""
         settings = Settings(self, task_vars)
         paths = [str(one) for path in arguments.get("records") or settings.options["records"] for one in records_in(Path(path)) or [path]]
         if not paths:
@@ -220,7 +220,7 @@ class ActionModule(FleetAction):
         return _result(record.path, len(record.hosts()))
 
     def _plan(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """After round 1: write for each host what the commands of round 2 need to know from other hosts' answers."""
+        """Write each host's parameters for round 2, based on the answers from round 1."""
         record = common.open_record(arguments.get("record"))
         explain_silence(record, task_vars)
         gather = record.manifest.get("kind") == "gather"
@@ -238,7 +238,7 @@ class ActionModule(FleetAction):
         return {"record": str(record.path), "hosts": count}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Say in the manifest that the run came to its end."""
+        """Mark the run as finished in the manifest."""
         record = common.open_record(arguments.get("record"))
         explain_silence(record, task_vars)
         doubt_ourselves(record)
@@ -254,7 +254,7 @@ class ActionModule(FleetAction):
 
 
 def flows_to_follow(record: Record, host: str) -> dict[str, Any]:
-    """What a trace searches the flows of a host for; nothing where there are too many to print them."""
+    """The addresses to search a host's flows for; empty if it has too many flows."""
     words = record.manifest.get("path")
     if not words:
         return {}
@@ -263,16 +263,16 @@ def flows_to_follow(record: Record, host: str) -> dict[str, Any]:
 
 
 def record_named(options: Mapping[str, Any]) -> Record:
-    """The record that midonet_record names by its path, or by its name among the records."""
+    """Resolve midonet_record as a path, or as a name in the record directory."""
     path = options["record"]
     beside = public.record_dir(options["record_dir"]) / path
     return common.open_record(beside if path and not Path(path).exists() and beside.is_dir() else path)
 
 
 def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
-    """Write the reason for hosts that Ansible gave up before they could be asked: it is in what the task registered.
+    """Record Ansible's error for each host that failed before it could be queried.
 
-    Raises UserError when it gave up all of them: then the reason is an option, the inventory or Ansible itself.
+    Raises UserError if all hosts failed, which points to an option, the inventory or Ansible itself.
     """
     hosts = record.manifest.get("hosts", {})
     reasons: dict[str, str] = {}
@@ -280,7 +280,7 @@ def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
         if "host.json" in record.files.names("hosts", record.host(host).directory):
             continue
         said: Any = None
-        with contextlib.suppress(Exception):  # the variables of this host are what is wrong
+        with contextlib.suppress(Exception):  # this host's variables are invalid
             said = task_vars["hostvars"].raw_get(host).get("midonet_collected")
         if isinstance(said, dict) and (said.get("failed") or said.get("unreachable")):
             reasons[host] = one_line(said.get("msg") or "Ansible gave no reason")
@@ -292,7 +292,7 @@ def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
 
 
 def doubt_ourselves(record: Record) -> None:
-    """RuntimeError when no shell of any host ran the collector and that of this machine does not run it either."""
+    """Raise RuntimeError if the collector ran on no host and also fails locally."""
     answers = [record.host(host) for host in record.hosts()]
     if not answers or not all(one.state == "failed" and one.reason.startswith(NOT_RUN) for one in answers):
         return
@@ -302,7 +302,7 @@ def doubt_ourselves(record: Record) -> None:
 
 
 def try_collector() -> str:
-    """Run the collector here without any question to it; what went wrong in one line, or nothing."""
+    """Run the collector locally with no commands. Returns a one-line error, or an empty string."""
     nonce = secrets.token_hex(16)
     script = compile_script((), nonce, 5.0, {})
     try:
@@ -319,7 +319,7 @@ def try_collector() -> str:
 def hosts_of_run(
     task_vars: Mapping[str, Any], options: Mapping[str, Any], extra_vars: Mapping[str, Any], arguments: Mapping[str, Any]
 ) -> dict[str, dict[str, Any]]:
-    """The hosts that will be asked, with their groups, as the manifest keeps them. Raises UserError when there are none."""
+    """The manifest entries of the hosts to query. Raises UserError if there are none."""
     inventory: Mapping[str, list[str]] = task_vars.get("groups", {})
     names = common.group_names(options)
     for group, name in names.items():
@@ -374,7 +374,7 @@ def hosts_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hos
 
 
 def place_of(task_vars: Mapping[str, Any], host: str) -> dict[str, Any]:
-    """Where the inventory says that a host is: its address, and labels such as its rack."""
+    """A host's address and labels, such as its rack, from the inventory."""
     variables: Mapping[str, Any] = {}
     with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
         variables = task_vars["hostvars"].raw_get(host)
@@ -390,7 +390,7 @@ _FOR_EVER_S = 1e9
 
 _MOST_FLOWS = 200_000  # that a host is asked to print for a trace
 
-_NOTES = 5  # printed of what was not clear about records that were merged
+_NOTES = 5  # merge notes to print
 
 
 def make(directory: Path, now: datetime, manifest: Mapping[str, Any]) -> Record:
@@ -400,9 +400,9 @@ def make(directory: Path, now: datetime, manifest: Mapping[str, Any]) -> Record:
 
 
 def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[Mapping[str, Any]], deadline_s: float) -> list[str]:
-    """Keep what will be run on hosts, a script for each round and combination of groups: an audit needs no reading of code.
+    """Save the script of each round and group combination, for auditing.
 
-    Returns a line about each. Where hosts get values of their own, such as what to ping, the value's name stands in capitals.
+    Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
     """
     told = []
     given = {name: name.upper() for command in commands for name in command.needs}
@@ -417,7 +417,7 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[M
 
 
 def version() -> str:
-    """The version of the collection as installed, empty when it cannot be told (a working tree)."""
+    """The installed version of the collection; empty in a working tree."""
     for name in ("MANIFEST.json", "galaxy.yml"):
         file = COLLECTION / name
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError, yaml.YAMLError):

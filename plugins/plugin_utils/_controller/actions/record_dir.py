@@ -16,12 +16,12 @@ from ..record.files import Directory
 from ..record.record import JSON_CAP, Record, RecordError
 from .errors import NAME, UserError
 
-# What a record takes on the disk, with room to spare.
+# A generous estimate of a record's size.
 _BYTES_OF_RUN, _BYTES_OF_HOST = 2_000_000, 400_000
 
-_LOOKED_AT = 20  # records, for one in which all was well
+_LOOKED_AT = 20  # records searched for a healthy one
 
-# What free_path() calls a record: the time, and a number where several runs began within a second.
+# Record names: a timestamp, plus a number if several runs started in the same second.
 _NAME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)(?:-(\d+))?")
 _ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
 
@@ -45,12 +45,12 @@ def last_healthy(directory: Path) -> str:
 
 
 def free_path(directory: Path, now: datetime) -> Path:
-    """Where a record of this time can be made."""
+    """An unused path for a record with this timestamp."""
     return unused_path(directory, now.astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
 
 
 def unused_path(directory: Path, name: str) -> Path:
-    """The name in the directory, with a number where it is taken. It is created at once, because slices start at the same time."""
+    """Reserve a name, adding a number if it is taken. The directory is created immediately, because slices start concurrently."""
     for number in range(1, 100):
         path = directory / (name if number == 1 else f"{name}-{number}")
         try:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The options of a run with the files that they name, and the rules that a record is judged by."""
+"""Load a run's options, thresholds, waivers and custom checks."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ _TAGS_OF_ANSIBLE = {"all", "always", "never", "tagged", "untagged"}
 
 
 def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> list[str]:
-    """The roles that judge: all, those of midonet_layers, or those that --tags and --skip-tags leave. The report always does."""
+    """The roles selected by midonet_layers, --tags and --skip-tags. The report role is always included."""
     chosen = set(options["layers"] or layers.LAYERS)
     given = set(task_vars.get("ansible_run_tags") or ())
     for tag in sorted(given - set(layers.LAYERS) - _TAGS_OF_ANSIBLE):
-        # Other tags may belong to a playbook that imports ours; one that is nearly a layer is a slip of the pen.
+        # Unknown tags may belong to an importing playbook, so only likely typos are rejected.
         if near := public.did_you_mean(tag, layers.LAYERS):
             raise UserError(f"--tags {tag}: there is no such layer{near}")
     tags = given & set(layers.LAYERS)
@@ -42,12 +42,12 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> l
     return [role for role in layers.ROLES if role in chosen or role == "report"]
 
 
-# Options of ours that choose records, and so belong to one run.
+# Options that select records and only apply to one run.
 _OF_ONE_RUN = (*(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan")), public.SECRET)
 
 
 def given(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """How this run was started: by name, the options of Ansible that decide how hosts are reached, and ours."""
+    """The Ansible connection options and collection options that this run was started with."""
     found = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
     files = found["inventory"] if found["inventory"] != C.DEFAULT_HOST_LIST else ()
     found["inventory"] = [one if "," in one else display.short_path(Path(one)) for one in files or ()]
@@ -56,7 +56,7 @@ def given(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
 
 
 class Settings:
-    """The options of a run with the files that they name."""
+    """A run's options and the files they refer to."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         self._action = action
@@ -66,19 +66,19 @@ class Settings:
         self.options = public.read(task_vars, action.template)
 
     def default_limits(self) -> dict[str, Any]:
-        """The thresholds that the roles come with."""
+        """The roles' default thresholds."""
         return common.as_user_error(lambda: load_limits(layers.role_files("defaults", "main.yml")))
 
     def given_limits(self) -> dict[str, Any]:
-        """The thresholds that a variable sets."""
+        """The thresholds set by variables."""
         return public.given(self._vars, self._action.template, self.default_limits())
 
     def limits(self) -> dict[str, Any]:
-        """All thresholds as this run uses them."""
+        """The effective thresholds."""
         return common.as_user_error(lambda: with_given(self.default_limits(), self.given_limits()))
 
     def waivers(self) -> list[dict[str, Any]]:
-        """The waivers as they were written; looked at here, so that a mistake is told before the run."""
+        """The waivers as written, validated before the run."""
         if not self.options["waivers"]:
             return []
         path = common.file_option("midonet_waivers", self.options["waivers"])
@@ -92,7 +92,7 @@ class Settings:
         return [{key: value if isinstance(value, str) else str(value) for key, value in entry.items()} for entry in raw]
 
     def checks(self) -> list[dict[str, Any]]:
-        """The operator's own checks as they were written; all checks are loaded, so that a mistake is told before the run."""
+        """The custom checks as written, validated before the run."""
         files = self._own_check_files()
         self.load_own_checks(files)
         found: list[dict[str, Any]] = []
@@ -109,13 +109,13 @@ class Settings:
         return files
 
     def load_own_checks(self, more: Iterable[Path] = ()) -> Sequence[Check]:
-        """The checks of the roles and of more files. Raises UserError for the first mistake."""
+        """Load the roles' checks and the given files. Raises UserError at the first error."""
         files = list(more)
         own = layers.role_files("checks.yml")
         return common.as_user_error(lambda: load_checks([*own, *files]) if files else pipeline.collection_checks())
 
     def rules(self) -> dict[str, Any]:
-        """What this run judges by, as a manifest keeps it."""
+        """This run's rules, in manifest format."""
         return {
             "limits": self.limits(),
             "waivers": self.waivers(),
@@ -126,10 +126,9 @@ class Settings:
         }
 
     def rules_for(self, record: Record) -> tuple[dict[str, Any], str]:
-        """What a record is judged by that is there already, and one line about rules of its own that do not count; empty without any.
+        """The rules for an existing record, and a note if its own rules are ignored.
 
-        Whoever made it may have accepted findings that are not accepted here. With midonet_rules=record its rules count, except where
-        others are given now.
+        A record's own waivers could hide findings, so its rules only apply with midonet_rules=record. Explicit options still override them.
         """
         then, ours = record.manifest, self.rules()
         if self.options["rules"] == "record":
@@ -143,7 +142,7 @@ class Settings:
         return ours, _left_out(then, ours)
 
     def _of_the_exit_code(self) -> dict[str, Any]:
-        """Of one command, and never taken from a record."""
+        """Exit code options, which are never taken from a record."""
         return {"threshold": self.options["fail_on"], "accept_incomplete": self.options["accept_incomplete"]}
 
 

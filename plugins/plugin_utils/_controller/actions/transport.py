@@ -2,9 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Run the collector over the connection of a task: one remote call, the script on standard input.
 
-Standard input is used whenever the connection plugin and the become plugin can carry it, whatever the setting "pipelining" says:
-that setting is about modules. Where it cannot be used (su, paramiko, sudo with requiretty) the items travel as arguments, in a few
-calls below 30,000 bytes, and the answer comes back in letters that survive a terminal.
+Standard input is used whenever the connection and become plugins support it, regardless of the pipelining setting. Otherwise (su, paramiko,
+sudo with requiretty), commands are sent as arguments in calls of under 30,000 bytes, and the output is encoded to survive a terminal.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ from ....module_utils._host.collector.command import Command, Params
 from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
 from .errors import UserError
 
-# How long after the deadline of the host the controller still waits: connecting, becoming, sending.
+# Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
 
 # The collector measures its own time in hundredths of a second, at both ends.
@@ -44,19 +43,19 @@ _OF_SSH_ITSELF = re.compile(
 
 
 class TransportError(Exception):
-    """No answer. The text is one line for people."""
+    """The host gave no answer. The message is one line for the user."""
 
 
 class NotReached(TransportError):
-    """There was no way to the host: name, network, ssh, login."""
+    """The host was unreachable: DNS, network, SSH or login failed."""
 
 
 class HostSlow(TransportError):
-    """The host was reached and gave nothing that can be used."""
+    """The host was reached but returned no usable output."""
 
 
 class HostFailed(HostSlow):
-    """The collector could not be run there: the become method refused, or there is no shell. Not a matter of time."""
+    """The collector could not start: privilege escalation failed, or there is no shell."""
 
 
 class _Alarm(BaseException):
@@ -65,7 +64,7 @@ class _Alarm(BaseException):
 
 @dataclass(frozen=True)
 class _Reply:
-    """What one remote command gave, and when it was sent and received (seconds since 1970, by the controller)."""
+    """A remote command's result, with the controller's send and receive times in seconds since 1970."""
 
     code: int
     stdout: str
@@ -75,7 +74,7 @@ class _Reply:
 
 
 class Transport:
-    """The connection of a task, as the collector needs it.
+    """Runs the collector over a task's connection.
 
     action     the running action plugin: its connection, become, delegate_to and environment are those of the task
     task_vars  its variables
@@ -86,9 +85,9 @@ class Transport:
         self._task_vars = task_vars
 
     def run(self, items: Sequence[Command], params: Params | None, deadline_s: float, round: int = 1, token_key: str = "") -> Answer:
-        """Ask the host for these items.
+        """Run these commands on the host.
 
-        token_key   by which equal secrets stay equal; it goes through standard input or not at all
+        token_key   the pseudonym key; only ever sent on standard input
         The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
         Raises NotReached, HostSlow (also HostFailed); UserError for a task that cannot be run so.
         """
@@ -116,7 +115,7 @@ class Transport:
     def _takes_input(self) -> bool:
         connection = self._action._connection
         become = connection.become
-        # ansible-core before 2.19 does not tell; there it knew "su" by name.
+        # ansible-core before 2.19 has no such attribute and special-cases "su".
         carries = become is None or getattr(become, "pipelining", become.name.rpartition(".")[2] != "su")
         return bool(connection.has_pipelining and carries)
 
@@ -126,7 +125,7 @@ class Transport:
     # -- calls ----------------------------------------------------------------------------------------------------------------------
 
     def _by_argument(self, items: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, round: int) -> Answer:
-        """Several calls. Each has what is left of the deadline; what did not get its turn is told as such by its chunk not being there."""
+        """Send the commands in several calls that share the deadline. Calls that do not start in time are omitted."""
         replies: list[_Reply] = []
         end = time.monotonic() + deadline_s
         chunks = script.split(items, params)
@@ -148,7 +147,7 @@ class Transport:
         return answer
 
     def _call(self, command: str, data: bytes | None) -> _Reply | HostFailed:
-        """One remote command. HostFailed is returned, not raised, because the caller may know another way."""
+        """Run one remote command. HostFailed is returned instead of raised, so that the caller can fall back."""
         environment = self._action._compute_environment_string()
         sent = time.time()
         try:
@@ -169,7 +168,7 @@ class Transport:
         return _Reply(result["rc"], result["stdout"], result["stderr"], sent, time.time())
 
     def _uncensored(self) -> str:
-        """Why ssh failed. While no_log is on it keeps that to itself; a call that says and asks nothing may show it."""
+        """Get the SSH error that no_log hides, by making an empty call without it."""
         context = self._action._connection._play_context
         context.no_log = False
         try:
@@ -200,7 +199,7 @@ class Transport:
 
     @contextlib.contextmanager
     def _unseen(self) -> Iterator[None]:
-        """Keep the stream out of -vvv; and let a connection that asks for a password keep its standard input for us."""
+        """Hide the stream from -vvv, and keep standard input open on connections that prompt for a password."""
         connection = self._action._connection
         contexts = [context for context in (getattr(connection, "_play_context", None), self._action._play_context) if context is not None]
         before = [(context, context.no_log) for context in contexts]
@@ -221,7 +220,7 @@ class Transport:
 
     @contextlib.contextmanager
     def _alarm(self, deadline_s: float) -> Iterator[None]:
-        """The host may hang where no deadline of the script helps: before it, or below it. A task's own timeout goes first."""
+        """Time out hangs that the script's own deadline cannot catch. A task timeout takes precedence."""
         if getattr(self._action._task, "timeout", 0) or threading.current_thread() is not threading.main_thread():
             yield
             return
@@ -245,7 +244,7 @@ class Transport:
 
 
 def _end_processes(trace: TracebackType | None) -> None:
-    """End what the connection plugin was waiting for: the processes that are local variables of the interrupted functions."""
+    """Kill the connection plugin's subprocesses, found in the local variables of the interrupted frames."""
     while trace is not None:
         for value in list(trace.tb_frame.f_locals.values()):
             if isinstance(value, subprocess.Popen) and value.poll() is None:
@@ -260,7 +259,7 @@ def _end_processes(trace: TracebackType | None) -> None:
 
 
 def _clock(answer: Answer, reply: _Reply) -> dict[str, float] | None:
-    """Host minus controller. The host looked at its clock after the call was sent, and ran on for a known time before the end of it."""
+    """The host's clock minus the controller's, bounded by the send time and by the receive time less the script's duration."""
     if answer.host_epoch_s is None:
         return None
     latest = max(reply.sent, reply.received - (answer.after_hello_ms or 0) / 1000)
@@ -272,19 +271,19 @@ def _clock(answer: Answer, reply: _Reply) -> dict[str, float] | None:
 
 
 def _message(error: AnsibleError) -> str:
-    """The error without what newer versions add about where it came from."""
+    """The error message without the origin that newer Ansible versions add."""
     return str(getattr(error, "message", None) or error)
 
 
 def _last_line(text: str) -> str:
-    """The last line that says something, without what ssh says about itself at -vvv."""
+    """The last non-blank line, ignoring SSH debug output."""
     lines = [line.strip() for line in text.splitlines()]
     useful = [line for line in lines if line and not _OF_SSH_ITSELF.match(line)]
     return "".join(char if char.isprintable() else "?" for char in useful[-1])[:300] if useful else ""
 
 
 def _become_failure(text: str) -> str:
-    """What a become method said about not doing it, in one line; empty when it said nothing of the kind."""
+    """The privilege escalation error in one line; empty if there is none."""
     low = text.lower()
     if re.search(r"incorrect|sorry, try again|authentication fail|duplicate become password", low):
         return "the password is wrong"
@@ -297,7 +296,7 @@ def _become_failure(text: str) -> str:
 
 
 def _become_reason(name: str, text: str) -> str:
-    """The same when it is certain that becoming failed."""
+    """The reason for a known privilege escalation failure."""
     why = _become_failure(text)
     if not why and re.search(r"timeout|timed out", text, re.IGNORECASE):
         why = "timed out before starting or asking for a password"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Set the exit code of the run.
 
-Kept apart from the report and as small as can be: it must work whatever else failed.
+This is small and separate from the report, because it must work even if everything else failed.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from .base import BaseAction
 
 
 class ActionModule(BaseAction):
-    """Looks at a record, or at the findings of one role."""
+    """Derives the verdict from a record, or from one role's findings."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if arguments.get("problem"):
@@ -45,7 +45,7 @@ class ActionModule(BaseAction):
 
 
 def _of_role(arguments: Mapping[str, Any], own: list[str], host: str) -> dict[str, Any]:
-    """The verdict of a role that works alone, for one host: findings about it, or about no host in particular."""
+    """A standalone role's verdict for one host, from its own and fleet-wide findings."""
     if own:
         return errors.internal_error_result(f"{errors.NAME} hit an internal error: {own[0]}", midonet_error="crashed")
     threshold = str(arguments.get("fail_on") or "never")

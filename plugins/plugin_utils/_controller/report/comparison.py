@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What changed between two records: causes that are new, still there or gone, and what else is not as it was.
+"""Compare two records: new, remaining and fixed causes, and other changes.
 
-Its form: Comparison in types.py. A failure that can no longer be checked is not reported as fixed.
+The result is a Comparison (types.py). A failure that can no longer be checked is not reported as fixed.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -22,13 +22,13 @@ from .types import Threshold
 
 FORMAT = 1
 
-# From which status on a finding is a problem, by threshold. What never counts is looked at all the same.
+# The statuses that count as a problem at each threshold. With "never", they are still reported.
 _COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
 _PROBLEMS = ("fail", "warn")
 _JUDGED = ("pass", "info", "warn", "fail")
 _MOST_HOSTS = 20  # named for a value that changed
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
-# Words that change by themselves.
+# Values that change during normal operation.
 _RESTLESS = {("underlay.neigh.peers", "state")}
 
 
@@ -38,9 +38,9 @@ class Side:
 
     path       as the user named it
     diagnosis  its diagnosis
-    findings   gives every finding, as often as it is called: a large fleet has more of them than memory should hold
+    findings   streams all findings on each call, to save memory
     hosts      the names of all hosts
-    limits     the thresholds that it was judged by
+    limits     its thresholds
     """
 
     path: str
@@ -55,7 +55,7 @@ _Key = tuple[str, ...]
 
 @dataclass(frozen=True)
 class _Pair:
-    """A finding then and now; None where there was or is none. `told` is the later of those that are."""
+    """A finding before and after; None if absent. `told` is the latest one that exists."""
 
     before: Finding | None
     after: Finding | None
@@ -63,7 +63,7 @@ class _Pair:
 
 
 def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict[str, Any]:
-    """What is different in `after`. The verdict is on what is new: old problems do not count again."""
+    """The changes from `before` to `after`. Only new problems affect the verdict."""
     pairs = _pairs(before, after)
     sorted_out: dict[str, list[dict[str, Any]]] = {name: [] for name in ("appeared", "worse", "better", "cleared", "untold")}
     explained_then, explained_now = _explained(before.diagnosis), _explained(after.diagnosis)
@@ -110,13 +110,13 @@ def _problem(finding: Finding) -> bool:
 
 
 def _words(finding: Finding) -> dict[str, Any]:
-    """The values that are words or yes and no: numbers are mostly counters and differ each time, and so do those of secrets."""
+    """The string and boolean values. Numbers and secret IDs are ignored because they differ in every run."""
     values = {path: value for path, value in finding.values.items() if isinstance(value, str | bool)}
     return {path: _SECRET.sub("a secret", value) if isinstance(value, str) else value for path, value in values.items()}
 
 
 def _pairs(before: Side, after: Side) -> dict[_Key, _Pair]:
-    """What differs in status or in a word, and what was a problem then or is one now. Of what stayed as it was only a hash is held."""
+    """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     then: dict[int, tuple[str, int]] = {}
     for finding in before.findings():
         then[hash(_key(finding))] = finding.status, _print(finding)
@@ -138,7 +138,7 @@ def _print(finding: Finding) -> int:
 
 
 def _kind(pair: _Pair) -> str:
-    """How the finding changed; empty when it did not, as far as problems go."""
+    """The kind of change; empty if no problem appeared, changed or disappeared."""
     old = pair.before if pair.before is not None and _problem(pair.before) else None
     if pair.after is not None and _problem(pair.after):
         if old is None:
@@ -152,7 +152,7 @@ def _kind(pair: _Pair) -> str:
 
 
 def _change(pair: _Pair) -> dict[str, Any]:
-    """A finding with what it was."""
+    """A finding with its previous state."""
     told = pair.told
     full = finding_dict(told)
     return {
@@ -168,7 +168,7 @@ def _change(pair: _Pair) -> dict[str, Any]:
 
 
 def _different(pair: _Pair) -> dict[str, Any]:
-    """The values that are not what they were, numbers too; none when one side has no values."""
+    """The changed values, including numbers; empty if one side has none."""
     if not pair.before or not pair.after:
         return {}
     old, new = pair.before.values, pair.after.values
@@ -184,7 +184,7 @@ def _place(one: Mapping[str, Any]) -> tuple[Any, ...]:
 
 
 def _cause(pairs: Mapping[_Key, _Pair], now: bool) -> Callable[[Mapping[str, Any]], dict[str, Any]]:
-    """A function that makes the entry of a cause: its findings with what they were, and whether the other side has any of them."""
+    """Return a function that builds a cause's entry: its findings, and whether the other record has any of them."""
 
     def entry(cause: Mapping[str, Any]) -> dict[str, Any]:
         mine = [pair for pair in (pairs.get(_key_of(one)) for one in cause["findings"]) if pair]
@@ -195,7 +195,7 @@ def _cause(pairs: Mapping[_Key, _Pair], now: bool) -> Callable[[Mapping[str, Any
             "remedy": cause["remedy"],
             "explains": cause["explains"]["findings"],
             "known": any(other is not None and _problem(other) for other in others),
-            # Of a cause that is gone: whether all that made it was judged again.
+            # A cause is only fixed if all of its findings were checked again.
             "judged": len(mine) == len(cause["findings"])
             and all(other is not None and (other.status in _JUDGED or other.waiver is not None) for other in others),
             "findings": [_change(pair) for pair in mine],
@@ -205,7 +205,7 @@ def _cause(pairs: Mapping[_Key, _Pair], now: bool) -> Callable[[Mapping[str, Any
 
 
 def _explained(diagnosis: Mapping[str, Any]) -> dict[_Key, str]:
-    """The title of the cause that a finding is, or that explains it."""
+    """Map each finding to the title of its cause."""
     found: dict[_Key, str] = {}
     for cause in diagnosis["causes"]:
         symptoms = (one for group in cause["symptoms"] for one in group["findings"])
@@ -241,7 +241,7 @@ def _names(before: Iterable[str], after: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _hosts(before: Side, after: Side) -> dict[str, Any]:
-    """Hosts that one side does not know, and those whose answers differ."""
+    """Hosts that were added or removed, or whose collection status changed."""
     then, now = _states(before), _states(after)
     changed = [
         {"host": host, "before": then[host][0], "after": now[host][0], "reason": now[host][1]}
@@ -252,13 +252,13 @@ def _hosts(before: Side, after: Side) -> dict[str, Any]:
 
 
 def _states(side: Side) -> dict[str, tuple[str, str]]:
-    """How each host answered, and why not better."""
+    """The collection status and reason of each host."""
     states = {one["host"]: (one["state"], one["reason"]) for one in side.diagnosis["coverage"]["hosts"]["incomplete"]}
     return {host: states.get(host, ("complete", "")) for host in side.hosts}
 
 
 def _values(pairs: Iterable[_Pair]) -> list[dict[str, Any]]:
-    """Words that changed where nothing is wrong, the same change on several hosts as one: releases, states, settings."""
+    """Changed versions, states and settings of healthy subjects, grouped across hosts."""
     same: dict[tuple[str, str, str, str], dict[str, None]] = {}
     for pair in pairs:
         if not pair.before or not pair.after or _problem(pair.before) or _problem(pair.after):

@@ -71,7 +71,7 @@ class _Comparison(Page):
             self.put(lead, t("word.more", n=len(causes) - _CAUSES), style)
 
     def _was(self, one: Mapping[str, Any]) -> None:
-        """What a finding was before, as exactly as it is known."""
+        """Describe the previous state of a finding."""
         where = plain(one["subject"]["text"])
         changed = [_change(name, value) for name, value in one["values"].items()]
         status = one["before"] and t(f"status.{one['before']}")
@@ -79,7 +79,7 @@ class _Comparison(Page):
         self.put("      ", text, most=2, right=one["check"])
 
     def _others(self, compared: Mapping[str, Any]) -> None:
-        """Problems beside the causes, by check."""
+        """Problems other than the causes, by check."""
         self.blank()
         for name, (lead, style) in _CHANGES.items():
             kinds = Counter(one["check"] for one in compared["findings"][name] if not one["cause"])

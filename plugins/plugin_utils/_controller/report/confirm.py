@@ -17,13 +17,13 @@ import yaml
 from ....module_utils._host.facts.probes import PING_HEADERS
 
 _MOST = 3  # commands per cause
-# Hosts choose these words, and somebody will paste them into a shell.
+# These values come from hosts and will be pasted into a shell.
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
-# Options of Ansible that decide whether and as whom a host is reached, by their names inside Ansible.
+# Ansible's connection options, by their internal names.
 ANSIBLE_OPTIONS = {
     "inventory": "-i",
     "remote_user": "--user",
@@ -50,10 +50,9 @@ def proof_of(check: str) -> dict[str, str]:
 
 
 def as_given(given: Mapping[str, Any]) -> tuple[str, str]:
-    """How a run was started, as a shell takes it: (options to reach hosts, those of our playbooks besides).
+    """The run's command line, shell-quoted: (connection options, playbook options).
 
-    A record may come from somebody who means harm: nothing but the options that are known here gets into a command, and no
-    template, which Ansible would evaluate.
+    Records are untrusted, so only known options are used, and values that contain templates are dropped.
     """
     given = {name: value for name, value in given.items() if not re.search(r"\{[{%#]|#jinja2", str(value))}
     words: dict[bool, list[str]] = {False: [], True: []}
@@ -70,7 +69,7 @@ def as_given(given: Mapping[str, Any]) -> tuple[str, str]:
 
 
 def rerun(login: str, options: str, record: str) -> str:
-    """The command that asks the hosts concerned again; all hosts when the record has no name."""
+    """The recheck command, or a full run if the record has no name."""
     playbook, more = ("recheck", f"-e midonet_record={shlex.quote(record)}") if record else ("troubleshoot", "")
     return " ".join(word for word in (f"ansible-playbook midonet.diagnostics.{playbook}", login, options, more) if word)
 
@@ -81,7 +80,7 @@ def trace(login: str) -> str:
 
 
 def on_host(command: str, host: str, login: str) -> str:
-    """The command that runs another on a host; empty for a name that a shell or Ansible could take for more than a word."""
+    """An ad-hoc command for `host`; empty if its name is unsafe in a shell or a host pattern."""
     return f"ansible {host} {login} -m raw -a {shlex.quote(command)}" if _HOST.fullmatch(host) else ""
 
 

@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The diagnosis as data: what every report is rendered from. Its form: Diagnosis in types.py.
+"""Build the Diagnosis (types.py) that every report is rendered from.
 
-The same findings give the same diagnosis, byte for byte: lists have an order of their own, and times are kept apart
-under "times". PRIVATE to the collection: may change without notice.
+The output is deterministic: lists are sorted, and timestamps are kept under "times". PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -43,7 +42,7 @@ FORMAT = 1
 THRESHOLDS: tuple[Threshold, ...] = ("fail", "warn", "never")
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
-# The checks whose outcome on a pair tells whether the peer is alive at all.
+# Checks that show whether a peer is alive.
 REACHABILITY = ("underlay.ping.peer", "overlay.tunnel.reachable")
 
 _MOST_EVIDENCE = 20  # places named per finding
@@ -52,7 +51,7 @@ _VERDICTS = ("pass", "info", "warn", "fail")
 
 @dataclass(frozen=True)
 class HostSummary:
-    """How one host answered. state is one of complete, partial, not_reached, failed; missing are ids of items."""
+    """A host's collection status: complete, partial, not_reached or failed. `missing` lists command IDs."""
 
     name: str
     groups: tuple[str, ...] = ()
@@ -63,21 +62,21 @@ class HostSummary:
 
 @dataclass(frozen=True)
 class Material:
-    """Everything that a diagnosis is made of.
+    """The input of a diagnosis.
 
-    findings     those of every check that did not pass everywhere, at least
-    counts       by layer and check how many findings of each status there are; when empty, `findings` are all and are counted
-    asserts      by check id the sentence that is true when it passes; its keys are the checks that were judged
-    waived       causes whose findings the operator waived; what follows from them counts no more than they do
-    unconfirmed  failed findings that the naming of causes leaves aside on purpose
-    tool_errors  what broke in this program itself, one line each
-    unread       what could not be read of the record
+    findings     at least those of every check that did not pass everywhere
+    counts       status counts by layer and check; computed from `findings` if empty
+    asserts      the assertion of each evaluated check, by ID
+    waived       waived causes; their symptoms are waived too
+    unconfirmed  failures that are not counted as causes
+    tool_errors  internal errors, one line each
+    unread       unreadable parts of the record
     essential    ids of the checks without which a run is incomplete
     uids         by host, the user that ran the commands there
     scope        what the run left out on purpose, in a few words
     interrupted  the run was stopped before everything was collected
-    login        Ansible's options by which the hosts were met: inventory, user, privileges
-    options      those of the playbook that matter for another run
+    login        Ansible's connection options: inventory, user, privileges
+    options      playbook options to repeat in a recheck
     record       name of the record
     """
 
@@ -105,7 +104,7 @@ class Material:
 
 
 def diagnosis(material: Material) -> Diagnosis:
-    """Put `material` in the order in which people read it."""
+    """Build the diagnosis, with the most important results first."""
     sorted_out = _sort_out(material.findings, material.counts)
     clues = {identity(one) for one in sorted_out.of("info")}  # a clue that explains something has become a warning
     sorted_out.kept.setdefault("warn", []).extend(one for cause in material.causes for one in cause.findings if identity(one) in clues)
@@ -145,12 +144,12 @@ def diagnosis(material: Material) -> Diagnosis:
 
 
 def identity(finding: Finding) -> tuple[str, Subject]:
-    """What makes two findings the same."""
+    """The key that identifies a finding."""
     return finding.check, finding.subject
 
 
 def finding_dict(finding: Finding) -> FindingEntry:
-    """A finding as it stands in the diagnosis."""
+    """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
     return {
         "check": finding.check,
@@ -190,7 +189,7 @@ def _note(finding: Finding) -> Note:
 
 @dataclass
 class _SortedOut:
-    """What is kept of the findings: counts of all, and those that are more than a pass."""
+    """Counts of all findings, and the findings that did not pass."""
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
     by_check: dict[str, Counter[str]] = field(default_factory=dict)
@@ -226,7 +225,7 @@ def _sort_out(findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapp
 
 
 def _set_aside(material: Material, sorted_out: _SortedOut) -> None:
-    """Take out what only a waived cause explains."""
+    """Drop the findings that only a waived cause explains."""
     by_waived = {identity(one.finding) for cause in material.waived for one in cause.symptoms}
     by_shown = {identity(one.finding) for cause in material.causes for one in cause.symptoms}
     by_shown |= {identity(one) for cause in material.causes for one in cause.findings}
@@ -337,7 +336,7 @@ def _cause(cause: Cause) -> CauseEntry:
 
 
 def _suspects(cause: Cause) -> list[PossibleCause]:
-    """What was not judged and could explain the cause: one entry per check and reason, in the order of the cause's."""
+    """Unchecked findings that could explain the cause, grouped by check and reason."""
     found: dict[tuple[str, str, str, bool], set[str]] = {}
     for one in cause.suspects:
         suspect = one.finding
@@ -404,7 +403,7 @@ def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], failed: Sequ
 
 
 def _warning_title(found: Sequence[FindingEntry], titles: Sequence[str]) -> str:
-    """One line for all warnings of a check: what they say when they say the same, else what the first says and how many there are."""
+    """Summarise a check's warnings: their shared message, or a count and an example."""
     if len(titles) == 1:
         return titles[0]
     messages = {one["message"] for one in found}
@@ -416,7 +415,7 @@ def _warning_title(found: Sequence[FindingEntry], titles: Sequence[str]) -> str:
 
 
 def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup]:
-    """What could not be judged, grouped by reason and then by the hosts that share it."""
+    """Unknown findings, grouped by reason and hosts."""
     by_reason: dict[tuple[str, str], set[str]] = {}
     counted: Counter[tuple[str, str]] = Counter()
     for finding in findings:
@@ -461,7 +460,7 @@ def _verdict(sorted_out: _SortedOut, material: Material, tool_failed: bool) -> V
 
 
 def _next(tool_failed: bool, has_causes: bool, incomplete: Sequence[IncompleteHost], material: Material) -> list[NextStep]:
-    """What would be worth doing after reading this, the most useful first."""
+    """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})

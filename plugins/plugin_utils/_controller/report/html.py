@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The report as one HTML file: no other file, no network, nothing that evidence says is taken for markup.
+"""Render the report as one self-contained HTML file. All evidence is escaped.
 
 PRIVATE to the collection: may change without notice.
 """
@@ -110,17 +110,17 @@ def _files(host: str) -> str:
 
 
 def _anchor(host: str) -> str:
-    """The id of a host's part, which tickets may link to."""
+    """The anchor of a host's section."""
     return "host-" + url_quote(host, safe="", errors="surrogatepass")
 
 
 def _hash(text: str) -> str:
-    """What a content security policy calls this very text."""
+    """The hash of an inline script or style for the content security policy."""
     return base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()
 
 
 def _checks(diagnosis: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """The checks with their counts, those that matter first."""
+    """The checks with their counts, worst first."""
     rows = [
         {"id": check, "asserts": diagnosis["asserts"].get(check, ""), "counts": counts, "worst": _worst(counts)}
         for check, counts in diagnosis["counts"]["by_check"].items()
@@ -133,7 +133,7 @@ def _worst(counts: Mapping[str, int]) -> str:
 
 
 def _parts(diagnosis: Mapping[str, Any], states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
-    """By host, worst first, its findings with their evidence. Findings about the whole fleet are under the empty name."""
+    """Each host's findings and evidence, worst host first. Fleet-wide findings use the empty name."""
     parts: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
     most, quoted, seen = min(_FINDINGS_PER_HOST, _LINES // len(parts)), 0, set()
     per_check: Counter[tuple[int, str]] = Counter()
@@ -154,7 +154,7 @@ def _parts(diagnosis: Mapping[str, Any], states: Mapping[str, str], quote: Quote
 
 
 def _findings(diagnosis: Mapping[str, Any]) -> Iterator[tuple[Mapping[str, Any], int, bool]]:
-    """(finding, number of its cause or 0, whether it only follows from that), the most important first."""
+    """Yield (finding, cause number or 0, is a symptom), most important first."""
     causes = diagnosis["causes"]
     yield from ((one, cause["number"], False) for cause in causes for one in cause["findings"])
     yield from ((one, 0, False) for one in diagnosis["unconfirmed"])

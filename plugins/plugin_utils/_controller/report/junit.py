@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The findings as JUnit XML, for pipelines: one suite per layer, one case per check and role of hosts.
+"""Render findings as JUnit XML: one suite per layer, one case per check and host role.
 
-A failure that a cause explains makes a skipped case which says so: a pipeline shows what there is to repair.
+Symptoms become skipped cases, so a pipeline only shows the causes as failures.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -19,10 +19,10 @@ from ..model import LAYERS, Finding
 from ..texts import t, translated
 from .plain import perhaps_from, plain
 
-# What XML 1.0 cannot hold in any form.
+# Characters that XML 1.0 does not allow.
 _NOT_XML = re.compile("[^\\t\\n\\r\\x20-\\ud7ff\\ue000-\\ufffd\\U00010000-\\U0010ffff]")
 
-# What becomes of findings, and the element that a case gets for it. The first that any finding has decides.
+# The JUnit element for each outcome, in order of precedence.
 _ELEMENTS = {
     "failed": "failure",
     "broke": "error",
@@ -38,7 +38,7 @@ _MOST_LINES = 50  # per case
 
 @dataclass
 class _Case:
-    """What became of the findings of one check on the hosts of one role."""
+    """The outcomes of one check on the hosts of one role."""
 
     counts: Counter[str] = field(default_factory=Counter)
     lines: dict[str, list[str]] = field(default_factory=dict)
@@ -78,7 +78,7 @@ def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapp
 
 
 def _explained(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
-    """By finding the title of the cause that explains it; roots are not in it."""
+    """Map each symptom to the title of its cause."""
     found: dict[tuple[str, ...], str] = {}
     for cause in diagnosis["causes"]:
         for group in cause["symptoms"]:
@@ -95,7 +95,7 @@ def _key(check: str, subject: Mapping[str, str]) -> tuple[str, ...]:
 
 
 def _doubts(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
-    """By finding what it may only follow from."""
+    """Map the findings of possible causes to the check that might explain them."""
     return {
         _key(one["check"], one["subject"]): perhaps_from(cause["may_follow_from"][0])
         for cause in diagnosis["causes"]
@@ -105,7 +105,7 @@ def _doubts(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
 
 
 def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Mapping[tuple[str, ...], str]) -> tuple[str, str]:
-    """(a kind of _ELEMENTS, a line about it)."""
+    """Return (key of _ELEMENTS, description)."""
     if finding.status == "pass":
         return "pass", ""
     where = translated(str(finding.subject))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The diagnosis as Markdown, short enough for a ticket. PRIVATE to the collection: may change without notice.
 
-Hosts choose many of these words: none of them becomes markup, a link, or a mention of a person.
+Text from hosts is escaped so that it cannot create markup, links or mentions.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ from .quotes import Quote, key_lines
 _CAUSES = 10
 _GAPS = 5
 _MARKUP = re.compile(r"([\\`*_\[\]<>|~&$!])")
-# Where trackers look for links and mentions after the Markdown is read: a word joiner, which nobody sees, keeps them from it.
+# Trackers detect links and mentions after parsing Markdown. An invisible word joiner prevents that.
 _LINKS = re.compile(r"(@|#|://|www\.)")
 
 
 def markdown(diagnosis: Mapping[str, Any], quote: Quote | None = None) -> str:
-    """The verdict, and of each cause its fix, a command that confirms it, the line of evidence and the hosts."""
+    """The verdict, and each cause with its commands, fix, evidence and hosts."""
     return "\n".join(_lines(diagnosis, quote)) + "\n"
 
 
@@ -73,7 +73,7 @@ def _escaped(text: str) -> str:
 
 
 def _code(value: object) -> str:
-    """Words as they are, between more backticks than they have in a row."""
+    """An inline code span, fenced with more backticks than the text contains."""
     text = plain(value)
     fence = "`" * (max(map(len, re.findall("`+", text)), default=0) + 1)
     return f"{fence} {text} {fence}" if fence != "`" else f"`{text}`"

@@ -23,7 +23,7 @@ _COLOURS = {
 
 
 class Page:
-    """Lines of at most `width` columns, put one below the other."""
+    """Builds terminal output of at most `width` columns."""
 
     def __init__(self, width: int, colour: bool) -> None:
         self.width = max(width, _NARROWEST)
@@ -37,12 +37,12 @@ class Page:
         return "\n".join(self.lines) + "\n"
 
     def blank(self) -> None:
-        """An empty line, unless there is one."""
+        """Add a blank line unless the last line is blank."""
         if self.lines and self.lines[-1]:
             self.lines.append("")
 
     def columns(self, parts: Sequence[str], style: str) -> None:
-        """Parts beside each other, three spaces apart, as many to a line as fit."""
+        """Add parts side by side, three spaces apart, wrapping as needed."""
         line = ""
         for part in parts:
             if line and width_of(line) + 3 + width_of(part) > self.width:
@@ -52,7 +52,7 @@ class Page:
         self.line("", line, style)
 
     def put(self, lead: str, text: str, style: str = "", most: int = 0, right: str = "") -> None:
-        """Text wrapped behind `lead`, which is indented away on the following lines."""
+        """Add wrapped text after `lead`, with a hanging indent."""
         room = self.width - width_of(lead)
         if right and (room - width_of(right) - 2 < 30):
             right = ""

@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Text for people: nothing a terminal obeys, lists of hosts that stay short, lines that fit. PRIVATE to the collection.
+"""Sanitise, shorten and wrap text for display. PRIVATE to the collection.
 
-What is reported was said by hosts, so it may hold anything: escape sequences that clear a screen, characters that reverse
-the direction of writing, line ends that fake a line of ours.
+Text from hosts is untrusted: it can contain escape sequences, bidirectional overrides and forged line breaks.
 """
 
 from __future__ import annotations
@@ -24,7 +23,7 @@ _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
 
 
 def plain(value: object) -> str:
-    """`value` as one line that does nothing but be read: white space becomes a space, other controls are shown as escapes."""
+    """`value` as one harmless line: whitespace becomes a space, and other control characters are escaped."""
     text = str(value)
     if text.isascii() and text.isprintable():
         return text
@@ -55,7 +54,7 @@ def width_of(text: str) -> int:
 
 
 def shorten(text: str, width: int) -> str:
-    """`text` cut to `width` columns, an ellipsis at its end when something is missing."""
+    """Truncate `text` to `width` columns, with an ellipsis."""
     if width_of(text) <= width:
         return text
     out, used = "", 0
@@ -152,12 +151,12 @@ def perhaps_from(suspect: Mapping[str, Any]) -> str:
 
 
 def with_commands(remedy: str) -> list[tuple[str, bool]]:
-    """A remedy in pieces, each with whether it is a `command`."""
+    """Split a remedy into (text, is a `command`) pairs."""
     return [(piece, bool(number % 2)) for number, piece in enumerate(re.split(r"`([^`]+)`", plain(remedy)))]
 
 
 def value_text(value: object) -> str:
-    """A value of a finding."""
+    """Format a finding's value."""
     if isinstance(value, list):
         return ", ".join(map(value_text, value)) or t("word.none")
     if value is None or isinstance(value, bool):

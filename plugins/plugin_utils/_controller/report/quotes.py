@@ -12,7 +12,7 @@ from typing import Any
 from .confirm import proof_of
 from .plain import plain, shorten
 
-# host, item → the file of the record that holds it, and what the item gave; two empty texts when there is nothing
+# (host, command) → (file in the record, output); both empty if there is no output
 Quote = Callable[[str, str], tuple[str, str]]
 
 _PLACES = 3  # outputs searched per finding

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""After a fix: which hosts to ask again, and what became of the causes. PRIVATE to the collection: may change without notice."""
+"""Choose the hosts to recheck after a fix, and summarise the result. PRIVATE to the collection: may change without notice."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .plain import plain
 
 
 def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
-    """The hosts of all causes and symptoms, those that their evidence is from, and those that were not checked and should have been."""
+    """Hosts with causes, symptoms or their evidence, plus hosts with missing essential checks."""
     groups = [group for cause in diagnosis["causes"] for group in (cause, *cause["symptoms"])]
     findings = [*diagnosis["unconfirmed"], *(one for group in groups for one in group["findings"])]
     found = {host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"]}
@@ -22,7 +22,7 @@ def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
 
 
 def changes(compared: Mapping[str, Any]) -> tuple[list[str], str]:
-    """(the causes that are fixed, a line about each; all changes in one line) of a comparison with the record before the fix."""
+    """Return (one line per fixed cause, a one-line summary) for a comparison with the earlier record."""
     causes, cleared = compared["causes"], compared["findings"]["cleared"]
     fixed = [cause for cause in causes["gone"] if cause["judged"]]
     gone = sum(one["cause"] != "" for one in cleared) - sum(len(cause["findings"]) for cause in fixed)

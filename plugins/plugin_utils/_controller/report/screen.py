@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Terminal report for the operator on call. PRIVATE to the collection: may change without notice.
 
-It answers in this order: how much of the fleet was seen, what the causes are and what to do, what is not known, where to
-read on. It stays a screen for one host and for ten thousand.
+It shows coverage, causes and fixes, gaps, and next steps, and fits on one screen for any fleet size.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and remedy; those after them get one line for all
 _FACTS = {1: 6, 2: 4}  # direct facts per cause, by the number of causes
 _FEWEST_FACTS = 2
-# What differs between hosts that are silent for one reason.
+# Addresses are masked so that hosts with the same error are grouped.
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
 _SUSPECTS = 2  # unevaluated checks that could explain a cause
@@ -76,7 +75,7 @@ class _Screen(Page):
     def _cause(self, cause: Mapping[str, Any], in_full: bool, most_facts: int) -> None:
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
-        # A title that leaves no room for the certainty beside it is broken earlier: how sure one may be belongs on the first line.
+        # Wrap the title early if needed, so that the certainty fits on the first line.
         room = self.width - 4
         title = wrap(plain(cause["title"]), room, most=2)
         if in_full and width_of(title[0]) > room - width_of(certainty) - 2:
@@ -103,7 +102,7 @@ class _Screen(Page):
         self.fix(cause["remedy"], most=5 if roomy else 2 if in_full else 1)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[tuple[str, str, str]]:
-        """(where, what, check) of the findings that are the cause; those that say the same share a line."""
+        """(where, message, check) for the cause's findings. Identical messages share a line."""
         title = plain(cause["title"])
         same: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
         for one in cause["findings"]:
@@ -118,7 +117,7 @@ class _Screen(Page):
             where = next(text for most in (4, 3, 2, 1) if width_of(text := hosts(names, most)) <= self.width // 2 or most == 1)
         elif len(subjects) > 1:
             where = t("screen.times", where=where, n=len(subjects))
-        elif said:  # the title told it already: name the thing instead
+        elif said:  # the title has the message, so name the subject
             where = f"{where} {plain(subjects[0]['name'])}".strip()
         return where, "" if said else what, check
 

@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The verdict of a run: faults, incomplete or healthy. PRIVATE to the collection: may change without notice.
 
-A run is incomplete when a host did not answer, or when an essential check could not be carried out on a host. What else one
-host could not tell is a line of the report and does not change the verdict.
+A run is incomplete if a host did not answer or an essential check could not run. Other gaps are reported but do not change the verdict.
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool) -> bool:
 
 
 def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collection[str], uids: Mapping[str, int]) -> list[NotChecked]:
-    """What was not checked and should have been: {"text", "hosts", "fix"}, the widest first.
+    """The gaps that make a run incomplete, largest first: {"text", "hosts", "fix"}.
 
     unknown    findings of checks that could not be carried out
     essential  ids of the checks without which a run is incomplete
@@ -73,18 +72,18 @@ def _needs_root(findings: Iterable[Finding], names: Collection[str]) -> NotCheck
 
 
 def unconfirmed(finding: Finding) -> NotChecked:
-    """The gap that a failure leaves which other findings neither confirm nor refute."""
+    """The gap for a failure that other findings neither confirm nor refute."""
     host = finding.subject.host
     return {"text": t("gap.unconfirmed", message=finding.message), "hosts": [host] if host else [], "fix": t("gap.unconfirmed_fix")}
 
 
 def interrupted() -> NotChecked:
-    """The gap that a run leaves when it is stopped early."""
+    """The gap for an interrupted run."""
     return {"text": t("gap.interrupted"), "hosts": [], "fix": t("gap.interrupted_fix")}
 
 
 def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
-    """What a run left out on purpose, as a few words; empty when it looked at everything."""
+    """Describe what the run skipped on purpose; empty for a full run."""
     parts = [t("gap.smoke")] if kind == "smoke" else []
     parts += [t("gap.layers", layers=", ".join(layers))] if layers else []
     parts += [t("gap.limit", n=hosts_left_out)] if hosts_left_out else []
