@@ -126,7 +126,7 @@ units-newest: .venv/.lint
 	.venv/bin/python -m pytest -n 2 $(ARGS)
 
 units-oldest: .venv-oldest
-	.venv-$(oldest)/bin/python -m pytest -n 2 $(meets_ansible) $(ARGS)
+	.venv-$(oldest)/bin/python -m pytest -n 2 -m "not newest_only" $(meets_ansible) $(ARGS)
 
 accuracy: .venv/.lint ## check the diagnosis of generated fleets with known faults, up to 300 hosts (long; ARGS="-m 'not slow'" is shorter)
 	.venv/bin/python -m pytest -n auto -p no:cacheprovider tests/accuracy $(ARGS)

@@ -152,3 +152,4 @@ commands:
     java: true
     timeout: 20
     cap: 4194304
+    example: ""  # mm-ctl lists no hosts in the simulated releases

@@ -138,22 +138,24 @@ def show_b(datapath):
 
 
 def flow_a(flow):
+    """A flow up to 2015.06. Masks and counters that are None are left out, as in 2014.11."""
     lines = ["  Flow:"]
     if flow["keys"]:
         lines.append("    match keys:")
         for one, mask in zip(flow["keys"], flow["masks_per_key"], strict=True):
-            lines += [f"      {key(one)}", f"        mask: {key(mask)}"]
+            lines += [f"      {key(one)}", *([f"        mask: {key(mask)}"] if mask else [])]
     else:
         lines.append("    match keys: empty")
     if flow["actions"]:
         lines += ["    actions: ", *(f"      {action(one)}" for one in flow["actions"])]
     else:
         lines.append("    actions: empty")
-    lines += [
-        f"    stats: FlowStats{{packets={flow['packets']}, bytes={flow['bytes']}}}",
-        f"    tcpFlags: {'|'.join(flow['tcp_flag_names'])}",
-        f"    lastUsedTime: {flow['last_used_ms']}",
-    ]
+    if flow["packets"] is not None:
+        lines.append(f"    stats: FlowStats{{packets={flow['packets']}, bytes={flow['bytes']}}}")
+    if flow["tcp_flag_names"] is not None:
+        lines.append(f"    tcpFlags: {'|'.join(flow['tcp_flag_names'])}")
+    if flow["last_used_ms"] is not None:
+        lines.append(f"    lastUsedTime: {flow['last_used_ms']}")
     return "".join(f"{line}\n" for line in lines)
 
 

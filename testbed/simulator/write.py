@@ -9,8 +9,11 @@ import random
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime, timezone
+from functools import cache
 from pathlib import Path
+from typing import Any
 
+import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from formats import mm_tools
@@ -127,6 +130,7 @@ def answers(world: World, lose: float = 0.0, heavy: bool = False) -> Iterator[tu
         second = _second(world, host, peers.get(name), pinged.get(name, []), chance)
         # The server's queue is looked at twice.
         second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
+        first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
         first, second = ([(item, edited(item, said, host.edits)) for item, said in one] for one in (first, second))
         yield name, (_outputs(first, 1, (fleet.seed, name), lose), _outputs(second, 2, (fleet.seed, name), lose))
 
@@ -137,14 +141,28 @@ def pings(world: World, name: str, source: str, peers: list[str], size: int) -> 
     return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), chance), 2, (world.fleet.seed, name), 0.0)
 
 
+@cache
+def commands_with_examples() -> list[dict[str, Any]]:
+    """The entries of roles/*/commands.yml that have an `example` instead of a printer."""
+    paths = sorted(Path(__file__).resolve().parents[2].glob("roles/*/commands.yml"))
+    return [one for file in paths for one in yaml.safe_load(file.read_text("utf-8"))["commands"] if "example" in one]
+
+
+def _examples(host: Host, round: int, heavy: bool) -> Answers:
+    return [
+        (one["id"], _ok(one["example"]))
+        for one in commands_with_examples()
+        if round in one.get("rounds", [1]) and set(host.groups) & set(one.get("groups", host.groups)) and (heavy or one.get("cost") != "heavy")
+    ]
+
+
 def _heavy(world: World, host: Host) -> Answers:
-    """What one host alone is asked for at a time. mm-ctl lists no hosts in these releases."""
+    """The commands that only modules run."""
     found: Answers = []
     if host.agent:
         found += [
             ("agent.tracers", midonet.tracers(host.agent)),
             ("agent.meters", midonet.meters(world.fleet, host, host.agent)),
-            ("agent.hosts", _ok("")),
         ]
     if "gateway" in host.groups:
         found.append(("bgp.files", _ok(bgp.files(host))))

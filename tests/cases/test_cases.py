@@ -14,7 +14,6 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -25,6 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from simulator import generate, inject, write
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
@@ -83,9 +83,6 @@ def fleets(tmp_path_factory: pytest.TempPathFactory) -> Fleets:
 
 def _generate(path: Path, fault: str, generation: str) -> list[str]:
     """Write the record of the smallest fleet that can have this fault."""
-    if str(ROOT / "testbed") not in sys.path:
-        sys.path.insert(0, str(ROOT / "testbed"))
-    generate, inject, write = (importlib.import_module(f"simulator.{name}") for name in ("generate", "inject", "write"))
     for hosts in (8, 14, 30):
         try:
             made, expected = generate.fleet(hosts, generation, 1, (fault,))

@@ -92,6 +92,11 @@ class Shop:
         return sorted((self.path / "records").glob("*"))
 
 
+def variants(cases: list[tuple[Any, ...]]) -> list[Any]:
+    """Parameters that take the same path through Ansible. The oldest ansible-core only runs the first and the last."""
+    return [cases[0], *(pytest.param(*case, marks=pytest.mark.newest_only) for case in cases[1:-1]), cases[-1]]
+
+
 @pytest.fixture
 def shop(tmp_path: Path) -> Shop:
     return Shop(tmp_path)

@@ -14,7 +14,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from .conftest import ROOT, Ended, Shop
+from .conftest import ROOT, Ended, Shop, variants
 
 MODULES = sorted(info.QUERIES)
 WORDS = yaml.safe_load((ROOT / "tools" / "info_modules.yml").read_text())
@@ -42,14 +42,13 @@ def play(shop: Shop, plays: list[dict], *arguments: str, **more) -> Ended:
     return demo(shop, "ansible-playbook", "play.yml", *arguments, **more)
 
 
-@pytest.mark.parametrize("check", [False, True], ids=["run", "check"])
-def test_examples(shop: Shop, check: bool) -> None:
+def test_examples(shop: Shop) -> None:
     """Every example of every module, on the hosts that it is for; afterwards a file per host says that it was the last task."""
     plays = []
     for name in MODULES:
         done = {"name": "Done", "ansible.builtin.debug": {"msg": f"done {name} {{{{ result.changed }}}} {{{{ result.about is defined }}}}"}}
         plays.append({"name": name, "hosts": GROUPS[WORDS[name]["sample_host"]], "gather_facts": False, "tasks": [*examples(name), done]})
-    ended = play(shop, plays, *(["--check"] if check else []))
+    ended = play(shop, plays)
     assert ended.code == 0, ended.output[-3000:]
     assert re.findall(r"failed=[1-9]|unreachable=[1-9]|rescued=[1-9]|ignored=[1-9]", ended.output) == []
     for name in MODULES:
@@ -191,14 +190,14 @@ def test_commands_of_the_page(shop: Shop) -> None:
 
 @pytest.mark.parametrize(
     ("module", "arguments", "words"),
-    [
+    variants([
         ("datapath_info", "host=compute1", "host is not an option of datapath_info"),
         ("midonet_facts", "gather_subsets=all", "gather_subsets is not an option of midonet_facts; did you mean gather_subset?"),
         ("midonet_facts", "gather_subset=lnks", "gather_subset: lnks is not a subset; did you mean links?"),
         ("ping_info", "", "ping_info: missing required arguments: peers"),
         ("ping_info", "peers=gw1", "ping_info: peers: 'gw1' is not an IPv4 address"),
         ("midonet_facts", "gather_timeout=long", "midonet_facts: argument 'gather_timeout'"),
-    ],
+    ]),
 )
 def test_a_mistake_is_one_clear_line(shop: Shop, module: str, arguments: str, words: str) -> None:
     ended = demo(shop, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)

@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from .conftest import ROOT
+from .conftest import ROOT, variants
 
 # One host and one layer: enough to pass everywhere.
 LITTLE = ("--limit", "c1", "--tags", "underlay")
@@ -68,7 +68,7 @@ ENDS = [
 ]
 
 
-@pytest.mark.parametrize(("path", "after"), GOES_ON)
+@pytest.mark.parametrize(("path", "after"), variants(GOES_ON))
 def test_the_report_is_still_written(shop, broken, path, after):
     broken(path, after)
     ended = shop.play("smoke", *LITTLE)
@@ -82,7 +82,7 @@ def test_the_report_is_still_written(shop, broken, path, after):
         assert "Traceback" in (record / "errors.log").read_text()
 
 
-@pytest.mark.parametrize(("path", "after"), ENDS)
+@pytest.mark.parametrize(("path", "after"), variants(ENDS))
 def test_it_ends_with_one_line(shop, broken, path, after):
     broken(path, after)
     ended = shop.play("smoke", *LITTLE)
@@ -102,6 +102,7 @@ def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, b
 
 
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])
+@pytest.mark.newest_only
 def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(shop, broken, playbook):
     script = shop.collections / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/collector/collector.sh"
     script.write_text(script.read_text().replace("umask 077\n", "exit 3\n"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .conftest import ROOT
+from .conftest import ROOT, variants
 
 NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
 EMPTY_COMPUTE = "all: {children: {compute: {hosts: {}}, zookeeper: {hosts: {z1: {ansible_connection: local}}}}}"
@@ -12,7 +12,7 @@ EMPTY_COMPUTE = "all: {children: {compute: {hosts: {}}, zookeeper: {hosts: {z1: 
 
 @pytest.mark.parametrize(
     ("option", "said"),
-    [
+    variants([
         ("midonet_host_deadlin=5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
         ("midonet_host_deadline=abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
         ("midonet_fail_on=fial", "did you mean fail?"),
@@ -25,7 +25,7 @@ EMPTY_COMPUTE = "all: {children: {compute: {hosts: {}}, zookeeper: {hosts: {z1: 
         ("midonet_record_dir=/proc/x", "/proc/x"),
         ("overlay_tunnel_drop_fail_rati=1", "did you mean overlay_tunnel_drop_fail_ratio?"),
         ("overlay_tunnel_drop_fail_ratio=much", "overlay_tunnel_drop_fail_ratio"),
-    ],
+    ]),
 )
 def test_options(shop, option, said):
     ended = shop.play("troubleshoot", "-e", option)
@@ -80,6 +80,7 @@ def test_a_limit_that_matches_nothing(shop):
         ),
     ],
 )
+@pytest.mark.newest_only
 def test_checks_of_ones_own(shop, text, said):
     (shop.path / "own.yml").write_text(text)
     ended = shop.play("troubleshoot", "-e", "midonet_check_paths=own.yml")
@@ -89,6 +90,7 @@ def test_checks_of_ones_own(shop, text, said):
     assert said in ended.lines[0]
 
 
+@pytest.mark.newest_only
 def test_a_waiver_of_a_check_that_does_not_exist(shop):
     (shop.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
     ended = shop.play("troubleshoot", "-e", "midonet_waivers=waivers.yml")
@@ -104,6 +106,7 @@ def test_a_waiver_of_a_check_that_does_not_exist(shop):
         (["-e", "midonet_record=/"], "is not a record"),
     ],
 )
+@pytest.mark.newest_only
 def test_records(shop, arguments, said):
     ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", *arguments)
     assert ended.code == 4, ended.output
@@ -132,6 +135,7 @@ def test_debug_is_refused(shop):
     assert not shop.records()
 
 
+@pytest.mark.newest_only
 def test_records_to_merge(shop):
     (shop.path / "text").write_text("nonsense")
     for arguments, said in (

@@ -16,6 +16,8 @@ import yaml
 
 from .conftest import ROOT, Shop
 
+pytestmark = pytest.mark.newest_only
+
 EXAMPLES = ROOT / "docs" / "examples"
 CI = EXAMPLES / "ci"
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .conftest import ROOT, Shop
+from .conftest import ROOT, Shop, variants
 
 DERIVED = ("diagnosis.json", "hosts.json", "findings", "report.html", "report.md", "junit.xml", "screen.txt")
 
@@ -43,6 +43,7 @@ def judged(shop, faulty_run):
     shutil.copytree(faulty_run, shop.path / "records")
 
 
+@pytest.mark.newest_only
 def test_judging_again_gives_the_same(shop, judged):
     (record,) = shop.records()
     before = (record / "diagnosis.json").read_bytes()
@@ -65,12 +66,14 @@ def test_nobody_has_to_read_to_the_end(shop, judged):
         assert process.wait(120) == 2
 
 
+@pytest.mark.newest_only
 def test_a_threshold_given_anew_counts(shop, judged):
     (record,) = shop.records()
     ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_fail_on=never")
     assert ended.code == 0, ended.output
 
 
+@pytest.mark.newest_only
 def test_a_record_to_give_away(shop, judged):
     """Judged as before, without the names of hosts in its files; they can be translated back."""
     (record,) = shop.records()
@@ -238,13 +241,13 @@ def test_a_role_alone(shop):
 
 @pytest.mark.parametrize(
     ("option", "said"),
-    [
+    variants([
         ("midonet_fail_on=fial", "did you mean fail?"),
         ("zookeeper_fail_on=fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
         ("zookeeper_fail_onn=fail", "did you mean zookeeper_fail_on?"),
         ("zookeeper_latency_fail_ms=much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
         ('{"zookeeper_latency_fail_ms": [1]}', "is not a number"),
-    ],
+    ]),
 )
 def test_a_wrong_option_of_a_role_alone(shop, option, said):
     (shop.path / "role.yml").write_text(ROLE)

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import json
 import os
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
 from recordings import Piece, pieces
 
 RECORDED = Path(os.environ.get("RECORDED_DIR") or Path(__file__).parent / "data")

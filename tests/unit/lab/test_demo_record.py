@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import shutil
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -13,17 +12,14 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from formats.rest import Api
+from lab.fleet import load
+from simulator.model import Generation
+from simulator.printers import rest, servers
+from simulator.printers.midonet import CommandLine
+from standin import things
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "testbed"), str(ROOT / "testbed" / "lab" / "host")]
-
-from formats.rest import Api  # noqa: E402
-from lab.fleet import load  # noqa: E402
-from simulator.model import Generation  # noqa: E402
-from simulator.printers import rest, servers  # noqa: E402
-from simulator.printers.midonet import CommandLine  # noqa: E402
-from standin import things  # noqa: E402
-
 VERSION = load("demo").version
 HEALTHY = Record.open(ROOT / "inventories" / "demo-healthy")
 

@@ -6,21 +6,16 @@
 
 from __future__ import annotations
 
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from lab import fault_file, faults, observe, run_faults  # noqa: E402
-from lab.commands import LabError  # noqa: E402
-from lab.fault_file import FaultError, Named, Sign  # noqa: E402
-from lab.fleet import load as load_fleet  # noqa: E402
+from lab import fault_file, faults, observe, run_faults
+from lab.commands import LabError
+from lab.fault_file import FaultError, Named, Sign
+from lab.fleet import load as load_fleet
 
 OURS = [fault.path for fault in fault_file.every()[0]]
 FLEET = load_fleet("default")

@@ -5,19 +5,14 @@
 from __future__ import annotations
 
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import KEYWORDS
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from lab.commands import LabError  # noqa: E402
-from lab.fleet import DEFAULTS, HERE, KINDS, known, load  # noqa: E402
+from lab.commands import LabError
+from lab.fleet import DEFAULTS, HERE, KINDS, known, load
 
 GOOD: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": [1], "compute": [1, 1], "time": [1, 1]}}
 

@@ -5,13 +5,8 @@
 from __future__ import annotations
 
 import subprocess
-import sys
-from pathlib import Path
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "testbed"))
-
 from lab import lifecycle
 from lab.commands import LabError
 

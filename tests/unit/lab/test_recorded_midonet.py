@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import json
 import re
-import sys
 from datetime import datetime
 from functools import cache
 from pathlib import Path
@@ -14,12 +13,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mn_conf
+from formats import midonet_cli, mm_dpctl, mm_tools, rest
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from formats import midonet_cli, mm_dpctl, mm_tools, rest  # noqa: E402
-
 RECORDED = {"legacy": ROOT / "tests" / "recorded" / "midonet-2015.06", "v5": ROOT / "tests" / "recorded" / "midonet-5.6.0"}
 BASE = {"legacy": "http://127.0.0.1:8080/midonet-api", "v5": "http://127.0.0.1:8181/midonet-api"}
 VERSION = re.compile(r"\.v(\d)")

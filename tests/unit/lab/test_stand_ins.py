@@ -5,20 +5,16 @@
 from __future__ import annotations
 
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_meter, mn_conf
+from formats import midonet_cli, mm_dpctl, mm_tools, rest
+from lab.fleet import load
+from standin import openvswitch, things
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "testbed"), str(ROOT / "testbed" / "lab" / "host")]
-
-from formats import midonet_cli, mm_dpctl, mm_tools, rest  # noqa: E402
-from lab.fleet import load  # noqa: E402
-from standin import openvswitch, things  # noqa: E402
-
 GOLDEN = ROOT / "tests" / "golden" / "data"
 GENERATIONS = {"2015.06": "a", "v5": "b"}
 DPCTL = [path for generation in GENERATIONS for path in sorted((GOLDEN / generation).glob("*-[0-9]*.json"))]

@@ -4,17 +4,12 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import pytest
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests" / "accuracy"))
-
-from accuracy_harness import Case, examine, fleet, grade, pipeline, reported, smallest, write  # noqa: E402
-from accuracy_slices import gist, merged  # noqa: E402
-from simulator import inject, peculiar  # noqa: E402
+from accuracy_harness import Case, examine, fleet, grade, pipeline, reported, smallest, write
+from accuracy_slices import gist, merged
+from simulator import inject, peculiar
 
 
 @pytest.mark.parametrize("fault", [one.id for one in inject.every()])

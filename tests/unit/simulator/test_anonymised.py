@@ -6,18 +6,13 @@ from __future__ import annotations
 
 import ipaddress
 import re
-import sys
 from pathlib import Path
 
 import pytest
+from accuracy_harness import fleet, smallest, write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests" / "accuracy"))
-
-from accuracy_harness import fleet, smallest, write  # noqa: E402
 
 ADDRESSES = re.compile(
     r"(?<![0-9])(?:[0-9]{1,3}\.){3}[0-9]{1,3}(?![0-9])|(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"

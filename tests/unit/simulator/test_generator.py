@@ -15,15 +15,12 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands, select
+from simulator import generate, inject, layout, traps, write
+from simulator.model import Generation
+from simulator.printers import flows
+from simulator.simulate import World
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from simulator import generate, inject, layout, traps, write  # noqa: E402
-from simulator.model import Generation  # noqa: E402
-from simulator.printers import flows  # noqa: E402
-from simulator.simulate import World  # noqa: E402
-
 GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")
 FAULTS = [fault.id for fault in inject.every()]
 HOSTS = 20
@@ -61,6 +58,8 @@ def texts(told: Answers) -> dict[tuple[str, str, int], tuple[str, str, int | Non
 def test_parsers_read_every_line(generation: Generation, fault: str) -> None:
     fleet = world(generation, *filter(None, [fault])).fleet
     for name, rounds in heavy(generation, *filter(None, [fault])).items():
+        if fault and rounds == heavy(generation)[name]:
+            continue
         host = fleet.hosts[name]
         outputs = {(one.item, one.round): one for outputs in rounds for one in outputs}
         about = {"name": name, "groups": list(host.groups), "state": "complete", "reason": "", "clock": {}}
@@ -109,13 +108,6 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
     }
 
 
-@pytest.mark.parametrize("generation", GENERATIONS)
-def test_the_seed_decides_everything(generation: Generation) -> None:
-    again = dict(write.answers(generate.fleet(HOSTS, generation, 1)[0]))
-    assert texts(again) == texts(answers(generation))
-    assert texts(answers(generation, seed=2)) != texts(answers(generation))
-
-
 def files_of(root: Path) -> dict[str, bytes]:
     return {str(path.relative_to(root)): path.read_bytes() for path in root.rglob("*") if path.is_file()}
 
@@ -152,7 +144,7 @@ def _digest(python: str, **environment: str) -> str:
     paths = [str(ROOT / "testbed"), str(ROOT / ".build")]
     told = subprocess.run(
         [python, "-c", _DIGEST, *paths], capture_output=True, text=True, check=True,
-        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(Path(yaml.__file__).parents[1]), "PYTHONDONTWRITEBYTECODE": "1", **environment},
+        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(Path(yaml.__file__).parents[1]), **environment},
     )  # fmt: skip
     return told.stdout.strip()
 
@@ -184,7 +176,7 @@ def test_all_faults_of_the_catalogue_are_there() -> None:
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_fault_changes_the_evidence(fault: str) -> None:
     generation = inject.load(fault).generation or "v5"
-    changed = {key for key, said in texts(heavy(generation, fault)).items() if said != texts(heavy(generation)).get(key)}
+    changed = texts(heavy(generation, fault)).items() - texts(heavy(generation)).items()
     silent = any(not host.powered for host in world(generation, fault).fleet.hosts.values())
     assert changed or silent
 

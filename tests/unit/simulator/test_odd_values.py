@@ -6,16 +6,11 @@ from __future__ import annotations
 
 import random
 import re
-import sys
 from pathlib import Path
 
 import pytest
+from accuracy_harness import fleet, write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests" / "accuracy"))
-
-from accuracy_harness import fleet, write  # noqa: E402
 
 NUMBERS = ("\u00b2", "1e999", "-1", "9" * 23, "NaN", "0x", "", "\u0663", "1_000", "007", "1.5.6", "null", "0")
 ADDRESSES = ("999.1.1.1", "10.0.0.1/33", "fe80::1%eth0", "::1", "10.0.0.01", "10.0.0.0/0", "host.", "-", "1.1", "ff02::1", "10.0.0.1;2")

@@ -4,14 +4,9 @@
 
 from __future__ import annotations
 
-import sys
-from pathlib import Path
 from typing import Any
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "testbed"))
-
 from simulator import peculiar, write
 from simulator.generate import fleet
 from simulator.model import Generation

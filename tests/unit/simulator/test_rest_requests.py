@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import http.server
-import sys
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -13,16 +12,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from formats import rest
+from simulator import generate, topology
+from simulator.model import Generation
+from simulator.printers import rest as printer
+from support import Run
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "testbed"), str(ROOT / "tests" / "unit" / "host" / "collector")]
-
-from formats import rest  # noqa: E402
-from simulator import generate, topology  # noqa: E402
-from simulator.model import Generation  # noqa: E402
-from simulator.printers import rest as printer  # noqa: E402
-from support import Run  # noqa: E402
-
 ITEMS = {one.id: one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"])}
 
 

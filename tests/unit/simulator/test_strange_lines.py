@@ -4,19 +4,13 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import pytest
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts  # noqa: E402
-from simulator import generate, write  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from simulator import generate, write
 
 STRANGE = "@@ 17 none of ours"
 # Files of settings, where a line may be anything, and single words of which the absence is told by the value itself.

@@ -8,21 +8,17 @@ One predicate for each number of the list, over the text that the hosts' tools p
 from __future__ import annotations
 
 import re
-import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
 import pytest
+from simulator import generate, write
+from simulator.model import Generation
+from simulator.printers import flows
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "testbed"))
-
-from simulator import generate, write  # noqa: E402
-from simulator.model import Generation  # noqa: E402
-from simulator.printers import flows  # noqa: E402
-
 HOSTS = 40  # observers need 30
 SEEDS = (1, 2, 3, 4)
 # Traps that the seed lays or not, because a fleet cannot be both.

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import importlib
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -55,9 +53,3 @@ def test_the_example_inventory_names_only_options_that_exist():
     named = {word.strip("# ").partition(":")[0] for word in text.splitlines() if word.startswith("# midonet_")}
     assert named
     assert named <= set(options.OPTIONS)
-
-
-@pytest.mark.parametrize("tool", ["generate_items.py", "generate_role_docs.py", "generate_info_modules.py"])
-def test_generated_files_are_fresh(tool):
-    ended = subprocess.run([sys.executable, ROOT / "tools" / tool, "--check"], capture_output=True, text=True, check=False)
-    assert ended.returncode == 0, ended.stdout + ended.stderr

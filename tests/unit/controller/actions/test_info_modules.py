@@ -97,7 +97,7 @@ def test_what_is_returned_is_what_is_documented(name, record):
         result = answer(name, variables(record, host))
         assert list(mismatches(result, documented)) == [], host
         for subsystem in () if info.QUERIES[name].view else info.QUERIES[name].subsystems:
-            jsonschema.validate(result[subsystem], SCHEMA[subsystem])
+            jsonschema.Draft202012Validator(SCHEMA[subsystem]).validate(result[subsystem])
             known += result[subsystem] is not None
         known += bool(info.QUERIES[name].view)
     recorded = {item for host in Record.open(record).hosts() for item, _round in Record.open(record).outputs(host)}

@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 import ipaddress
-import sys
-from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Fleet, read_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.routing import Networks
 from hypothesis import given
 from hypothesis import strategies as st
-
-sys.path.insert(0, str(Path(__file__).resolve().parent))
 from partial_facts import complete
 
 # Few bits vary, so that addresses meet networks.

@@ -4,14 +4,10 @@
 
 from __future__ import annotations
 
-import sys
-from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
-
-sys.path.insert(0, str(Path(__file__).resolve().parent))
 from partial_facts import complete
 
 Facts = dict[str, Any]

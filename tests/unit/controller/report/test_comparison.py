@@ -42,7 +42,7 @@ def of(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = 
 
 def compared(before: Side, after: Side, **more) -> dict:
     result = json.loads(json.dumps(comparison(before, after, **more)))
-    jsonschema.validate(result, SCHEMA)
+    jsonschema.Draft202012Validator(SCHEMA).validate(result)
     return result
 
 

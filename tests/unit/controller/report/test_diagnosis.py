@@ -23,7 +23,7 @@ SCHEMA = schema_of(Diagnosis)
 
 def valid(material: Material) -> dict:
     made = diagnosis(material)
-    jsonschema.validate(made, SCHEMA)
+    jsonschema.Draft202012Validator(SCHEMA).validate(made)
     return made
 
 

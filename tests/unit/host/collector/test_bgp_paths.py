@@ -4,15 +4,12 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import vtysh_rib
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -7,13 +7,10 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]

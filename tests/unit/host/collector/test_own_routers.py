@@ -7,13 +7,10 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import Run, available_shells, item
 
 VRFS = """Type  Id     routerId          #PeersCfg  #PeersEstb  Name

@@ -5,16 +5,13 @@
 from __future__ import annotations
 
 import json
-import sys
 import threading
 from pathlib import Path
 
 import pytest
+import recorded_api
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-
-sys.path.insert(0, str(Path(__file__).parent))
-import recorded_api
 from support import Run
 from test_rest_words import path_without_curl
 

@@ -8,15 +8,12 @@ import base64
 import http.server
 import json
 import shutil
-import sys
 import threading
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import rest_bridges, rest_chains, rest_ports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]

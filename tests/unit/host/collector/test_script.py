@@ -8,7 +8,6 @@ import pty
 import shutil
 import socket
 import subprocess
-import sys
 import threading
 import time
 from pathlib import Path
@@ -18,8 +17,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import SHELLS, Run, available_shells, item, processes_with
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -22,8 +22,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 )
 from hypothesis import example, given
 from hypothesis import strategies as st
-
-sys.path.insert(0, str(Path(__file__).parent))
 from support import SHELLS, Run, available_shells, item
 
 CANARY = "Canary9x7Q"

@@ -5,8 +5,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, replace
-from pathlib import Path
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -14,33 +13,14 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import _context
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from fact_support import VALIDATOR, fixture, printed
 from hypothesis import given
 from hypothesis import strategies as st
 from jsonschema import Draft202012Validator
 
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 SCHEMA = schema_of(facts.HostFacts)
-VALIDATOR = Draft202012Validator(SCHEMA)
 
 Outputs = dict[tuple[str, int], Any]
-
-
-@dataclass(frozen=True)
-class Output:
-    """What the collector hands over; only the fields that facts read."""
-
-    stdout: str = ""
-    stderr: str = ""
-    exit_code: int | None = 0
-    state: str = "ok"
-    truncated: bool = False
-    reason: str = ""
-    duration_ms: int = 3
-    started: str = "2026-11-22T03:14:07Z"
-
-
-def fixture(tool: str, name: str) -> str:
-    return (FIXTURES / tool / f"{name}.txt").read_text()
 
 
 def complete() -> Outputs:
@@ -49,26 +29,26 @@ def complete() -> Outputs:
     modules = fixture("proc_modules", "ubuntu_14.04") + "### modinfo\n" + fixture("modinfo", "ubuntu_14.04") + "### builtin\n"
     config = "### /etc/midolman/midolman.conf\n" + fixture("midolman_conf", "ini_2015")
     texts = {
-        "underlay.system": Output(fixture("system", "ubuntu_14.04"), exit_code=1, state="failed"),
-        "underlay.ip_link": Output(fixture("ip_link", "iproute2-3.12")),
-        "underlay.ip_addr": Output(fixture("ip_addr", "iproute2-3.12")),
-        "underlay.ip_route": Output(fixture("ip_route", "many_forms")),
-        "underlay.ip_neigh": Output(fixture("ip_neigh", "many_forms")),
-        "underlay.filesystems": Output(fixture("df", "coreutils_9.1") + "### inodes\n" + fixture("df", "coreutils_9.1_inodes")),
-        "underlay.kernel_modules": Output(modules, exit_code=1, state="failed"),
-        "underlay.clock": Output(fixture("date", "tokyo"), started="2015-07-23T01:12:13Z"),
-        "underlay.time_daemon": Output(time_daemon, exit_code=1, state="failed"),
-        "underlay.firewall": Output(fixture("iptables_save", "counters_1.4")),
-        "agent.processes": Output(fixture("ps", "procps")),
-        "agent.packages": Output(fixture("packages", "rpm")),
-        "agent.config": Output(config),
-        "agent.host_id": Output(fixture("host_id", "properties")),
-        "agent.watchdog_log": Output(fixture("watchdog_log", "restarts")),
-        "agent.log": Output(fixture("logs", "midolman_both_generations")),
+        "underlay.system": printed(fixture("system", "ubuntu_14.04"), exit_code=1, state="failed"),
+        "underlay.ip_link": printed(fixture("ip_link", "iproute2-3.12")),
+        "underlay.ip_addr": printed(fixture("ip_addr", "iproute2-3.12")),
+        "underlay.ip_route": printed(fixture("ip_route", "many_forms")),
+        "underlay.ip_neigh": printed(fixture("ip_neigh", "many_forms")),
+        "underlay.filesystems": printed(fixture("df", "coreutils_9.1") + "### inodes\n" + fixture("df", "coreutils_9.1_inodes")),
+        "underlay.kernel_modules": printed(modules, exit_code=1, state="failed"),
+        "underlay.clock": printed(fixture("date", "tokyo"), started="2015-07-23T01:12:13Z"),
+        "underlay.time_daemon": printed(time_daemon, exit_code=1, state="failed"),
+        "underlay.firewall": printed(fixture("iptables_save", "counters_1.4")),
+        "agent.processes": printed(fixture("ps", "procps")),
+        "agent.packages": printed(fixture("packages", "rpm")),
+        "agent.config": printed(config),
+        "agent.host_id": printed(fixture("host_id", "properties")),
+        "agent.watchdog_log": printed(fixture("watchdog_log", "restarts")),
+        "agent.log": printed(fixture("logs", "midolman_both_generations")),
     }
     outputs: Outputs = {(item, 1): output for item, output in texts.items()}
-    outputs["underlay.ping", 2] = Output(fixture("ping", "iputils_small"))
-    outputs["underlay.ping_full_size", 2] = Output(fixture("ping", "iputils_frag_needed"))
+    outputs["underlay.ping", 2] = printed(fixture("ping", "iputils_small"))
+    outputs["underlay.ping_full_size", 2] = printed(fixture("ping", "iputils_frag_needed"))
     return outputs
 
 
@@ -91,7 +71,7 @@ def without(item: str, outputs: Outputs | None = None) -> Outputs:
 
 def with_(item: str, number: int = 1, **changes: Any) -> Outputs:
     outputs = complete()
-    outputs[item, number] = replace(outputs.get((item, number), Output()), **changes)
+    outputs[item, number] = replace(outputs.get((item, number), printed()), **changes)
     return outputs
 
 
@@ -218,12 +198,12 @@ def test_what_came_before_a_cut_is_kept() -> None:
 
 def test_items_that_were_not_obtained_are_named() -> None:
     outputs = with_("underlay.ip_neigh", stdout="", state="abandoned", exit_code=None)
-    outputs["overlay.datapath", 1] = Output(state="timeout", exit_code=None)
+    outputs["overlay.datapath", 1] = printed(state="timeout", exit_code=None)
     assert build(outputs)["host"]["missing"] == ["overlay.datapath", "underlay.ip_neigh"]
 
 
 def test_a_host_outside_the_groups_is_not_asked() -> None:
-    built = build({("underlay.ip_route", 1): Output("")}, groups=["zookeeper"])
+    built = build({("underlay.ip_route", 1): printed("")}, groups=["zookeeper"])
     assert built["about"]["kernel"]["state"] == "not_applicable"
     assert built["routes"] == []
 
@@ -247,7 +227,7 @@ class TestTwoSamples:
         text = fixture("ip_link", "iproute2-3.12")
         assert old in text
         outputs = complete()
-        outputs["underlay.ip_link", 2] = Output(text.replace(old, new), started=started)
+        outputs["underlay.ip_link", 2] = printed(text.replace(old, new), started=started)
         return {link["name"]: link["delta"] for link in build(outputs)["links"]}
 
     def test_difference(self) -> None:
@@ -378,8 +358,8 @@ class TestAgent:
         assert self.agent("agent.config", stdout="")["config"] is None
 
     def test_an_api_host_has_configuration_only(self) -> None:
-        config = Output("### /etc/midonet/midonet.conf\n" + fixture("midolman_conf", "hocon"))
-        built = build({("agent.config", 1): config, ("agent.packages", 1): Output("midonet-cluster 5.2.2 ii \n")}, groups=["api"])
+        config = printed("### /etc/midonet/midonet.conf\n" + fixture("midolman_conf", "hocon"))
+        built = build({("agent.config", 1): config, ("agent.packages", 1): printed("midonet-cluster 5.2.2 ii \n")}, groups=["api"])
         assert built["agent"]["running"] is None
         assert built["agent"]["config"]["zookeeper_servers"] == ["10.0.0.11:2181"]
         assert built["agent"]["version"] == "5.2.2"
@@ -400,7 +380,7 @@ class TestAgent:
     ],
 )
 def test_generation(shown: str, packages: str, seen: str | None, generation: str | None) -> None:
-    outputs: Outputs = {("overlay.datapath", 1): Output(shown), ("agent.packages", 1): Output(packages)}
+    outputs: Outputs = {("overlay.datapath", 1): printed(shown), ("agent.packages", 1): printed(packages)}
     assert _context.generation(outputs, {"generation": seen}) == generation
 
 
@@ -412,7 +392,7 @@ def test_garbage_never_raises_and_always_validates(data: st.DataObject) -> None:
         key = data.draw(st.sampled_from(items))
         seed = data.draw(st.sampled_from(sorted(output.stdout for output in outputs.values())))
         at = data.draw(st.integers(0, len(seed)))
-        outputs[key] = Output(
+        outputs[key] = printed(
             stdout=data.draw(st.sampled_from([seed[:at], seed[at:], "", "\x00\ud800"])) + data.draw(st.text(max_size=20)),
             stderr=data.draw(st.text(max_size=20)),
             exit_code=data.draw(st.sampled_from([None, 0, 1, 126, 127, 255])),

@@ -2,47 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from fact_support import FIXTURES, built, printed
 
 TESTS = Path(__file__).resolve().parents[3]
 GOLDEN = TESTS / "golden" / "data"
 RECORDED = TESTS / "recorded" / "data"
-FIXTURES = TESTS / "fixtures"
 OURS = ("datapath", "nsdb", "zookeeper", "cassandra", "api", "bgp", "topology")
-SCHEMA = schema_of(facts.HostFacts)
-
-
-@dataclass
-class Output:
-    stdout: str = ""
-    exit_code: int | None = 0
-    stderr: str = ""
-    state: str = "ok"
-    truncated: bool = False
-    reason: str = ""
-    started: str = "2026-11-22T03:14:07Z"
-    duration_ms: int = 4
-
-
-def built(group: str, **evidence: Any) -> dict[str, Any]:
-    """Facts of a host of one group. Items are named with "__" for ".", with "_2" at the end for the second round."""
-    outputs = {}
-    for name, output in evidence.items():
-        item, number = (name[:-2], 2) if name.endswith("_2") else (name, 1)
-        outputs[item.replace("__", "."), number] = Output(output) if isinstance(output, str) else output
-    found = facts.build(outputs, {"name": "h", "groups": [group], "state": "complete", "reason": "", "clock": {}})
-    errors = list(jsonschema.Draft202012Validator(SCHEMA).iter_errors({name: found[name] for name in found}))
-    assert [error.message[:200] for error in errors] == []
-    for name in OURS:
-        assert found["about"][name]["crash"] is None
-    return found
 
 
 def read(path: Path) -> str:
@@ -68,7 +37,7 @@ def test_datapath_and_its_second_sample() -> None:
     later = later.replace(
         "txBytes=2039263863, rxErrors=0, txErrors=0, rxDropped=0", "txBytes=2039263863, rxErrors=0, txErrors=0, rxDropped=5"
     )
-    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=Output(later, started="2026-11-22T03:14:37Z"))["datapath"]
+    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=printed(later, started="2026-11-22T03:14:37Z"))["datapath"]
     assert (found["exists"], found["name"], found["index"], found["lost"]) == (True, "midonet", 17, 0)
     assert found["delta"] == {"seconds": 30.0, "hits": 0, "lost": 3, "misses": 300, "lost_ratio": 0.01}
     port = found["ports"][2]
@@ -79,7 +48,7 @@ def test_datapath_and_its_second_sample() -> None:
 
 def test_counters_that_went_backwards_were_reset() -> None:
     later = SHOW.replace("Hits   2077", "Hits   7").replace("rxPackets=15256690", "rxPackets=1")
-    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=Output(later, started="2026-11-22T03:14:37Z"))["datapath"]
+    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=printed(later, started="2026-11-22T03:14:37Z"))["datapath"]
     assert found["delta"] is None
     assert found["ports"][2]["delta"] is None
     assert found["ports"][1]["delta"] is not None
@@ -87,7 +56,7 @@ def test_counters_that_went_backwards_were_reset() -> None:
 
 def test_a_datapath_made_anew_has_no_difference() -> None:
     later = SHOW.replace("Index: 17", "Index: 18")
-    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=Output(later, started="2026-11-22T03:14:37Z"))["datapath"]
+    found = built("compute", overlay__datapath=SHOW, overlay__datapath_2=printed(later, started="2026-11-22T03:14:37Z"))["datapath"]
     assert found["delta"] is None
 
 
@@ -97,14 +66,14 @@ def test_both_generations_have_one_shape() -> None:
 
 
 def test_a_datapath_that_is_not_there() -> None:
-    absent = Output("", 1, "\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n", "failed")
+    absent = printed("", exit_code=1, stderr="\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n")
     assert built("compute", overlay__datapath=absent)["datapath"]["exists"] is False
     again = built("compute", overlay__datapath=absent, overlay__datapath_2=absent)
     assert again["datapath"]["exists"] is False and again["about"]["datapath"]["state"] == "known"
 
 
 def test_a_datapath_that_is_made_between_the_looks_is_there() -> None:
-    absent = Output("", 1, "\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n", "failed")
+    absent = printed("", exit_code=1, stderr="\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n")
     found = built("compute", overlay__datapath=absent, overlay__datapath_2=SHOW)["datapath"]
     assert found["exists"] is True and found["index"] == 17 and found["ports"] and found["delta"] is None
     gone = built("compute", overlay__datapath=SHOW, overlay__datapath_2=absent)
@@ -112,22 +81,22 @@ def test_a_datapath_that_is_made_between_the_looks_is_there() -> None:
 
 
 def test_an_absent_datapath_and_a_second_look_that_tells_nothing() -> None:
-    absent = Output("", 1, "\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n", "failed")
-    found = built("compute", overlay__datapath=absent, overlay__datapath_2=Output("", None, "", "timeout"))
+    absent = printed("", exit_code=1, stderr="\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n")
+    found = built("compute", overlay__datapath=absent, overlay__datapath_2=printed("", exit_code=None, stderr="", state="timeout"))
     assert found["datapath"]["exists"] is False and found["about"]["datapath"]["state"] == "partial"
 
 
 @pytest.mark.parametrize(
     "output",
     [
-        Output("", 1, "[mm-dpctl] Error: Request timeout\n", "failed"),
-        Output("", 127, "sh: mm-dpctl: not found\n", "failed"),
-        Output("", None, "", "timeout"),
-        Output("Didn't get result in time. Aborting\n", 255, "", "failed"),
-        Output("Name: mid"),
+        printed("", exit_code=1, stderr="[mm-dpctl] Error: Request timeout\n"),
+        printed("", exit_code=127, stderr="sh: mm-dpctl: not found\n"),
+        printed("", exit_code=None, stderr="", state="timeout"),
+        printed("Didn't get result in time. Aborting\n", exit_code=255, stderr=""),
+        printed("Name: mid"),
     ],
 )
-def test_a_datapath_that_could_not_be_shown_is_not_known(output: Output) -> None:
+def test_a_datapath_that_could_not_be_shown_is_not_known(output: Any) -> None:
     found = built("compute", overlay__datapath=output)
     assert found["datapath"] is None
     assert found["about"]["datapath"]["state"] == "unknown"
@@ -151,7 +120,7 @@ def test_sessions_to_another_port_that_is_configured() -> None:
 
 def test_no_session_is_known_only_when_the_tool_worked() -> None:
     assert built("compute", nsdb__sessions="")["nsdb"]["zookeeper_sessions"] == 0
-    assert built("compute", nsdb__sessions=Output("", 0, "sh: netstat: not found\n"))["nsdb"] is None
+    assert built("compute", nsdb__sessions=printed("", exit_code=0, stderr="sh: netstat: not found\n"))["nsdb"] is None
 
 
 def test_connecting() -> None:
@@ -190,14 +159,14 @@ def test_states_of_an_ensemble(state: str, host: str, serving: bool, mode: str |
 @pytest.mark.parametrize(
     ("output", "ruok", "serving"),
     [
-        (Output("", 1, "bash: connect: Connection refused\n", "failed"), None, None),
-        (Output("", 1, "connect: timed out\n", "failed"), "timeout", False),
-        (Output("", 1, "", "failed"), "silent", False),
-        (Output("", 69, "no tool for TCP here\n", "failed"), None, None),
-        (Output("", None, "", "timeout"), None, None),
+        (printed("", exit_code=1, stderr="bash: connect: Connection refused\n"), None, None),
+        (printed("", exit_code=1, stderr="connect: timed out\n"), "timeout", False),
+        (printed("", exit_code=1, stderr=""), "silent", False),
+        (printed("", exit_code=69, stderr="no tool for TCP here\n"), None, None),
+        (printed("", exit_code=None, stderr="", state="timeout"), None, None),
     ],
 )
-def test_a_server_that_says_nothing(output: Output, ruok: str | None, serving: bool | None) -> None:
+def test_a_server_that_says_nothing(output: Any, ruok: str | None, serving: bool | None) -> None:
     words = dict.fromkeys(("zookeeper__ruok", "zookeeper__srvr", "zookeeper__mntr", "zookeeper__isro"), output)
     found = built("zookeeper", **words, agent__processes="1 1 01:00 java org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg\n")[
         "zookeeper"
@@ -205,7 +174,7 @@ def test_a_server_that_says_nothing(output: Output, ruok: str | None, serving: b
     assert (found["running"], found["ruok"], found["serving"]) == (True, ruok, serving)
 
 
-REFUSED = Output("", 1, "bash: connect: Connection refused\n", "failed")
+REFUSED = printed("", exit_code=1, stderr="bash: connect: Connection refused\n")
 HEADING = "Netid State  Recv-Q Send-Q Local Address:Port Peer Address:PortProcess\n"
 
 
@@ -236,7 +205,7 @@ def test_a_refusal_counts_where_the_server_listens(
 
 
 def test_one_silent_word_does_not_make_a_server_fail() -> None:
-    found = zookeeper("healthy", "zk3", zookeeper__ruok=Output("", 0))
+    found = zookeeper("healthy", "zk3", zookeeper__ruok=printed("", exit_code=0))
     assert (found["ruok"], found["serving"]) == ("silent", True)
 
 
@@ -252,7 +221,7 @@ def test_configuration_of_a_server() -> None:
     text = read(FIXTURES / "zookeeper" / "zoo_cfg.txt") + "\n### myid\n2\n"
     config = built("zookeeper", zookeeper__config=text)["zookeeper"]["config"]
     assert (config["my_id"], config["client_port"], config["data_dir"], len(config["servers"])) == (2, 2181, "/var/lib/zookeeper", 3)
-    without = built("zookeeper", zookeeper__config=Output(text.replace("2\n", ""), 1, "cat: myid: No such file\n", "failed"))
+    without = built("zookeeper", zookeeper__config=printed(text.replace("2\n", ""), "cat: myid: No such file\n", 1))
     assert without["zookeeper"]["config"]["my_id"] is None
     assert "myid" in without["about"]["zookeeper"]["reason"]
 
@@ -289,13 +258,13 @@ def test_a_cassandra_server() -> None:
 @pytest.mark.parametrize(
     ("output", "answers"),
     [
-        (Output("", 1, "connect: Connection refused\n", "failed"), False),
-        (Output("", 0), False),
-        (Output("HTTP/1.1 400 Bad Request\r\n\r\n"), None),
-        (Output("", 69, "no tool for TCP here\n", "failed"), None),
+        (printed("", exit_code=1, stderr="connect: Connection refused\n"), False),
+        (printed("", exit_code=0), False),
+        (printed("HTTP/1.1 400 Bad Request\r\n\r\n"), None),
+        (printed("", exit_code=69, stderr="no tool for TCP here\n"), None),
     ],
 )
-def test_native_port(output: Output, answers: bool | None) -> None:
+def test_native_port(output: Any, answers: bool | None) -> None:
     found = built("cassandra", cassandra__native_handshake=output, agent__processes="1 1 01:00 x\n")["cassandra"]
     assert (found["native_answers"], found["running"]) == (answers, False)
 
@@ -310,7 +279,7 @@ def test_native_port(output: Output, answers: bool | None) -> None:
         (read(FIXTURES / "http_response" / "tomcat_401.txt"), True, 401, True),
         (read(FIXTURES / "http_response" / "tomcat_500_html.txt"), True, 500, False),
         (read(FIXTURES / "http_response" / "cut_in_headers.txt"), True, 200, None),
-        (Output("", 1, "nc: connect: Connection refused\n", "failed"), None, None, None),
+        (printed("", exit_code=1, stderr="nc: connect: Connection refused\n"), None, None, None),
         (read(FIXTURES / "http_response" / "no_http.txt"), None, None, None),
     ],
 )
@@ -362,7 +331,10 @@ def test_a_peer_without_an_entry_in_the_neighbour_table() -> None:
     data = bgp("no_route_to_peer", bgp__neighbours="### mbgp1_ns\n")["bgp"]
     assert (data["routers"][0]["peers"][0]["state"], data["routers"][0]["peers"][0]["neighbour_state"]) == ("active", "absent")
     assert (
-        bgp("no_route_to_peer", bgp__neighbours=Output("", None, "", "timeout"))["bgp"]["routers"][0]["peers"][0]["neighbour_state"] is None
+        bgp("no_route_to_peer", bgp__neighbours=printed("", exit_code=None, stderr="", state="timeout"))["bgp"]["routers"][0]["peers"][0][
+            "neighbour_state"
+        ]
+        is None
     )
 
 
@@ -370,7 +342,7 @@ def test_a_dead_daemon_leaves_its_sessions_unknown() -> None:
     found = bgp(
         "local_bgpd_dead",
         bgp__namespaces="### mbgp1_ns\n",
-        bgp__summary=Output("### mbgp1_ns\n", 1, "bgpd is not running\n", "failed"),
+        bgp__summary=printed("### mbgp1_ns\n", exit_code=1, stderr="bgpd is not running\n"),
     )
     (router,) = found["bgp"]["routers"]
     assert (router["daemon_pids"], router["peers"], router["configured"]) == ([], None, None)
@@ -378,7 +350,7 @@ def test_a_dead_daemon_leaves_its_sessions_unknown() -> None:
 
 
 def test_without_privileges_a_namespace_seems_empty_and_is_not() -> None:
-    found = bgp("established_own_network_not_in_rib", bgp__namespaces=Output("### mbgp1_ns\n", 0, "only root is told\n"))
+    found = bgp("established_own_network_not_in_rib", bgp__namespaces=printed("### mbgp1_ns\n", exit_code=0, stderr="only root is told\n"))
     assert found["bgp"]["routers"][0]["daemon_pids"] is None
     assert (found["about"]["bgp"]["state"], "only root is told" in found["about"]["bgp"]["reason"]) == ("partial", True)
 
@@ -436,7 +408,7 @@ def test_topology() -> None:
 
 
 def test_an_api_that_is_down_tells_nothing() -> None:
-    down = Output("Connection to MidoNet API server refused. Bye.\n", 1, "", "failed")
+    down = printed("Connection to MidoNet API server refused. Bye.\n", exit_code=1, stderr="")
     found = built("api", overlay__hosts=down, overlay__tunnel_zones=down, overlay__bindings=down, topology__routers=down)
     assert found["topology"] is None
     assert "refused" in found["about"]["topology"]["reason"]
@@ -445,5 +417,7 @@ def test_an_api_that_is_down_tells_nothing() -> None:
 def test_empty_listings_are_answers_and_failed_ones_are_not() -> None:
     assert built("api", overlay__tunnel_zones="\n### members\n")["topology"]["members"] == []
     zones = read(GOLDEN / "cli" / "list-tunnel-zone.txt") + "### members\n"
-    failed = built("api", overlay__tunnel_zones=Output(zones, 1, "The API server failed to respond normally.\n", "failed"))["topology"]
+    failed = built("api", overlay__tunnel_zones=printed(zones, exit_code=1, stderr="The API server failed to respond normally.\n"))[
+        "topology"
+    ]
     assert (len(failed["zones"]), failed["members"]) == (2, None)

@@ -8,42 +8,10 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-import jsonschema
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from fact_support import FIXTURES, built, fixture, printed
 
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 CLOCK = "1795353042 2026-11-22 22:10:42 +0900\n"
-
-
-def fixture(name: str) -> str:
-    return (FIXTURES / name).read_text(encoding="utf-8")
-
-
-def output(text: str, stderr: str = "", code: int = 0) -> Any:
-    return SimpleNamespace(
-        state="ok" if code == 0 else "failed",
-        exit_code=code,
-        stdout=text,
-        stderr=stderr,
-        truncated=False,
-        reason="",
-        started="2026-11-22T13:10:42Z",
-        duration_ms=1,
-    )
-
-
-def built(group: str, **texts: Any) -> dict[str, Any]:
-    """Facts of a host; items are named with "__" for ".", with "_2" at the end for the second round."""
-    outputs = {}
-    for name, said in texts.items():
-        item, number = (name[:-2], 2) if name.endswith("_2") else (name, 1)
-        outputs[item.replace("__", "."), number] = output(said) if isinstance(said, str) else said
-    found = facts.build(outputs, {"name": "one", "groups": [group], "state": "complete", "reason": "", "clock": {}})
-    jsonschema.validate(found, schema_of(facts.HostFacts))
-    assert [name for name, about in found["about"].items() if about["crash"]] == []
-    return found
 
 
 # --- files
@@ -81,12 +49,12 @@ def test_an_api_server_of_either_generation_has_its_file(path: str) -> None:
 
 def test_files_that_could_not_be_listed_are_not_missing() -> None:
     assert built("compute", agent__files="")["files"] is None
-    assert built("compute", agent__files=output("", "stat: not found\n", 127))["files"] is None
+    assert built("compute", agent__files=printed("", "stat: not found\n", 127))["files"] is None
 
 
 def test_a_file_behind_a_closed_door_is_not_missing() -> None:
     found = built(
-        "compute", agent__files=output(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n")
+        "compute", agent__files=printed(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n")
     )
     assert [one["exists"] for one in found["files"]["needed"]] == [True, None, None]
     assert (found["about"]["files"]["state"], found["about"]["files"]["reason"]) == ("partial", "agent.files: /root: Permission denied")
@@ -96,8 +64,8 @@ def test_a_file_behind_a_closed_door_is_not_missing() -> None:
 
 CONFIG = (
     "### /etc/midolman/midolman.conf\n[zookeeper]\nzookeeper_hosts = 10.0.0.1:2181\n[datapath]\nmax_flow_count = 20000\n\n"
-    "### /etc/midolman/midolman-env.sh\n" + fixture("shell_variables/agent_environment.txt") + "\n"
-    "### /etc/midolman/logback.xml\n" + fixture("logback_xml/agent.txt")
+    "### /etc/midolman/midolman-env.sh\n" + fixture("shell_variables", "agent_environment") + "\n"
+    "### /etc/midolman/logback.xml\n" + fixture("logback_xml", "agent")
 )
 
 
@@ -138,8 +106,8 @@ def test_settings_in_force() -> None:
 @pytest.mark.parametrize(
     ("said", "reason"),
     [
-        (output("", "", 127), ""),
-        (output("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1), "Could not connect"),
+        (printed("", "", 127), ""),
+        (printed("### local\n", "[mn-conf] Could not connect to zookeeper at '10.0.0.1:2181'\n", 1), "Could not connect"),
     ],
 )
 def test_settings_that_were_not_told(said: Any, reason: str) -> None:
@@ -150,7 +118,7 @@ def test_settings_that_were_not_told(said: Any, reason: str) -> None:
 
 # --- logs
 
-LOG = CLOCK + "### /var/log/midolman/midolman.log\n" + fixture("logs/midolman_both_generations.txt").split("\n", 1)[1]
+LOG = CLOCK + "### /var/log/midolman/midolman.log\n" + fixture("logs", "midolman_both_generations").split("\n", 1)[1]
 EVENTS = (
     "### /var/log/midolman/midolman.event.log\n"
     "2026.11.22 20:00:00.000 c1 ERROR org.midonet.event.agent.Nsdb - CONN_EXPIRE Connection to the NSDB cluster was expired. \n"
@@ -173,15 +141,15 @@ def test_the_agents_logs() -> None:
 def test_without_an_event_log_nothing_is_known_of_events() -> None:
     found = built("compute", agent__log=LOG)
     assert (found["nsdb"], found["agent"]["starts_last_hour"]) == (None, None)
-    sessions = output('ESTAB 0 0 10.0.0.1:45212 10.0.0.11:2181 users:(("java",pid=1234,fd=45))\n')
+    sessions = printed('ESTAB 0 0 10.0.0.1:45212 10.0.0.11:2181 users:(("java",pid=1234,fd=45))\n')
     assert built("compute", agent__log=LOG, nsdb__sessions=sessions)["nsdb"]["event_log"] is False
-    closed = output(CLOCK, "/var/log/midolman/midolman.event.log: Permission denied\n")
+    closed = printed(CLOCK, "/var/log/midolman/midolman.event.log: Permission denied\n")
     assert built("compute", agent__log=closed, nsdb__sessions=sessions)["nsdb"]["event_log"] is None
 
 
 def test_a_log_that_is_not_there_or_not_readable_is_no_quiet_log() -> None:
     for complaint in ("no log: /var/log/midolman/midolman.log\n", "/var/log/midolman/midolman.log: Permission denied\n"):
-        found = built("compute", agent__log=output(CLOCK, complaint), agent__host_id=fixture("host_id/properties.txt"))
+        found = built("compute", agent__log=printed(CLOCK, complaint), agent__host_id=fixture("host_id", "properties"))
         assert found["agent"]["log"] is None
         assert complaint.strip()[:40] in found["about"]["agent"]["reason"]
     assert built("compute", agent__log=CLOCK + "### /var/log/midolman/midolman.log\n")["agent"]["log"]["errors"] == 0
@@ -263,7 +231,7 @@ def test_files_of_the_routing_daemons() -> None:
 
 
 def test_queues_of_the_agent() -> None:
-    found = built("compute", agent__metrics=fixture("metrics_log/agent_5.4.txt"))["agent"]["pipeline"]
+    found = built("compute", agent__metrics=fixture("metrics_log", "agent_5.4"))["agent"]["pipeline"]
     assert found == {"age_s": 41.875, "packets_on_hold": 3.0, "queue_overflows_per_s": None, "htb_drops_per_s": 0.2}
     assert built("compute", agent__metrics=CLOCK, agent__log=LOG)["agent"]["pipeline"] is None
 
@@ -277,18 +245,18 @@ def test_tracers_and_meters() -> None:
 
 def test_a_tool_that_failed_does_not_hide_what_the_other_said() -> None:
     """mm-meter came with 2015.01: before, there are tracers without it."""
-    missing = output("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
+    missing = printed("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
     found = built("compute", agent__tracers="", agent__meters=missing, agent__log=LOG)
     assert (found["agent"]["tracers"], found["agent"]["meters"]) == ([], None)
     assert "agent.meters: command not found: mm-meter" in found["about"]["agent"]["reason"]
-    failed = output("", "[mm-trace] Failed: no agent\n", 1)
+    failed = printed("", "[mm-trace] Failed: no agent\n", 1)
     assert built("compute", agent__tracers=failed, agent__log=LOG)["agent"]["tracers"] is None
-    assert built("compute", agent__tracers=output("", "[mm-trace] Failed: no agent\n"), agent__log=LOG)["agent"]["tracers"] is None
+    assert built("compute", agent__tracers=printed("", "[mm-trace] Failed: no agent\n"), agent__log=LOG)["agent"]["tracers"] is None
 
 
 def test_cassandra_with_its_start_script_and_compactions() -> None:
     text = 'cluster_name: midonet\n\n### environment\nMAX_HEAP_SIZE="4G"\n'
-    compactions = fixture("nodetool_compactionstats/2.0.txt")
+    compactions = fixture("nodetool_compactionstats", "2.0")
     found = built("cassandra", cassandra__config=text, cassandra__compactions=compactions)["cassandra"]
     assert (found["config"]["cluster_name"], found["config"]["max_heap_bytes"]) == ("midonet", 4 * 1024**3)
     assert found["compactions"]["pending"] == 2
@@ -303,9 +271,9 @@ def test_requests_that_wait_are_counted_twice() -> None:
 def test_files_of_the_api_server() -> None:
     said = (
         "### /usr/share/midonet-api/WEB-INF/web.xml\n"
-        + fixture("web_xml/api_2015.txt")
+        + fixture("web_xml", "api_2015")
         + "\n### /etc/midonet-cluster/logback.xml\n"
-        + fixture("logback_xml/level_element.txt")
+        + fixture("logback_xml", "level_element")
         + "\n### /root/.midonetrc\n[cli]\napi_url = http://api1:8080/midonet-api\n"
     )
     config = built("api", api__config=said)["api"]["config"]
@@ -321,7 +289,7 @@ ROUTER = "5a7d6f1e-33c2-4d0e-90a2-17d1e0000001"
 
 
 def answered(path: str, name: str) -> str:
-    return f"### {path}\n{OK_HEAD}{fixture(name)}\n"
+    return f"### {path}\n{OK_HEAD}{(FIXTURES / name).read_text()}\n"
 
 
 REST = LOGIN + "".join(
@@ -355,7 +323,7 @@ def test_the_topology_by_rest() -> None:
 
 def test_a_whole_listing_of_midonet_cli_counts_and_one_that_broke_off_does_not() -> None:
     listed = f"router {ROUTER} name by cli state up asn 1\n### ports\n"
-    for said, name in ((listed, "by cli"), (output(listed, code=1), "MidoNet Provider Router")):
+    for said, name in ((listed, "by cli"), (printed(listed, exit_code=1), "MidoNet Provider Router")):
         assert [one["name"] for one in built("api", topology__rest=REST, topology__routers=said)["topology"]["routers"]] == [name]
 
 
@@ -381,11 +349,11 @@ def test_details_by_rest() -> None:
 @pytest.mark.parametrize(
     ("said", "reason"),
     [
-        (output("### login\nHTTP/1.1 401 Unauthorized\n", "", 1), "login failed (401)"),
-        (output("", "rest_login: /root/.midonetrc cannot be read, which tells where the API is\n", 1), "cannot be read"),
-        (output("### login\n\n", "curl: (7) Failed to connect to 10.0.0.5 port 8181: Connection refused\n", 1), "refused"),
-        (output(LOGIN + '### /ports\nHTTP/1.1 500 Server Error\n\n{"message":"no quorum","code":500}\n'), "500: no quorum"),
-        (output(LOGIN + "### /ports\n\n"), "no answer"),
+        (printed("### login\nHTTP/1.1 401 Unauthorized\n", "", 1), "login failed (401)"),
+        (printed("", "rest_login: /root/.midonetrc cannot be read, which tells where the API is\n", 1), "cannot be read"),
+        (printed("### login\n\n", "curl: (7) Failed to connect to 10.0.0.5 port 8181: Connection refused\n", 1), "refused"),
+        (printed(LOGIN + '### /ports\nHTTP/1.1 500 Server Error\n\n{"message":"no quorum","code":500}\n'), "500: no quorum"),
+        (printed(LOGIN + "### /ports\n\n"), "no answer"),
     ],
 )
 def test_an_api_that_does_not_answer_is_no_empty_topology(said: Any, reason: str) -> None:
@@ -405,13 +373,13 @@ def test_a_list_that_was_cut_is_known_in_part() -> None:
 
 
 NEUTRON = (
-    "### networks\n[]\n### routers\n### ports\n" + fixture("neutron_list/openstack_ports.txt")
-    + "### security_groups\n[]\n### agents\n" + fixture("neutron_list/openstack_agents.txt")
+    "### networks\n[]\n### routers\n### ports\n" + fixture("neutron_list", "openstack_ports")
+    + "### security_groups\n[]\n### agents\n" + fixture("neutron_list", "openstack_agents")
 )  # fmt: skip
 
 
 def test_what_neutron_lists() -> None:
-    said = output(NEUTRON, "Unable to establish connection to http://api1:9696/v2.0/routers\n", 1)
+    said = printed(NEUTRON, "Unable to establish connection to http://api1:9696/v2.0/routers\n", 1)
     found = built("api", topology__neutron=said)
     neutron = found["topology"]["neutron"]
     assert (neutron["networks"], neutron["routers"], neutron["security_groups"]) == ([], None, [])
@@ -428,7 +396,7 @@ def test_what_neutron_lists() -> None:
 
 
 def test_a_host_without_a_client_of_neutron() -> None:
-    found = built("api", topology__neutron=output("", "", 127), topology__rest=REST)
+    found = built("api", topology__neutron=printed("", "", 127), topology__rest=REST)
     assert found["topology"]["neutron"] is None
     assert "neutron" not in found["about"]["topology"]["reason"]
 
@@ -450,17 +418,17 @@ def test_rules_beside_the_routes() -> None:
     ]
     old = built("compute", underlay__ip_route=table)
     assert (len(old["routes"]), old["routing_rules"]) == (2, None)
-    assert built("compute", underlay__ip_route=output("", "ip: not found\n", 127))["routes"] is None
-    assert built("compute", underlay__ip_route=output("### rules\n", "", 0))["routes"] == []
+    assert built("compute", underlay__ip_route=printed("", "ip: not found\n", 127))["routes"] is None
+    assert built("compute", underlay__ip_route=printed("### rules\n", "", 0))["routes"] == []
 
 
 def test_routes_by_netstat() -> None:
-    found = built("compute", underlay__ip_route=fixture("netstat_routes/net-tools-1.60.txt") + "### rules\n")
+    found = built("compute", underlay__ip_route=fixture("netstat_routes", "net-tools-1.60") + "### rules\n")
     assert found["routes"] and found["routing_rules"] is None
 
 
 def test_a_packet_filter_by_iptables_list() -> None:
-    text = fixture("iptables_list/" + sorted(path.name for path in (FIXTURES / "iptables_list").glob("*.txt"))[0])
+    text = fixture("iptables_list", sorted(path.stem for path in (FIXTURES / "iptables_list").glob("*.txt"))[0])
     found = built("compute", underlay__firewall=text + "### nft\n# nf_tables is not loaded\n")["firewall"]
     assert found["chains"] and found["loaded"] is True
 
@@ -473,7 +441,7 @@ ARPING = (
 
 
 def test_who_answers_arp_where_nobody_answers_ping() -> None:
-    nobody = built("compute", underlay__ping_2=output(LOST + ARPING.format(replies="", count=0, code=1), "", 1))["probes"]
+    nobody = built("compute", underlay__ping_2=printed(LOST + ARPING.format(replies="", count=0, code=1), "", 1))["probes"]
     assert [(one["peer"], one["received"]) for one in nobody["ping"]] == [("10.0.0.9", 0)]
     assert nobody["arping"] == [{"peer": "10.0.0.9", "link": "eth0", "sent": 2, "received": 0, "macs": []}]
     replies = "".join(f"Unicast reply from 10.0.0.9 [02:21:00:00:00:0{one}]  0.620ms\n" for one in "AB")
@@ -485,7 +453,7 @@ def test_who_answers_arp_where_nobody_answers_ping() -> None:
 def test_the_way_where_large_packets_get_lost() -> None:
     ping = "### 10.0.0.9\nPING 10.0.0.9 (10.0.0.9) 1472(1500) bytes of data.\n\n"
     ping += "2 packets transmitted, 0 received, 100% packet loss, time 1001ms\nrc=1\n"
-    way = fixture("tracepath/" + sorted(path.name for path in (FIXTURES / "tracepath").glob("*.txt"))[0])
+    way = fixture("tracepath", sorted(path.stem for path in (FIXTURES / "tracepath").glob("*.txt"))[0])
     found = built("compute", underlay__ping_full_size_2=f"{ping}### 10.0.0.9 tracepath\n{way}rc=0\n")["probes"]
     assert [one["peer"] for one in found["ping_full_size"]] == ["10.0.0.9"]
     assert (found["paths"][0]["peer"], len(found["paths"][0]["hops"]) > 0) == ("10.0.0.9", True)
@@ -527,8 +495,8 @@ def test_processes_are_told_by_file_or_class() -> None:
         (18, "tomcat"),
     ]
     assert found[0]["age_s"] == 7865
-    assert built("compute", agent__processes=output("", "", 1))["processes"] == []
-    assert built("compute", agent__processes=output("", "ps: unknown option\n", 1))["processes"] is None
+    assert built("compute", agent__processes=printed("", "", 1))["processes"] == []
+    assert built("compute", agent__processes=printed("", "ps: unknown option\n", 1))["processes"] is None
 
 
 def test_a_log_without_its_end_tells_nothing_of_the_last_hour() -> None:
@@ -541,8 +509,8 @@ def test_a_log_without_its_end_tells_nothing_of_the_last_hour() -> None:
     assert (whole["session_lost"], whole["restarts_last_hour"]) == (False, 1)
     ended = {"state": "timeout", "exit_code": None, "reason": "5 s"}
     for log, dog in (
-        (output(head + events + "2026.11.22 22:01:09.0"), output(watchdog + "[wdog] 2026-11-22 22:0")),
-        (SimpleNamespace(**{**vars(output(head + events)), **ended}), SimpleNamespace(**{**vars(output(watchdog)), **ended})),
+        (printed(head + events + "2026.11.22 22:01:09.0"), printed(watchdog + "[wdog] 2026-11-22 22:0")),
+        (SimpleNamespace(**{**vars(printed(head + events)), **ended}), SimpleNamespace(**{**vars(printed(watchdog)), **ended})),
     ):
         found = built("compute", agent__log=log, agent__watchdog_log=dog)
         agent = found["agent"]
@@ -551,7 +519,7 @@ def test_a_log_without_its_end_tells_nothing_of_the_last_hour() -> None:
         assert (agent["log"]["errors"], agent["last_exit_code"]) == (1, 1)
         assert "agent.log" in found["about"]["agent"]["reason"] and "agent.watchdog_log" in found["about"]["agent"]["reason"]
     lost = head + "2026.11.22 22:01:09.000 ERROR [zk] ZkConnection - have been disconnected for 30000 milliseconds, so exiting\n"
-    assert built("compute", agent__log=output(lost + "2026"))["agent"]["session_lost"] is True
+    assert built("compute", agent__log=printed(lost + "2026"))["agent"]["session_lost"] is True
 
 
 def test_sessions_of_a_log_without_its_end_are_unknown() -> None:

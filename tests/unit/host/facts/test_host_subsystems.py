@@ -4,50 +4,8 @@
 
 from __future__ import annotations
 
-import json
-from dataclasses import dataclass
-from pathlib import Path
-from typing import Any
-
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from jsonschema import Draft202012Validator
-
-FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
-VALIDATOR = Draft202012Validator(schema_of(facts.HostFacts))
-
-
-@dataclass(frozen=True)
-class Output:
-    """What the collector hands over; only the fields that facts read."""
-
-    stdout: str = ""
-    stderr: str = ""
-    exit_code: int | None = 0
-    state: str = "ok"
-    truncated: bool = False
-    reason: str = ""
-    duration_ms: int = 3
-    started: str = "2026-11-22T03:14:07Z"
-
-
-def fixture(tool: str, name: str) -> str:
-    return (FIXTURES / tool / f"{name}.txt").read_text()
-
-
-def build(**outputs: Output | str) -> dict[str, Any]:
-    """The facts of a host that answered these items: underlay_security is underlay.security, with _2 at its end that of round 2."""
-    given = {}
-    for name, output in outputs.items():
-        item, number = (name[:-2], 2) if name.endswith("_2") else (name, 1)
-        layer, _underscore, rest = item.partition("_")
-        given[f"{layer}.{rest}", number] = Output(output) if isinstance(output, str) else output
-    built = facts.build(given, {"name": "h", "groups": ["compute"], "state": "complete", "reason": "", "clock": {}})
-    assert [f"{list(error.path)}: {error.message}" for error in VALIDATOR.iter_errors(built)] == []
-    assert all(about["crash"] is None for about in built["about"].values())
-    json.dumps(built)
-    return built
+from fact_support import built, fixture, printed
 
 
 def under(path: str, text: str) -> str:
@@ -65,7 +23,7 @@ RESOURCES = (
 
 
 def test_memory_and_who_is_swapped_out() -> None:
-    memory = build(underlay_resources=RESOURCES, agent_processes=fixture("ps", "procps"))["memory"]
+    memory = built("compute", underlay__resources=RESOURCES, agent__processes=fixture("ps", "procps"))["memory"]
     assert memory["total_bytes"] == 25276502016
     assert memory["available_ratio"] == pytest.approx(0.911860)
     assert [(entry["pid"], entry["bytes"]) for entry in memory["swapped"]] == [(1440, 2048 * 1024), (77, 8192)]
@@ -74,7 +32,7 @@ def test_memory_and_who_is_swapped_out() -> None:
 
 
 def test_nobody_is_swapped_out() -> None:
-    assert build(underlay_resources=under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
+    assert built("compute", underlay__resources=under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
 
 
 HIDDEN = "processes of other users are hidden (hidepid)\n"
@@ -82,10 +40,12 @@ HIDDEN = "processes of other users are hidden (hidepid)\n"
 
 def test_processes_that_the_kernel_hides_may_be_there() -> None:
     """Of /proc mounted with hidepid an ordinary user sees the own processes only: that is no answer to what runs."""
-    own = build(agent_processes=Output(" 812 1 02:00 /bin/sh /usr/bin/wdog -- java org.midonet.midolman.Midolman\n", stderr=HIDDEN))
-    none = build(agent_processes=Output("", stderr=HIDDEN, exit_code=1))
+    own = built(
+        "compute", agent__processes=printed(" 812 1 02:00 /bin/sh /usr/bin/wdog -- java org.midonet.midolman.Midolman\n", stderr=HIDDEN)
+    )
+    none = built("compute", agent__processes=printed("", stderr=HIDDEN, exit_code=1))
     assert none["agent"] is None
-    assert all("hidepid" in built["about"]["agent"]["reason"] for built in (own, none))
+    assert all("hidepid" in found["about"]["agent"]["reason"] for found in (own, none))
     assert {key: own["agent"][key] for key in ("running", "count", "watchdog")} == {"running": None, "count": None, "watchdog": True}
     assert [one["program"] for one in own["processes"]] == ["watchdog"]
     assert own["about"]["processes"]["cut"] == ["agent.processes"]
@@ -94,19 +54,23 @@ def test_processes_that_the_kernel_hides_may_be_there() -> None:
 
 def test_swapped_memory_of_hidden_processes_is_unknown() -> None:
     none = under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n"
-    built = build(underlay_resources=Output(none, stderr=HIDDEN))
-    assert built["memory"]["swapped"] is None
-    assert "hidepid" in built["about"]["memory"]["reason"]
+    found = built("compute", underlay__resources=printed(none, stderr=HIDDEN))
+    assert found["memory"]["swapped"] is None
+    assert "hidepid" in found["about"]["memory"]["reason"]
 
 
 def test_tracked_connections() -> None:
-    assert build(underlay_resources=RESOURCES)["conntrack"] == {"count": 65000, "limit": 65536, "used_ratio": pytest.approx(0.991821)}
-    about = build(underlay_resources=under("/proc/meminfo", "MemTotal: 8 kB"))["about"]["conntrack"]
+    assert built("compute", underlay__resources=RESOURCES)["conntrack"] == {
+        "count": 65000,
+        "limit": 65536,
+        "used_ratio": pytest.approx(0.991821),
+    }
+    about = built("compute", underlay__resources=under("/proc/meminfo", "MemTotal: 8 kB"))["about"]["conntrack"]
     assert about["state"] == "not_applicable"
 
 
 def test_bonds_have_their_names() -> None:
-    (bond,) = build(underlay_resources=RESOURCES)["bonds"]
+    (bond,) = built("compute", underlay__resources=RESOURCES)["bonds"]
     assert (bond["name"], bond["aggregator"], [member["aggregator"] for member in bond["members"]]) == ("bond0", 1, [1, 2])
 
 
@@ -117,11 +81,11 @@ def activity(iowait: int, drops: int, changes: int) -> str:
 
 
 def test_two_samples_of_activity() -> None:
-    later = Output(activity(300, 12, 7), started="2026-11-22T03:14:17Z")
-    built = build(underlay_resources=RESOURCES, underlay_activity=activity(200, 9, 2), underlay_activity_2=later)
-    assert built["processors"]["count"] == 1
-    assert (built["processors"]["delta"]["seconds"], built["processors"]["delta"]["iowait_ratio"]) == (10.0, 1.0)
-    stack = built["stack"]
+    later = printed(activity(300, 12, 7), started="2026-11-22T03:14:17Z")
+    found = built("compute", underlay__resources=RESOURCES, underlay__activity=activity(200, 9, 2), underlay__activity_2=later)
+    assert found["processors"]["count"] == 1
+    assert (found["processors"]["delta"]["seconds"], found["processors"]["delta"]["iowait_ratio"]) == (10.0, 1.0)
+    stack = found["stack"]
     assert stack["ip_forward"] is True
     assert stack["reverse_path_filter"] == [
         {"link": "eth0.100", "own": 1, "effective": 1},
@@ -132,13 +96,15 @@ def test_two_samples_of_activity() -> None:
 
 
 def test_one_sample_has_no_delta() -> None:
-    built = build(underlay_activity=activity(200, 9, 2))
-    assert (built["processors"]["delta"], built["stack"]["delta"], built["stack"]["carrier_changes"][0]["delta"]) == (None, None, None)
-    assert built["about"]["stack"]["state"] == "partial"  # the settings were not collected
+    found = built("compute", underlay__activity=activity(200, 9, 2))
+    assert (found["processors"]["delta"], found["stack"]["delta"], found["stack"]["carrier_changes"][0]["delta"]) == (None, None, None)
+    assert found["about"]["stack"]["state"] == "partial"  # the settings were not collected
 
 
 def test_sockets_of_the_host_and_of_a_namespace() -> None:
-    sockets = build(underlay_sockets=fixture("listening", "ss-6.1") + "### bgp-0a1b2c3\n" + fixture("listening", "ss-3.12"))["sockets"]
+    sockets = built("compute", underlay__sockets=fixture("listening", "ss-6.1") + "### bgp-0a1b2c3\n" + fixture("listening", "ss-3.12"))[
+        "sockets"
+    ]
     assert [(socket["namespace"], socket["port"]) for socket in sockets if socket["port"] in (2181, 179)] == [
         (None, 2181),
         ("bgp-0a1b2c3", 2181),
@@ -147,29 +113,29 @@ def test_sockets_of_the_host_and_of_a_namespace() -> None:
 
 
 def test_sockets_that_only_root_is_told_of() -> None:
-    built = build(underlay_sockets=Output(fixture("listening", "ss-6.1") + "### bgp-0a1b2c3\n", "Operation not permitted\n"))
-    assert built["sockets"]
-    assert built["about"]["sockets"]["state"] == "partial"
-    assert built["about"]["sockets"]["reason"] == "underlay.sockets: Operation not permitted; underlay.sockets: no output for bgp-0a1b2c3"
+    found = built("compute", underlay__sockets=printed(fixture("listening", "ss-6.1") + "### bgp-0a1b2c3\n", "Operation not permitted\n"))
+    assert found["sockets"]
+    assert found["about"]["sockets"]["state"] == "partial"
+    assert found["about"]["sockets"]["reason"] == "underlay.sockets: Operation not permitted; underlay.sockets: no output for bgp-0a1b2c3"
 
 
 def test_a_packet_filter_that_only_root_is_shown() -> None:
-    built = build(underlay_firewall=Output("### nft\n", "only root can list the loaded iptables tables\n"))
-    assert built["firewall"] is None
-    assert built["about"]["firewall"]["reason"].endswith(": only root can list the loaded iptables tables")
+    found = built("compute", underlay__firewall=printed("### nft\n", "only root can list the loaded iptables tables\n"))
+    assert found["firewall"] is None
+    assert found["about"]["firewall"]["reason"].endswith(": only root can list the loaded iptables tables")
 
 
 def test_no_tool_tells_sockets() -> None:
-    built = build(underlay_sockets=Output(stderr="sh: netstat: not found\n", exit_code=127))
-    assert built["sockets"] is None
-    assert built["about"]["sockets"]["state"] == "unknown"
+    found = built("compute", underlay__sockets=printed(stderr="sh: netstat: not found\n", exit_code=127))
+    assert found["sockets"] is None
+    assert found["about"]["sockets"]["state"] == "unknown"
 
 
 def test_link_settings() -> None:
-    first, second = build(underlay_link_settings=fixture("ethtool", "3.13_ixgbe"))["link_settings"]
+    first, second = built("compute", underlay__link_settings=fixture("ethtool", "3.13_ixgbe"))["link_settings"]
     assert (first["driver"], first["duplex"], first["large_receive_offload"]) == ("ixgbe", "Half", True)
     assert (second["name"], second["speed_mbps"], second["large_receive_offload"]) == ("p1p2", None, False)
-    assert build(underlay_link_settings="")["link_settings"] == []
+    assert built("compute", underlay__link_settings="")["link_settings"] == []
 
 
 NOW = "1437614500 2015-07-23 10:21:40 +0900\n"
@@ -177,7 +143,7 @@ NOW = "1437614500 2015-07-23 10:21:40 +0900\n"
 
 def test_access_control() -> None:
     text = NOW + "### selinux\n1\n### apparmor\n" + fixture("apparmor", "sysfs") + "### audit\n" + fixture("access_denials", "both_systems")
-    security = build(underlay_security=text, underlay_kernel_log=NOW)["security"]
+    security = built("compute", underlay__security=text, underlay__kernel_log=NOW)["security"]
     assert security["selinux"] == {"mode": "enforcing"}
     assert security["apparmor"]["complaining"] == ["/usr/lib/NetworkManager/nm-dhcp-client.action"]
     java = next(denial for denial in security["denials"] if denial["command"] == "java")
@@ -187,26 +153,26 @@ def test_access_control() -> None:
 def test_denials_in_the_kernels_own_log() -> None:
     text = NOW + "### selinux\nDisabled\n### apparmor\nY\n### audit\n"
     line = next(line for line in fixture("access_denials", "both_systems").splitlines() if 'apparmor="DENIED"' in line)
-    security = build(underlay_security=text, underlay_kernel_log=f"{NOW}{line}\n{line}\n")["security"]
+    security = built("compute", underlay__security=text, underlay__kernel_log=f"{NOW}{line}\n{line}\n")["security"]
     assert [(denial["command"], denial["count"]) for denial in security["denials"]] == [("qemu-system-x86", 2)]
 
 
 def test_the_kernels_log() -> None:
     text = fixture("kernel_log", "faults")
-    events = {event["signature"]: event for event in build(underlay_kernel_log=text)["kernel_log"]["events"]}
+    events = {event["signature"]: event for event in built("compute", underlay__kernel_log=text)["kernel_log"]["events"]}
     assert (events["oom_kill"]["subject"], events["oom_kill"]["age_s"]) == ("java", pytest.approx(1335.37))
     assert events["conntrack_full"]["count"] == 1
 
 
 def test_a_log_that_may_not_be_read_is_not_an_empty_one() -> None:
-    silent = Output(NOW, stderr="dmesg: read kernel buffer failed: Operation not permitted\n")
-    assert build(underlay_kernel_log=silent)["kernel_log"] is None
-    assert build(underlay_kernel_log=NOW)["kernel_log"] == {"events": []}
+    silent = printed(NOW, stderr="dmesg: read kernel buffer failed: Operation not permitted\n")
+    assert built("compute", underlay__kernel_log=silent)["kernel_log"] is None
+    assert built("compute", underlay__kernel_log=NOW)["kernel_log"] == {"events": []}
 
 
 def test_names() -> None:
     text = "### zk1\n127.0.1.1       zk1.example.com zk1\n### zk2\n### zk3\n10.0.0.13       zk3\n"
-    names = build(underlay_names=Output(text, exit_code=2, state="failed"))["names"]
+    names = built("compute", underlay__names=printed(text, exit_code=2, state="failed"))["names"]
     assert [(name["name"], name["own"], name["resolves"], name["addresses"]) for name in names] == [
         ("zk1", True, True, ["127.0.1.1"]),
         ("zk2", False, False, []),
@@ -219,7 +185,7 @@ NOTHING = "# table filter is not loaded\n### nft\n"
 
 @pytest.mark.parametrize("form", ["1.0.6_simple", "1.0.6_simple_json"])
 def test_rules_of_nftables(form: str) -> None:
-    firewall = build(underlay_firewall=NOTHING + fixture("nft", form))["firewall"]
+    firewall = built("compute", underlay__firewall=NOTHING + fixture("nft", form))["firewall"]
     assert firewall["loaded"] is False
     chain = firewall["nftables"]["chains"][1]
     assert (chain["name"], chain["hook"], chain["policy"]) == ("inet firewall input", "input", "DROP")
@@ -229,20 +195,23 @@ def test_rules_of_nftables(form: str) -> None:
 
 def test_what_iptables_has_told_is_not_told_again() -> None:
     text = fixture("iptables_save", "nft_with_counters_1.8.9") + "### nft\n" + fixture("nft", "1.0.6_of_iptables_json")
-    firewall = build(underlay_firewall=text)["firewall"]
+    firewall = built("compute", underlay__firewall=text)["firewall"]
     assert len(firewall["rules"]) == 11
     assert firewall["nftables"] == {"chains": [], "rules": []}
 
 
 def test_nftables_not_loaded_and_not_asked() -> None:
-    assert build(underlay_firewall=NOTHING + "# nf_tables is not loaded\n")["firewall"]["nftables"] == {"chains": [], "rules": []}
-    assert build(underlay_firewall=NOTHING)["firewall"]["nftables"] is None
-    assert build(underlay_firewall=Output(NOTHING + "nothing that nft prints\n", exit_code=1))["firewall"]["nftables"] is None
+    assert built("compute", underlay__firewall=NOTHING + "# nf_tables is not loaded\n")["firewall"]["nftables"] == {
+        "chains": [],
+        "rules": [],
+    }
+    assert built("compute", underlay__firewall=NOTHING)["firewall"]["nftables"] is None
+    assert built("compute", underlay__firewall=printed(NOTHING + "nothing that nft prints\n", exit_code=1))["firewall"]["nftables"] is None
 
 
 def test_sources_of_both_time_daemons() -> None:
     chrony = "### chronyc\n" + fixture("chronyc", "tracking_4.3") + "### chronyc_sources\n" + fixture("chronyc_sources", "many_states")
-    sources = build(underlay_time_daemon=chrony + "### ntpq\n### timedatectl\n")["clock"]["sources"]
+    sources = built("compute", underlay__time_daemon=chrony + "### ntpq\n### timedatectl\n")["clock"]["sources"]
     assert [(source["state"], source["answered"]) for source in sources] == [
         ("unreachable", 0),
         ("candidate", 8),
@@ -250,7 +219,7 @@ def test_sources_of_both_time_daemons() -> None:
         ("rejected", 1),
         ("rejected", 8),
     ]
-    starting = build(underlay_time_daemon="### chronyc\n### ntpq\n" + fixture("ntpq", "starting"))["clock"]["sources"]
+    starting = built("compute", underlay__time_daemon="### chronyc\n### ntpq\n" + fixture("ntpq", "starting"))["clock"]["sources"]
     assert {source["state"] for source in starting} <= {"unreachable", "candidate", "rejected"}
 
 
@@ -259,7 +228,9 @@ SUBSYSTEMS = ("sockets", "link_settings", "bonds", "memory", "processors", "conn
 
 @pytest.mark.parametrize("text", ["", "garbage\n", "### \n###\n", "### nft\n{", "\x00\x1b[31m", "/proc/meminfo:"])
 def test_garbage_is_unknown(text: str) -> None:
-    built = build(**dict.fromkeys(["underlay_" + name for name in ("resources", "activity", "sockets", "security", "kernel_log")], text))
+    found = built(
+        "compute", **dict.fromkeys(["underlay_" + name for name in ("resources", "activity", "sockets", "security", "kernel_log")], text)
+    )
     for name in ("memory", "processors", "stack", "security", "sockets"):
-        assert built[name] is None, name
-    assert all(built["about"][name]["state"] in ("unknown", "not_applicable") for name in SUBSYSTEMS if built[name] is None)
+        assert found[name] is None, name
+    assert all(found["about"][name]["state"] in ("unknown", "not_applicable") for name in SUBSYSTEMS if found[name] is None)

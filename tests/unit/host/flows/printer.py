@@ -1,30 +1,25 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flows made up at random, printed as each tool prints them: the truth is what they were made of, not what anybody read.
+"""Random flows, printed as mm-dpctl and Open vSwitch (odp-util) print them. Shares no code with the readers.
 
-Written after what mm-dpctl's classes print (toString of its keys and actions, by release) and after Open vSwitch's odp-util;
-it shares nothing with the readers. A flow is a dictionary of plain values, see flow(). What a layout does not print of a flow is
-in `shown()`, which tells what a reader can know of it.
+`flow()` makes one, and `shown()` lists the values that a layout prints of it.
 """
 
 from __future__ import annotations
 
 import ipaddress
 import random
+import re
+from collections.abc import Iterator
 from typing import Any
+
+from formats import mm_dpctl
 
 OLD, MASKED, NEW, OVS = "2014.11", "2015.01-2015.06", "5.x", "ovs"
 LAYOUTS = (OLD, MASKED, NEW, OVS)
 
-FLAGS = ("FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR", "NS")
-NAMED = {1: "icmp", 6: "tcp", 17: "udp", 47: "gre", 58: "ipv6-icmp", 132: "sctp"}
 FRAGMENTS = ("None", "First", "Later")
 PORTS = {6: "TCP", 17: "UDP", 132: "SCTP"}
-
-
-def signed(value: int, bits: int) -> int:
-    """As Java prints what is unsigned in the kernel."""
-    return value - (1 << bits) if value >= 1 << (bits - 1) else value
 
 
 def mac(rng: random.Random) -> str:
@@ -121,156 +116,103 @@ def actions(rng: random.Random) -> list[tuple]:
 # --- mm-dpctl --------------------------------------------------------------------------------------------------------------------
 
 
-def plain_ipv6(address: str) -> str:
-    """mm-dpctl neither compresses nor pads."""
-    return ":".join(f"{int(group, 16):x}" for group in address.split(":"))
+def key(kind: str, **fields: Any) -> dict[str, Any]:
+    return {"key": kind, **fields}
 
 
-def ethertype_key(value: int) -> str:
-    return f"EtherType{{0x{signed(value, 16) & 0xFFFFFFFF:x}}}"
+def tunnel_key(one: dict[str, Any]) -> dict[str, Any]:
+    return key("Tunnel", tun_id=one["key"], ipv4_src=one["src"], ipv4_dst=one["dst"], tun_flag=0, ipv4_tos=one["tos"], ipv4_ttl=one["ttl"])
 
 
-def tunnel_key(one: dict[str, Any]) -> str:
-    return (
-        f"Tunnel{{tun_id={one['key']}, ipv4_src={one['src']}, ipv4_dst={one['dst']}, tun_flag={one['flags']}, "
-        f"ipv4_tos={signed(one['tos'], 8)}, ipv4_ttl={signed(one['ttl'], 8)}}}"
-    )
-
-
-def names_of(flags: int) -> str:
-    return "|".join(name for bit, name in enumerate(FLAGS) if flags >> bit & 1)
-
-
-def keys_of(made: dict[str, Any]) -> list[tuple[str, str]]:
-    """The kernel's keys and the mask of each, in the kernel's order."""
-    whole = bool(made["wild"] & 1)
-    keys = [("Priority{0}", "Priority{0}")]
-    if made["tunnel"]:
-        keys.append((tunnel_key(made["tunnel"]), tunnel_key({**made["tunnel"], "key": -1, "src": "255.255.255.255", "ttl": 0})))
-    keys.append((f"InPort{{{made['in_port']}}}", "InPort{-1}"))
-    its_mask = "ff:ff:ff:ff:ff:ff" if whole else "00:00:00:00:00:00"
-    keys.append((f"Ethernet{{src={made['src_mac']}, dst={made['dst_mac']}}}", f"Ethernet{{src={its_mask}, dst={its_mask}}}"))
-    inner = [(ethertype_key(made["ethertype"]), "EtherType{0xffffffff}"), *network_keys(made, whole)]
+def keys_of(made: dict[str, Any]) -> list[dict[str, Any]]:
+    """The flow's keys in the kernel's order."""
+    keys = [key("Priority", priority=0), *([tunnel_key(made["tunnel"])] if made["tunnel"] else [])]
+    keys += [key("InPort", port=made["in_port"]), key("Ethernet", src=made["src_mac"], dst=made["dst_mac"])]
+    inner = [key("EtherType", type=made["ethertype"]), *network_keys(made)]
     if made["vlan"] is None:
         return keys + inner
-    tci = signed(made["vlan"] | made["pcp"] << 13, 16)
-    inside = ", ".join(key for key, _mask in inner)
-    its_masks = ", ".join(mask for _key, mask in inner)
-    return [
-        *keys,
-        (ethertype_key(0x8100), "EtherType{0xffffffff}"),
-        (f"VLAN{{{tci}}}", "VLAN{-1}"),
-        (f"Encap{{keys=[{inside}]}}", f"Encap{{keys=[{its_masks}]}}"),
-    ]
+    return [*keys, key("EtherType", type=0x8100), key("VLAN", tci=made["vlan"] | made["pcp"] << 13), key("Encap", keys=inner)]
 
 
-def network_keys(made: dict[str, Any], whole: bool) -> list[tuple[str, str]]:
+def network_keys(made: dict[str, Any]) -> Iterator[dict[str, Any]]:
     kind, protocol = made["ethertype"], made["protocol"]
-    some: list[tuple[str, str]] = []
     if kind == 0x0806:
-        text = f"KeyARP{{sip={made['src']}, tip={made['dst']}, op={made['arp']}, sha={made['src_mac']}, tha=00:00:00:00:00:00}}"
-        return [(text, "KeyARP{sip=255.255.255.255, tip=255.255.255.255, op=-1, sha=00:00:00:00:00:00, tha=00:00:00:00:00:00}")]
+        yield key("ARP", sip=made["src"], tip=made["dst"], op=made["arp"], sha=made["src_mac"], tha="00:00:00:00:00:00")
     if kind not in (0x0800, 0x86DD):
-        return some
-    eighth = f"proto={signed(protocol, 8)}"
+        return
+    common = {"src": made["src"], "dst": made["dst"], "proto": protocol, "frag": made["fragment"]}
     if kind == 0x0800:
-        its_mask = "255.255.255.255" if whole else "255.255.255.0"
-        some.append(
-            (
-                f"KeyIPv4{{src={made['src']}, dst={made['dst']}, {eighth}, tos={signed(made['tos'], 8)}, ttl={signed(made['ttl'], 8)}, "
-                f"frag={made['fragment']}}}",
-                f"KeyIPv4{{src={its_mask}, dst={its_mask}, proto=-1, tos=0, ttl=0, frag=-1}}",
-            )
-        )
+        yield key("IPv4", **common, tos=made["tos"], ttl=made["ttl"])
     else:
-        ones, zeros = ":".join(["ffff"] * 8), ":".join(["0"] * 8)
-        some.append(
-            (
-                f"IPv6{{src={plain_ipv6(made['src'])}, dst={plain_ipv6(made['dst'])}, label={made['label']}, {eighth}, "
-                f"tclass={signed(made['tos'], 8)}, hlimit={signed(made['ttl'], 8)}, frag={made['fragment']}}}",
-                f"IPv6{{src={ones}, dst={zeros}, label=0, proto=-1, tclass=0, hlimit=0, frag=-1}}",
-            )
-        )
+        yield key("IPv6", **common, label=made["label"], tclass=made["tos"], hlimit=made["ttl"])
     if protocol in PORTS:
-        name = PORTS[protocol]
-        its_mask = "65535" if whole else "0"
-        some.append((f"{name}{{src={made['src_port']}, dst={made['dst_port']}}}", f"{name}{{src={its_mask}, dst=65535}}"))
-        if protocol == 6:
-            some.append((f"TCPFlags{{'{names_of(made['flags'])}'}}", "TCPFlags{''}"))
-    elif protocol == 1:
-        some.append((f"ICMP{{type=0x{made['icmp_type']:x}, code={made['icmp_code']}}}", "ICMP{type=0xffffffff, code=-1}"))
-    elif protocol == 58:
-        some.append((f"ICMPv6{{type={made['icmp_type']}, code={made['icmp_code']}}}", "ICMPv6{type=255, code=255}"))
-    return some
+        yield key(PORTS[protocol], src=made["src_port"], dst=made["dst_port"])
+    if protocol == 6:
+        yield key("TCPFlags", names=mm_dpctl.flag_names(made["flags"]))
+    if protocol in (1, 58):
+        yield key("ICMP" if protocol == 1 else "ICMPv6", type=made["icmp_type"], code=made["icmp_code"])
 
 
-def match_of(made: dict[str, Any], before_5_2: bool) -> str:
-    """FlowMatch of 5.x, of 5.0 without the tunnel's TOS and TTL."""
-    fields = [f"InputPortNumber={made['in_port']}"]
-    if made["tunnel"]:
-        one = made["tunnel"]
-        fields += [f"TunnelKey={one['key']}", f"TunnelSrc={one['src']}", f"TunnelDst={one['dst']}"]
-        fields += [] if before_5_2 else [f"TunnelTOS={signed(one['tos'], 8)}", f"TunnelTTL={one['ttl']}"]
-    fields += [f"EthSrc={made['src_mac']}", f"EthDst={made['dst_mac']}", f"EtherType={made['ethertype']:04X}"]
+def mask_of(one: dict[str, Any], exact: bool) -> dict[str, Any]:
+    """The mask of a key. Unless it is exact, it matches only the networks of IPv4 addresses, and ignores all other values."""
+    ones = 0xFFFF if one["key"] in PORTS.values() else 0xFF if one["key"] == "ICMPv6" else -1
+
+    def bits(value: Any) -> Any:
+        if isinstance(value, list):
+            return [mask_of(inner, exact) for inner in value if isinstance(inner, dict)]
+        if isinstance(value, int):
+            return ones if exact else 0
+        return f"255.255.255.{255 * exact}" if "." in value else re.sub(r"\w", "f" if exact else "0", value)
+
+    return {name: value if name == "key" else bits(value) for name, value in one.items()}
+
+
+def match_of(made: dict[str, Any], before_5_2: bool) -> dict[str, Any]:
+    """FlowMatch of 5.x. Before 5.2 it lacks the tunnel's TOS and TTL, and the packet's TTL is signed."""
+    fields = {"InputPortNumber": made["in_port"]}
+    if one := made["tunnel"]:
+        fields.update(TunnelKey=one["key"], TunnelSrc=one["src"], TunnelDst=one["dst"])
+        fields.update({} if before_5_2 else {"TunnelTOS": one["tos"], "TunnelTTL": one["ttl"]})
+    fields.update(EthSrc=made["src_mac"], EthDst=made["dst_mac"], EtherType=made["ethertype"])
     if made["vlan"] is not None:
-        fields.append(f"VlanId=[{signed(made['vlan'] | made['pcp'] << 13, 16)}]")
-    if made["src"]:
-        plain = plain_ipv6 if made["ethertype"] == 0x86DD else str
-        fields += [f"NetworkSrc={plain(made['src'])}", f"NetworkDst={plain(made['dst'])}"]
+        fields.update(VlanId=[made["vlan"] | made["pcp"] << 13])
     if made["ethertype"] == 0x0806:
-        fields.append(f"ArpOp={made['arp']}")
+        fields.update(NetworkSrc=made["src"], NetworkDst=made["dst"], NetworkProto=made["arp"])
     elif made["src"]:
-        fields.append(f"NetworkProto={NAMED.get(made['protocol'], signed(made['protocol'], 8))}")
-        fields += [f"NetworkTTL={signed(made['ttl'], 8) if before_5_2 else made['ttl']}", f"NetworkTOS={signed(made['tos'], 8)}"]
-        fields.append(f"FragmentType={FRAGMENTS[made['fragment']]}")
+        fields.update(NetworkSrc=made["src"], NetworkDst=made["dst"], NetworkProto=made["protocol"])
+        ttl = mm_dpctl.signed(made["ttl"], 8) if before_5_2 else made["ttl"]
+        fields.update(NetworkTTL=ttl, NetworkTOS=made["tos"], FragmentType=FRAGMENTS[made["fragment"]])
         if made["protocol"] in (6, 17):
-            fields += [f"SrcPort={made['src_port']}", f"DstPort={made['dst_port']}"]
+            fields.update(SrcPort=made["src_port"], DstPort=made["dst_port"])
         elif made["protocol"] == 1:
-            fields += [f"SrcPort={made['icmp_type']}", f"DstPort={made['icmp_code']}"]
-    return "FlowMatch[" + ", ".join(fields) + "]"
+            fields.update(SrcPort=made["icmp_type"], DstPort=made["icmp_code"])
+    return fields
 
 
-def midonet_action(one: tuple) -> str:
-    kind, values = one[0], one[1:]
-    if kind == "output":
-        return f"Output{{port={values[0]}}}"
-    if kind == "user":
-        return f"ToUserspace{{socket={values[0]}, data=null}}"
-    if kind == "pop_vlan":
-        return "PopVLAN{}"
-    if kind == "push_vlan":
-        return f"PushVLAN{{tpid=-32512, tci={signed(values[0] | 0x1000 | values[1] << 13, 16)}}}"
-    if kind == "set_tunnel":
-        return f"SetKey{{{tunnel_key(values[0])}}}"
-    if kind == "set_mac":
-        return f"SetKey{{Ethernet{{src={values[0]}, dst={values[1]}}}}}"
-    if kind == "set_ipv4":
-        return f"SetKey{{KeyIPv4{{src={values[0]}, dst={values[1]}, proto={values[2]}, tos=0, ttl={values[3]}, frag=0}}}}"
-    return f"SetKey{{{values[0]}{{src={values[1]}, dst={values[2]}}}}}"
+ACTIONS = {
+    "output": lambda port: {"action": "Output", "port": port},
+    "user": lambda socket: {"action": "ToUserspace", "socket": socket, "data": None},
+    "pop_vlan": lambda: {"action": "PopVLAN"},
+    "push_vlan": lambda vlan, pcp: {"action": "PushVLAN", "tpid": 0x8100, "tci": vlan | 0x1000 | pcp << 13},
+    "set_tunnel": lambda one: {"action": "SetKey", "key": tunnel_key(one)},
+    "set_mac": lambda src, dst: {"action": "SetKey", "key": key("Ethernet", src=src, dst=dst)},
+    "set_ipv4": lambda src, dst, ip, ttl: {"action": "SetKey", "key": key("IPv4", src=src, dst=dst, proto=ip, tos=0, ttl=ttl, frag=0)},
+    "set_ports": lambda kind, src, dst: {"action": "SetKey", "key": key(kind, src=src, dst=dst)},
+}
 
 
 def midonet(made: dict[str, Any], layout: str) -> str:
     """The flow as mm-dpctl prints it."""
-    done = [f"      {midonet_action(one)}\n" for one in made["actions"]]
-    stats = f"FlowStats{{packets={made['packets']}, bytes={made['bytes']}}}\n"
-    flags = names_of(made["flags"] if made["protocol"] == 6 and made["packets"] else 0)
+    keys = keys_of(made)
+    masks = [None if layout == OLD else mask_of(one, bool(made["wild"] & 1)) for one in keys]
+    flags = mm_dpctl.flag_names(made["flags"] if made["protocol"] == 6 and made["packets"] else 0)
+    rest = {"packets": made["packets"], "bytes": made["bytes"], "tcp_flag_names": flags, "last_used_ms": made["used"]}
+    if layout == OLD:  # it prints no zeros
+        rest = {name: value or None for name, value in rest.items()}
+    rest["actions"] = [ACTIONS[kind](*values) for kind, *values in made["actions"]]
     if layout == NEW:
-        masks = ", ".join(mask for _key, mask in keys_of(made))
-        return (
-            f"  Flow\n    Match: {match_of(made, bool(made['wild'] & 2))}\n    Mask:  FlowMask[{masks}]\n"
-            + ("    Actions: \n" + "".join(done) if done else "    Actions: []\n")
-            + f"    Stats: {stats}    TCP flags: {flags}\n    Last used time: {made['used']}\n"
-        )
-    lines = ["  Flow:\n    match keys:\n"]
-    for key, mask in keys_of(made):
-        lines.append(f"      {key}\n" + (f"        mask: {mask}\n" if layout == MASKED else ""))
-    lines += ["    actions: \n", *done] if done else ["    actions: empty\n"]
-    # 2014.11 has no lines for what it does not know.
-    known = layout == MASKED or made["packets"]
-    lines += [f"    stats: {stats}"] if known else []
-    lines += [f"    tcpFlags: {flags}\n"] if layout == MASKED or flags else []
-    lines += [f"    lastUsedTime: {made['used']}\n"] if known else []
-    return "".join(lines)
+        return mm_dpctl.flow_b({"match": match_of(made, bool(made["wild"] & 2)), "mask": masks, **rest})
+    return mm_dpctl.flow_a({"keys": keys, "masks_per_key": masks, **rest})
 
 
 # --- Open vSwitch ----------------------------------------------------------------------------------------------------------------

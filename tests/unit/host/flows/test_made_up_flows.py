@@ -6,18 +6,14 @@ from __future__ import annotations
 
 import io
 import random
-import sys
-from pathlib import Path
 from typing import Any
 
+import printer
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import CRITERIA, Matching
 from hypothesis import given
 from hypothesis import strategies as st
-
-sys.path.insert(0, str(Path(__file__).parent))
-import printer
 
 CRITERIA_NAMES = sorted(name for name, _read, _has in CRITERIA)
 SEEDS = st.integers(0, 2**32)

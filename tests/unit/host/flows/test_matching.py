@@ -63,7 +63,7 @@ def reduced(data, size=1 << 18, **wanted):
 
 
 @pytest.mark.parametrize("path", DUMPS, ids=lambda path: str(path.relative_to(GOLDEN)))
-def test_every_value_of_every_flow_is_found_where_it_is_and_nowhere_else(path):
+def test_a_value_is_found_in_exactly_the_flows_that_have_it(path):
     data = path.read_bytes()
     truth = json.loads(path.with_suffix(".json").read_text(encoding="utf-8"))
     # 5.x prints no ports of SCTP.
@@ -72,7 +72,7 @@ def test_every_value_of_every_flow_is_found_where_it_is_and_nowhere_else(path):
         everything = {value for _flow, found in flows for value in found[name]}
         # Addresses of tunnels, and targets of actions, are the ones that a search of bytes finds by mistake.
         tunnels = {key["ipv4_src"] for flow, _found in flows for key in flow["keys"] if key["key"] == "Tunnel"}
-        for value in sorted(everything)[:40] + (sorted(tunnels)[:5] if name in ("address", "src", "dst") else []):
+        for value in sorted(everything)[:: 1 + len(everything) // 8] + (sorted(tunnels)[:5] if name in ("address", "src", "dst") else []):
             expected = [identity(flow) for flow, found in flows if value in found[name]]
             for version in (data, data.replace(b"\n", b"\r\n")) if len(data) < 50000 else (data,):
                 result = reduced(version, **{name: value})

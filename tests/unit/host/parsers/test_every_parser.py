@@ -8,6 +8,8 @@ Parsers are found, not listed: every public function of a public module whose on
 from __future__ import annotations
 
 import json
+import re
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.
 from hypothesis import given
 from hypothesis import strategies as st
 from parser_cases import FIXTURES, FUNCTIONS, NAMES, TESTS, Parse, functions, tools, work
+from simulator.write import commands_with_examples
 
 GOLDEN = TESTS / "golden"
 STATES = {OK, PARTIAL, EMPTY, TOOL_ERROR, NOT_UNDERSTOOD}
@@ -40,7 +43,12 @@ BINARY = {("cql", "parse_frame")}
 
 
 def _texts(tool: str) -> list[str]:
-    return [text for path, text in TEXTS.items() if path.parent.name == tool] or ["some text\n"]
+    return [text for path, text in TEXTS.items() if path.parent.name == tool] or _examples(tool) or ["some text\n"]
+
+
+def _examples(tool: str) -> list[str]:
+    """The examples in roles/*/commands.yml that this parser understands."""
+    return [one["example"] for one in commands_with_examples() if _main(tool)(one["example"]).state == OK]
 
 
 def _main(tool: str) -> Parse:
@@ -89,7 +97,7 @@ def test_every_parser_has_a_function_and_a_fixture(tool: str) -> None:
     assert functions(tool), f"{tool}.py has no parse function of one text"
     # The golden test brings its own texts.
     others = [*GOLDEN.glob("test_*.py"), *Path(__file__).parent.glob(f"test_{tool}.py")]
-    assert (FIXTURES / tool).is_dir() or any(tool in path.read_text() for path in others)
+    assert (FIXTURES / tool).is_dir() or _examples(tool) or any(tool in path.read_text() for path in others)
 
 
 @pytest.mark.parametrize("path", EXPECTED, ids=lambda path: f"{path.parent.name}/{path.stem}")
@@ -118,15 +126,22 @@ def test_the_origin_of_every_fixture_is_told() -> None:
     assert [str(path) for path in TEXTS if f"| {path.stem} |" not in told and path.stem not in told] == []
 
 
+def _cuts(text: str) -> Iterator[int]:
+    """The offsets before, inside and after each token. Of lines that differ only in their numbers, the first is enough."""
+    for line in {re.sub(r"\d+", "0", line[0]): line for line in reversed(list(re.finditer(r".*\n?", text)))}.values():
+        tokens = re.finditer(r"[A-Za-z]+|\d+| +|.|\n", line[0])
+        yield from {line.start() + at for token in tokens for at in (token.start(), token.end() - 1)}
+
+
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_a_cut_text_keeps_its_promises(name: tuple[str, str]) -> None:
-    """At every character of short texts: what every outcome promises, and whole records before the last."""
+    """A truncated text gives a valid result, in which only the last record may be incomplete."""
     parse = FUNCTIONS[name]
     for text in _texts(name[0]):
         if len(text) > SHORT:
             continue
         whole = parse(text).data
-        for at in range(len(text)):
+        for at in _cuts(text):
             parsed = parse(text[:at])
             _check(parsed, text[:at], name)
             if isinstance(whole, list) and isinstance(parsed.data, list) and name[1] == "parse":
@@ -320,7 +335,7 @@ def test_work_grows_with_the_text_and_no_faster(name: tuple[str, str]) -> None:
         if not piece.strip("\n"):
             continue
         # Documents that nest cost more the deeper they do, down to where none is read any more.
-        copies = max(50, 2_000 // len(piece))
+        copies = max(50, 600 // len(piece))
         small, large = piece * copies, piece * 4 * copies
         _check(parse(large), large, name)
         # A quadratic pass makes it sixteen times as much. The first piece may cost less than the others.

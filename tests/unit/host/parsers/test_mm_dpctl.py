@@ -1,7 +1,4 @@
-"""Layouts of mm-dpctl that no golden text holds, and the same datapath printed in each of them by a printer of its own.
-
-The printer below is written after the grammar, not after the parser.
-"""
+"""mm-dpctl output that no golden file has: random datapaths and flows in every layout, text from the guide, and errors."""
 
 from __future__ import annotations
 
@@ -12,147 +9,13 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import values as _values
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_dpctl
+from formats import mm_dpctl as printer
 from hypothesis import given
 from hypothesis import strategies as st
 
 STATS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
 
-# --- the printer
-
-
-def signed(value: int, bits: int) -> int:
-    return value - (1 << bits) if value >= 1 << (bits - 1) else value
-
-
-def short6(address: str) -> str:
-    return ":".join(group.lstrip("0") or "0" for group in address.split(":"))
-
-
-def print_key(key: dict[str, Any]) -> str:
-    kind = key["key"]
-    if kind in ("InPort", "Priority"):
-        return f"{kind}{{{key['port' if kind == 'InPort' else 'priority']}}}"
-    if kind == "EtherType":
-        return f"EtherType{{0x{signed(key['type'], 16) & 0xFFFFFFFF:x}}}"
-    if kind == "VLAN":
-        return f"VLAN{{{signed(key['tci'], 16)}}}"
-    if kind == "TCPFlags":
-        return f"TCPFlags{{'{'|'.join(key['names'])}'}}"
-    if kind == "Encap":
-        return f"Encap{{keys=[{', '.join(map(print_key, key['keys']))}]}}"
-    if kind == "ICMP":
-        return f"ICMP{{type=0x{signed(key['type'], 8) & 0xFFFFFFFF:x}, code={signed(key['code'], 8)}}}"
-    if kind == "IPv6":
-        return (
-            f"IPv6{{src={short6(key['src'])}, dst={short6(key['dst'])}, label={key['label']}, proto={signed(key['proto'], 8)}, "
-            f"tclass={signed(key['tclass'], 8)}, hlimit={signed(key['hlimit'], 8)}, frag={signed(key['frag'], 8)}}}"
-        )
-    if kind == "IPv4":
-        return (
-            f"KeyIPv4{{src={key['src']}, dst={key['dst']}, proto={signed(key['proto'], 8)}, tos={signed(key['tos'], 8)}, "
-            f"ttl={signed(key['ttl'], 8)}, frag={signed(key['frag'], 8)}}}"
-        )
-    if kind == "ARP":
-        return f"KeyARP{{sip={key['sip']}, tip={key['tip']}, op={signed(key['op'], 16)}, sha={key['sha']}, tha={key['tha']}}}"
-    if kind == "ND":
-        return f"ND{{target={short6(key['target'])}, sll={key['sll']}, tll={key['tll']}}}"
-    if kind == "Tunnel":
-        return (
-            f"Tunnel{{tun_id={key['tun_id']}, ipv4_src={key['ipv4_src']}, ipv4_dst={key['ipv4_dst']}, tun_flag={key['tun_flag']}, "
-            f"ipv4_tos={signed(key['ipv4_tos'], 8)}, ipv4_ttl={signed(key['ipv4_ttl'], 8)}}}"
-        )
-    fields = ("type", "code") if kind == "ICMPv6" else ("src", "dst")
-    return f"{kind}{{{', '.join(f'{name}={key[name]}' for name in fields)}}}"
-
-
-def print_action(action: dict[str, Any]) -> str:
-    kind = action["action"]
-    if kind == "SetKey":
-        return f"SetKey{{{print_key(action['key'])}}}"
-    if kind == "PushVLAN":
-        return f"PushVLAN{{tpid={signed(action['tpid'], 16)}, tci={signed(action['tci'], 16)}}}"
-    if kind == "ToUserspace":
-        return f"ToUserspace{{socket={action['socket']}, data={'null' if action['data'] is None else action['data']}}}"
-    if kind == "Sample":
-        inner = "null" if action["actions"] is None else f"[{', '.join(map(print_action, action['actions']))}]"
-        return f"Sample{{probability={action['probability']}, actions={inner}}}"
-    return "PopVLAN{}" if kind == "PopVLAN" else f"Output{{port={action['port']}}}"
-
-
-def print_old_dump(flows: list[dict[str, Any]], masks: bool = True) -> str:
-    out = [f"{len(flows)} flows"]
-    for flow in flows:
-        out += ["  Flow:", "    match keys:" if flow["keys"] else "    match keys: empty"]
-        for key, mask in zip(flow["keys"], flow["masks_per_key"], strict=True):
-            out.append("      " + print_key(key))
-            if masks:
-                out.append("        mask: " + print_key(mask))
-        out.append("    actions: " if flow["actions"] else "    actions: empty")
-        out += ["      " + print_action(action) for action in flow["actions"]]
-        if flow["packets"] is not None:
-            out.append(f"    stats: FlowStats{{packets={flow['packets']}, bytes={flow['bytes']}}}")
-        if flow["tcp_flag_names"] is not None:
-            out.append("    tcpFlags: " + "|".join(flow["tcp_flag_names"]))
-        if flow["last_used_ms"] is not None:
-            out.append(f"    lastUsedTime: {flow['last_used_ms']}")
-    return "\n".join(out) + "\n"
-
-
-ORDER = (
-    "InputPortNumber", "TunnelKey", "TunnelSrc", "TunnelDst", "TunnelTOS", "TunnelTTL", "EthSrc", "EthDst", "EtherType", "VlanId",
-    "NetworkSrc", "NetworkDst", "NetworkProto", "NetworkTTL", "NetworkTOS", "FragmentType", "SrcPort", "DstPort", "IcmpId", "UserspaceMark",
-)  # fmt: skip
-MATCH_PRINTERS = {
-    "EtherType": lambda value: f"{value:04X}",
-    "TunnelTOS": lambda value: str(signed(value, 8)),
-    "NetworkTOS": lambda value: str(signed(value, 8)),
-    "VlanId": lambda value: "[" + ", ".join(str(signed(one, 16)) for one in value) + "]",
-}
-
-
-def print_match(match: dict[str, Any]) -> str:
-    names = {1: "icmp", 6: "tcp", 17: "udp", 58: "ipv6-icmp", 132: "sctp"}
-    parts = []
-    for name in sorted(match, key=list(ORDER).index):
-        value = match[name]
-        if name == "NetworkProto":
-            arp = match.get("EtherType") == 0x0806
-            parts.append(f"ArpOp={signed(value, 8)}" if arp else f"NetworkProto={names.get(value, signed(value, 8))}")
-        else:
-            parts.append(f"{name}={MATCH_PRINTERS.get(name, str)(value)}")
-    return f"FlowMatch[{', '.join(parts)}]"
-
-
-def print_new_dump(flows: list[dict[str, Any]]) -> str:
-    out = [f"{len(flows)} flow{'' if len(flows) == 1 else 's'}"]
-    for flow in flows:
-        out += ["  Flow", "    Match: " + print_match(flow["match"]), f"    Mask:  FlowMask[{', '.join(map(print_key, flow['mask']))}]"]
-        out.append("    Actions: " if flow["actions"] else "    Actions: []")
-        out += ["      " + print_action(action) for action in flow["actions"]]
-        out.append(f"    Stats: FlowStats{{packets={flow['packets']}, bytes={flow['bytes']}}}")
-        out += ["    TCP flags: " + "|".join(flow["tcp_flag_names"]), f"    Last used time: {flow['last_used_ms']}"]
-    return "\n".join(out) + "\n"
-
-
-def print_show(datapath: dict[str, Any], layout: str) -> str:
-    name, index, stats = datapath["name"], datapath["index"], datapath["stats"]
-    old = layout == "old"
-    if old:
-        out = [f"Datapath name   : {name}", f"Datapath index : {index}", "Datapath Stats: "]
-        out += [f"  {word:6}:{stats[word.lower()]}" for word in ("Flows", "Hits", "Lost", "Misses")]
-        if not datapath["ports"]:
-            out.append("Datapath does not contain any port.")
-    else:
-        out = [f"Name: {name}", f"Index: {index}", f"Supports megaflows: {'yes' if datapath['supports_megaflows'] else 'no'}", "Stats:"]
-        out += [f"  {word:6} {stats[word.lower()]}" for word in ("Flows", "Hits", "Lost", "Misses")]
-    for port in datapath["ports"]:
-        counters = "null" if port["stats"] is None else "Stats{" + ", ".join(f"{key}={port['stats'][key]}" for key in STATS) + "}"
-        if old:
-            out.append(f'Port #{port["no"]} "{port["name"]}"  {port["type"]}  {counters}')
-        else:
-            out.append(f"Port #{port['no']} '{port['name']}' {port['type']} {counters}")
-    return "\n".join(out) + "\n"
-
+SHOW = {"old": printer.show_a, "new": printer.show_b}
 
 # --- what is printed
 
@@ -161,7 +24,7 @@ s32, s64 = st.integers(-(2**31), 2**31 - 1), st.integers(-(2**63), 2**63 - 1)
 ip4 = st.integers(0, 2**32 - 1).map(lambda n: ".".join(str(n >> shift & 255) for shift in (24, 16, 8, 0)))
 ip6 = st.lists(u16, min_size=8, max_size=8).map(lambda groups: ":".join(f"{group:04x}" for group in groups))
 mac = st.integers(0, 2**48 - 1).map(lambda n: ":".join(f"{n >> shift & 255:02x}" for shift in (40, 32, 24, 16, 8, 0)))
-# Where CWR stands, NS says nothing: see _odp_keys.
+# The tool sign-extends the flags byte, so NS means nothing when CWR is set.
 flag_names = st.sets(st.sampled_from(_values.FLAG_NAMES)).map(
     lambda names: [name for name in _values.FLAG_NAMES if name in names - ({"NS"} if "CWR" in names else set())]
 )
@@ -237,7 +100,8 @@ old_flow = st.builds(
     pairs,
     st.fixed_dictionaries(rest),
 )
-new_flow = st.fixed_dictionaries({"match": any_match, "mask": st.lists(any_key, max_size=4), **rest})
+any_mask = st.lists(any_key, max_size=4).map(lambda keys: sorted(keys, key=lambda one: printer.MASK_ORDER.index(one["key"])))
+new_flow = st.fixed_dictionaries({"match": any_match, "mask": any_mask, **rest})
 # The kernel takes any bytes in a name but white space and "/"; Open vSwitch takes those, too.
 port_names = st.text(
     st.characters(min_codepoint=32, max_codepoint=126) | st.sampled_from("éß\u2018\u2019\u201c\u201d日\u2028"), min_size=1, max_size=15
@@ -249,7 +113,7 @@ port = st.fixed_dictionaries(
         "no": st.integers(0, 65535),
         "name": port_names,
         "type": st.sampled_from(["NetDev", "Internal", "Gre", "VXLan"]),
-        "stats": st.fixed_dictionaries(dict.fromkeys(STATS, s64)),
+        "stats": st.tuples(*[s64] * len(STATS)).map(lambda values: dict(zip(STATS, values, strict=True))),
     }
 )
 datapath = st.fixed_dictionaries(
@@ -258,7 +122,7 @@ datapath = st.fixed_dictionaries(
         "index": st.integers(0, 2**31 - 1),
         "supports_megaflows": st.booleans(),
         "stats": st.fixed_dictionaries(dict.fromkeys(("flows", "hits", "lost", "misses"), s64)),
-        "ports": st.lists(port, max_size=5),
+        "ports": st.lists(port, max_size=5).map(lambda ports: sorted(ports, key=lambda one: one["no"])),
     }
 )
 
@@ -271,12 +135,12 @@ def completed(flow: dict[str, Any]) -> dict[str, Any]:
 
 @given(st.lists(old_flow, max_size=4))
 def test_dump_of_2015(flows: list[dict[str, Any]]) -> None:
-    assert full_reader.flows(print_old_dump(flows)) == [completed(flow) for flow in flows]
+    assert full_reader.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
 
 
 @given(st.lists(new_flow, max_size=4))
 def test_dump_of_5(flows: list[dict[str, Any]]) -> None:
-    assert full_reader.flows(print_new_dump(flows)) == [completed(flow) for flow in flows]
+    assert full_reader.flows(printer.dump_b(flows)) == [completed(flow) for flow in flows]
 
 
 @given(st.lists(old_flow, max_size=4), st.randoms(use_true_random=False), st.booleans())
@@ -294,7 +158,7 @@ def test_dump_with_lines_left_out(flows: list[dict[str, Any]], chance: random.Ra
     if not masks:
         for flow in flows:
             flow["masks_per_key"] = [None] * len(flow["keys"])
-    assert full_reader.flows(print_old_dump(flows, masks)) == [completed(flow) for flow in flows]
+    assert full_reader.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
 
 
 @given(datapath, st.sampled_from(["old", "new"]), st.data())
@@ -304,7 +168,7 @@ def test_show(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
             one["stats"] = data.draw(st.none() | st.just(one["stats"]))
     else:
         truth["supports_megaflows"] = None
-    parsed = mm_dpctl.parse_show(print_show(truth, layout))
+    parsed = mm_dpctl.parse_show(SHOW[layout](truth))
     assert (parsed.state, parsed.unread) == ("ok", [])
     assert parsed.data == truth
 
@@ -313,7 +177,7 @@ def test_show(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
 def test_cut_show_keeps_every_complete_port(truth: dict[str, Any], layout: str, place: int) -> None:
     if layout == "old":
         truth["supports_megaflows"] = None
-    text = print_show(truth, layout)
+    text = SHOW[layout](truth)
     cut = text[: place % (len(text) + 1)]
     parsed = mm_dpctl.parse_show(cut)
     complete = sum(1 for line, whole in zip(cut.split("\n"), text.split("\n"), strict=False) if line.startswith("Port #") and line == whole)
