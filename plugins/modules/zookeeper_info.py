@@ -98,6 +98,8 @@ zookeeper:
         max_client_connections: {description: Connection limit per address (count); 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
+    open_files: {description: File descriptors in use (count)., type: int}
+    max_open_files: {description: Their limit (count)., type: int}
     outstanding_again: {description: Outstanding requests at the second sample (count); null without a second round.,
       type: int}
     peers:
@@ -182,6 +184,8 @@ zookeeper:
     clients:
       - {address: 172.16.1.31, connections: 2, queued: 0, latency_max_ms: 61}
     limits: {max_client_connections: 60, min_session_timeout_ms: 4000, max_session_timeout_ms: 40000}
+    open_files: 50
+    max_open_files: 20000
     outstanding_again: null
     peers: null
     tree: null

@@ -68,6 +68,7 @@ checks:
   - id: agent.jvm.memory
     asserts: The agent has not run out of memory.
     layer: simulation
+    effect: true
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
@@ -194,6 +195,7 @@ checks:
   - id: agent.bindings.port_active
     asserts: Bound ports are active when their interface is up.
     layer: simulation
+    effect: true
     guide: [G19, G41]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}

@@ -32,6 +32,7 @@ checks:
   - id: bgp.namespace
     asserts: The gateway has a namespace for each of its BGP uplinks.
     layer: topology
+    effect: true
     guide: [G31, G53]
     subjects: fleet.gateways
     subject: {kind: host}
@@ -74,6 +75,7 @@ checks:
   - id: bgp.listen
     asserts: The BGP daemon listens for its peers.
     layer: topology
+    effect: true
     guide: [G33]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -112,6 +114,7 @@ checks:
   - id: bgp.neigh
     asserts: The BGP peer answers ARP.
     layer: topology
+    effect: true
     guide: [G35]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
@@ -255,6 +258,7 @@ checks:
   - id: bgp.routes.advertised
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.
     layer: topology
+    effect: true
     guide: [G39]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -280,6 +284,7 @@ checks:
   - id: bgp.routes.default
     asserts: The daemon has learnt a default route.
     layer: topology
+    effect: true
     guide: [G39]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}

@@ -9,7 +9,7 @@ checks:
     subjects: fleet.zookeeper_clients
     subject: {kind: connection, name: server}
     none_reason: no client is configured with ZooKeeper servers
-    fails_when: result != 'open' and open == 0
+    fails_when: result != 'open' and (open == 0 or cut_off)
     warns_when: result != 'open'
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
@@ -22,6 +22,8 @@ checks:
           rule that rejects {host}.
       - when: result == 'refused'
         text: Nothing is listening on {server if peer == '' else peer}, so start the server there.
+      - when: cut_off and serves_itself
+        text: The server on {peer} answers locally, but no client reaches it. Check the firewalls and switch ACLs in front of {server}, and its routes.
       - when: result == 'unresolved'
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.
@@ -38,7 +40,7 @@ checks:
     # Exit codes that tell of another reason: see agent.process.uptime.
     skip_when: >-
       zookeeper_sessions < 1 and known(facts.agent.restarts_last_hour) and facts.agent.restarts_last_hour >= limit('agent_restarts_fail')
-      and known(facts.agent.last_exit_code) and facts.agent.last_exit_code in [1, 2, 113, 114, 115, 116]
+      and known(facts.agent.last_exit_code) and (facts.agent.last_exit_code in [1, 2, 113, 114, 115, 116] or 128 < facts.agent.last_exit_code < 160)
     skip_reason: the agent keeps restarting for another reason and was between two starts
     fails_when: zookeeper_sessions < 1
     log: agent
@@ -75,7 +77,7 @@ checks:
     subjects: fleet.cassandra_clients
     subject: {kind: connection, name: server}
     none_reason: no agent is configured for Cassandra
-    fails_when: result != 'open' and open == 0
+    fails_when: result != 'open' and (open == 0 or cut_off)
     warns_when: result != 'open'
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"

@@ -104,6 +104,7 @@ checks:
   - id: overlay.datapath.exists
     asserts: The datapath exists.
     layer: overlay
+    effect: true
     essential: true
     guide: [G17, G51]
     groups: [compute, gateway]
@@ -116,6 +117,7 @@ checks:
   - id: overlay.datapath.base_ports
     asserts: The datapath has the port that carries the zone's tunnels.
     layer: overlay
+    effect: true
     guide: [G17]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
@@ -154,6 +156,7 @@ checks:
   - id: overlay.datapath.bound_ports
     asserts: Interfaces bound to virtual ports are in the datapath.
     layer: overlay
+    effect: true
     guide: [G17, G19]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
@@ -212,6 +215,7 @@ checks:
   - id: overlay.tunnel.traffic
     asserts: A host that sends tunnel traffic also receives some.
     layer: overlay
+    effect: true
     guide: [G16]
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}

@@ -49,7 +49,7 @@ checks:
     warns_when: delta.rx_errors + delta.tx_errors > 0
     message: >-
       {name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
-      {delta.tx_packets} out)
+      {delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
 
   - id: underlay.link.drops
@@ -66,7 +66,7 @@ checks:
     warns_when: delta.drop_ratio >= limit('underlay_link_drop_warn_ratio') and delta.rx_dropped + delta.tx_dropped >= limit('underlay_link_drop_least')
     message: >-
       {name} dropped or missed {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
-      {delta.tx_packets} out)
+      {delta.tx_packets} out); it is used for {used_for:words}
     remedy: >-
       Find the rising counter with `ethtool -S {name}` on {host}. Then enlarge the ring buffers (ethtool -G; this may reset the link) and spread the
       NIC's interrupts across CPUs.
@@ -311,6 +311,17 @@ checks:
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy: Correct the route to {address} on {host}.
 
+  - id: underlay.route.gateway
+    asserts: Routes to the fleet's networks use a gateway that other hosts in the subnet use, too.
+    layer: underlay
+    subjects: fleet.netmasks
+    subject: {kind: address, name: address}
+    none_reason: no interface in use has an IPv4 network
+    # A second router may do just as well.
+    info_when: len(odd_routes) > 0
+    message: the route {odd_routes} on {link} uses a gateway that no other host in the subnet uses
+    remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
+
   - id: underlay.route.rp_filter
     asserts: The reverse path filter drops no traffic.
     layer: underlay
@@ -399,6 +410,7 @@ checks:
   - id: underlay.ping.server
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
     layer: underlay
+    effect: true
     guide: [G04]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -417,6 +429,7 @@ checks:
   - id: underlay.mtu.server
     asserts: Full-size packets reach ZooKeeper, Cassandra and API servers wherever small ones do.
     layer: underlay
+    effect: true
     guide: [G20]
     subjects: fleet.server_paths
     subject: {kind: pair, name: address}
@@ -588,19 +601,25 @@ checks:
       Find the source of fragments on {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
       net.ipv4.ipfrag_high_thresh.
 
-  - id: underlay.name.unique
-    asserts: No two hosts with an agent have the same host name.
+  - id: underlay.identity.unique
+    asserts: No two hosts share a name, an ID, an address or a server number.
     layer: underlay
-    subjects: fleet.host_names
-    subject: {kind: host, key: hostname}
-    none_reason: the inventory has no agent host
+    subjects: fleet.identities
+    subject: {kind: host, key: value}
     warns_when: len(others) > 0
-    message: "{host} shares the host name {hostname} with {others}; Nova and Neutron find hosts by name"
-    remedy: Give each of {host}, {others} its own name (hostnamectl set-hostname), then restart the agent and nova-compute on the renamed host.
+    message:
+      - when: what == 'host name'
+        text: "{host} shares the host name {value} with {others}; Nova and Neutron find hosts by name"
+      - "{host} shares the {what} {value} with {others}"
+    remedy:
+      - when: what == 'host name'
+        text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute.
+      - Change the {what} on either {host} or {others}.
 
   - id: underlay.name.resolves
     asserts: The host's own name and the names of its configured servers resolve.
     layer: underlay
+    effect: true
     subjects: facts.names
     subject: {kind: name, name: name}
     fails_when: not own and not resolves
@@ -626,10 +645,16 @@ checks:
       any(one.state == 'selected' and one.answered < 4 for one in sources)
       and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))
     message:
-      fail: "none of the {len(sources)} time sources of {daemon} answers"
+      fail:
+        - when: len(sources) == 0
+          text: "{daemon} has no time source but the host's own clock"
+        - "none of the {len(sources)} time sources of {daemon} answers"
       warn: "the time source {source} answered fewer than 4 of the last 8 requests"
     remedy:
-      fail: Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
+      fail:
+        - when: len(sources) == 0
+          text: Configure {daemon} on {host} with the time servers that the other hosts use.
+        - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
       warn: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
     unknown_reason: no time daemon reported its sources
 

@@ -232,8 +232,8 @@ commands:
       cat /proc/uptime
       dmesg | grep -i -E \
         -e 'out of memory|watchdog|blocked for|lockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC' \
-        -e 'Unit Hang|tx.timeout|unsupported .*module|allocation failure|file-max' \
-        -e 'table full|overflow|flooding|[ :]link |read-only|I/O error|-fs error|XFS.*(error|corruption)|unstable|openvswitch|apparmor=|avc:|MD5 Hash' |
+        -e 'Unit Hang|tx.timeout|unsupported .*module|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum' \
+        -e 'table full|overflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash' |
         tail -n 400
     lane: slow
     timeout: 5

@@ -257,6 +257,18 @@ checks:
         servers one at a time.
       - Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.
 
+  - id: zookeeper.open_files
+    asserts: ZooKeeper has file descriptors to spare.
+    layer: simulation
+    groups: [zookeeper]
+    subjects: facts.zookeeper
+    subject: {kind: server}
+    skip_when: not serving or not known(max_open_files)
+    skip_reason: the server is not serving, or does not report its file descriptors (mntr)
+    warns_when: open_files >= 0.95 * max_open_files
+    message: ZooKeeper has {open_files} open files, and its limit is {max_open_files} file descriptors
+    remedy: Look for a client that leaks connections to {host} (`ss -tn sport = :2181`), or raise the service's limit (LimitNOFILE) and restart it.
+
   - id: zookeeper.config.timeout
     asserts: The server grants the session timeout that agents ask for.
     layer: simulation

@@ -2,7 +2,7 @@
 id: S72
 title: Two compute hosts have the same host name
 hosts: {A: compute, B: compute}
-expect: {warnings: [underlay.name.unique@A, underlay.name.unique@B], cards: 0}
+expect: {warnings: [underlay.identity.unique@A, underlay.identity.unique@B], cards: 0}
 simulator:
   - {host: A, item: underlay.system, regex: [['{$A.name}', '{$B.name}']]}
 lab:

@@ -11,6 +11,7 @@ changes     hosts: "all", "agent", a group or the name of a host, and what chang
                 adds                      in addition
                 regex                     pairs of a pattern (^ and $ are ends of lines) and its replacement
                 fails                     nothing but this complaint
+                round                     only in this round
 """
 
 from __future__ import annotations
@@ -57,11 +58,11 @@ def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
     return list(fleet.hosts.values()) if group == "all" else fleet.agents if group == "agent" else fleet.of(group)
 
 
-def edited(item: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]]) -> tuple[str, str, int]:
+def edited(item: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
     """What a host says to an item, with its peculiarities."""
     text, complaint, code = said
     for edit in edits:
-        if fnmatchcase(item, edit["item"]):
+        if fnmatchcase(item, edit["item"]) and edit.get("round", round) == round:
             if "fails" in edit:
                 text, complaint, code = "", edit["fails"], 1
             if "says" in edit:

@@ -131,14 +131,14 @@ def answers(world: World, lose: float = 0.0, heavy: bool = False) -> Iterator[tu
         # The server's queue is looked at twice.
         second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
-        first, second = ([(item, edited(item, said, host.edits)) for item, said in one] for one in (first, second))
-        yield name, (_outputs(first, 1, (fleet.seed, name), lose), _outputs(second, 2, (fleet.seed, name), lose))
+        first, second = ([(item, edited(item, said, host.edits, round)) for item, said in one] for round, one in enumerate((first, second), 1))
+        yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
 
 def pings(world: World, name: str, source: str, peers: list[str], size: int) -> list[Output]:
     """What a host's tunnel pings print when somebody else has planned them; size in bytes on the wire."""
     chance = random.Random(f"answers {world.fleet.seed} {name}")
-    return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), chance), 2, (world.fleet.seed, name), 0.0)
+    return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), chance), 2, world.fleet, name, 0.0)
 
 
 @cache
@@ -173,12 +173,13 @@ def _heavy(world: World, host: Host) -> Answers:
     return found
 
 
-def _outputs(said: Answers, round: int, whose: tuple[object, ...], lose: float) -> list[Output]:
+def _outputs(said: Answers, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
     """What becomes of an item is drawn for it alone, so that one more changes none of the others."""
     outputs = []
-    moment = STARTED + (round - 1) * BETWEEN_ROUNDS
+    whose = (fleet.seed, name)
+    # A record holds the time by the host's clock.
+    moment = int(system.local_time(fleet.hosts[name].clock).timestamp()) + (round - 1) * BETWEEN_ROUNDS
     for item, (text, complaint, code) in said:
-        # A line of the record holds the time by the clock of the host; the printers' own times have its skew.
         output = Output(
             item=item,
             round=round,

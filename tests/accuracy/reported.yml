@@ -131,7 +131,6 @@ listen-queue:
   source: https://www.besthub.dev/articles/why-your-linux-server-drops-packets-and-how-to-debug-it-step-by-step-8f615c19695c
   says: 'SYN flood|listen'
   first_try: missed
-  now: missed  # named, but as a warning: two servers still work
   hosts: {A: zookeeper}
   simulator:
     - {host: A, set: missing_tools, to: []}
@@ -238,7 +237,6 @@ len-error:
   source: https://github.com/open-io/oio-docs/issues/111
   says: 'Len error'
   first_try: missed
-  now: missed  # the server's message is a warning beside the cause
   hosts: {A: zookeeper, B: compute}
   simulator:
     - {host: A, set: zookeeper.log, to: [[30, "WARN", "NIOServerCxn.Factory:NIOServerCnxn@362", "Exception causing close of session 0x15f due to java.io.IOException: Len error 1190245"]]}

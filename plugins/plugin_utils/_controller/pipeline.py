@@ -545,15 +545,14 @@ def _with_differences(record: Record, named: Sequence[Cause], effects: Collectio
     """The causes; the first ones that may only be effects with what sets their hosts apart. Facts are read again only for these."""
     groups = {host: entry.groups for host in record.hosts() if (entry := record.host(host)).state in ("complete", "partial")}
 
-    def features_of(host: str, with_logs: bool) -> causes.Features:
-        outputs = record.outputs(host) if with_logs else {}
-        logs = {item: output.stdout.splitlines() for (item, _round), output in outputs.items() if item.endswith("log")}
-        return causes.features(facts_of(record, host), logs)
+    def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
+        outputs = source.outputs(host) if with_evidence else {}
+        return causes.features(facts_of(source, host), {item: output.stdout for (item, _round), output in outputs.items()})
 
     earlier = _last_healthy(record)
 
     def once_of(host: str) -> causes.Features:
-        return causes.features(facts_of(earlier, host), {}) if earlier is not None and host in earlier.hosts() else {}
+        return features_of(host, True, earlier) if earlier is not None and host in earlier.hosts() else {}
 
     found = list(named)
     for number, cause in enumerate(named[:_COMPARED_CAUSES]):

@@ -362,8 +362,8 @@ SCRIPT: str = (
     'rep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\'\' | tail -n 200\'\n'
     "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
     "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
-    "odule|allocation failure|file-max'\\'' \\\n  -e '\\''table full|overflow|flooding|[ :]link |read-only|I/O error|-fs error|XFS.*(error|"
-    "corruption)|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
+    "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
+    "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
     'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"

@@ -91,6 +91,8 @@ class Zookeeper(TypedDict):
         "Clients with a session, by address; null if not reported.",
     ]
     limits: Limits | None
+    open_files: Annotated[int | None, "File descriptors in use (count)."]
+    max_open_files: Annotated[int | None, "Their limit (count)."]
     outstanding_again: Annotated[
         int | None,
         "Outstanding requests at the second sample (count); null without a second round.",
@@ -158,6 +160,8 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         "followers_synced": values.get("synced_followers"),
         "clients": _clients(evidence),
         "limits": _limits(evidence),
+        "open_files": values.get("open_file_descriptor_count"),
+        "max_open_files": values.get("max_file_descriptor_count"),
         "outstanding_again": _again(evidence),
         "peers": attempts(evidence, "zookeeper.peers"),
         "tree": _tree(evidence),

@@ -137,6 +137,8 @@ def header(line: str) -> Optional[Header]:
     name, _at, parent = name.partition("@")
     # Words and values take turns: a bridge may be called "state".
     attributes = tail.split()
+    if attributes[2:3] and attributes[2].startswith("xdp"):  # follows the MTU, and has no value
+        del attributes[2]
     known = dict(zip(attributes[::2], attributes[1::2]))
     elsewhere = not parent or _ELSEWHERE.fullmatch(parent)
     return Header(number, name, None if elsewhere else parent, [flag for flag in flags.split(",") if flag], known)

@@ -51,6 +51,7 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ("tcp_password", r"MD5 Hash .{0,40}?for [\[(]([0-9a-fA-F:.]{2,45})\b"),
     ("netdev_watchdog", r"NETDEV WATCHDOG: (\S{1,64}) \("),
     ("netdev_watchdog", r"(?:([a-z][\w.-]{1,15}): )?(?:Detected (?:Hardware|Tx) Unit Hang|TX timeout detected|tx_timeout recovery)"),
+    ("card_failed", r"(\S{1,16}): (?:Network adapter has been stopped because it has over heated|PCIe link lost)"),
     ("transceiver_rejected", r"[Uu]nsupported Q?SFP.{0,20}? module"),
     ("allocation_failed", r"page allocation failure"),
     ("file_table_full", r"VFS: file-max limit [0-9]+ reached"),
@@ -87,7 +88,7 @@ _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
 _HINT = re.compile(
     r"(?i)out of memory|MEMCG|traps:|watchdog|blocked for|lockup|stall|BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC|table full"
     r"|overflow|flooding|link|read-only|error|XFS|unstable|openvswitch|apparmor=|avc:|MD5"
-    r"|Unit Hang|tx.timeout|unsupported|allocation failure|file-max"
+    r"|Unit Hang|tx.timeout|unsupported|allocation failure|file-max|heated"
 )
 _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
 _UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")

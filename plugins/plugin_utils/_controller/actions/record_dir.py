@@ -34,13 +34,17 @@ def has_room(directory: Path, hosts: int) -> bool:
 
 
 def last_healthy(directory: Path) -> str:
-    """The newest record below `directory` in which all was well; empty when none of the last ones is."""
+    """The newest record below `directory` in which all was well; empty when there is none."""
     newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_LOOKED_AT]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             told = json.loads(Directory(file.parent).read(file.name, cap=JSON_CAP)[0])
             if told["verdict"]["outcome"] == "healthy" and told["verdict"]["scope"] == "":
                 return str(file.parent)
+    # After a long outage, an earlier run still knows it.
+    with contextlib.suppress(RecordError, OSError, LookupError, TypeError):
+        earlier = directory / Path(Record.open(newest[0].parent).manifest["last_healthy"]).name
+        return str(earlier) if earlier in records_in(directory) else ""
     return ""
 
 
@@ -70,11 +74,11 @@ def records_in(directory: Path) -> list[Path]:
 
 
 def prune(latest: Path, keep: int | None) -> None:
-    """Delete all but the last `keep` records up to `latest`, except those that another run is still writing. Never raises."""
+    """Delete all but the last `keep` records up to `latest`, except the last healthy one and those still being written. Never raises."""
     records = records_in(latest.parent)
     if not keep or latest not in records:
         return
-    for path in records[: records.index(latest) + 1][:-keep]:
+    for path in set(records[: records.index(latest) + 1][:-keep]) - {Path(last_healthy(latest.parent))}:
         with contextlib.suppress(RecordError, OSError, KeyError, TypeError):
             manifest = Record.open(path).manifest
             if manifest["tool"]["name"] == NAME and (manifest["finished"] or latest.stat().st_mtime - path.stat().st_mtime > _ABANDONED_S):

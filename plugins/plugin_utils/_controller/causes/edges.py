@@ -138,7 +138,8 @@ def read(document: Any, where: str) -> Edges:
             edge
             for cause, entries in document["edges"].items()
             for number, entry in enumerate(entries, 1)
-            for edge in _entry(cause, entry, number)
+            for one in _expanded(entry, document.get("mechanisms", {}))
+            for edge in _entry(cause, one, number)
         ]
     except (KeyError, TypeError, AttributeError) as error:
         raise EdgeError(f"{where}: not a file of edges: {type(error).__name__} {error}") from error
@@ -192,6 +193,16 @@ def values_read(edges: Edges) -> set[tuple[str, str]]:
     for gate in edges.rules.gates.values():
         wanted.update((check, name) for check, names in gate.witnesses.items() for name in names)
     return {(check, name) for check, name in wanted if name not in EVERYWHERE}
+
+
+def _expanded(entry: Mapping[str, Any], mechanisms: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """The entry itself, or one for each part of the mechanisms that it names."""
+    own = {word: value for word, value in entry.items() if word != "through"}
+    return [
+        {"from_warning": True, "source": name, **own, **part, "when": [*own.get("when", ()), *part.get("when", ())]}
+        for name in entry.get("through", ())
+        for part in mechanisms[name]
+    ] or [entry]
 
 
 def _entry(cause: str, entry: Mapping[str, Any], number: int) -> Iterator[Edge]:

@@ -3,6 +3,7 @@
 # Grouped by cause. Each entry says which effects, under which join, and why, in a sentence that a report can show.
 #
 #   explains       ids of the checks that fail as a consequence
+#   through        instead of explains and join: names of `mechanisms`, whose effects all follow, from a warning too
 #   join           which two findings belong together (joins.py):
 #                    same    cause and effect on one host (and on one link, where both name a link)
 #                    pair    a fault of a host explains every finding that touches the host, as observer or as far end
@@ -55,10 +56,10 @@ rules:
   # Values that can be unusual and right. An info finding of these checks is a clue: it is shown only as the inferred cause of something that
   # nothing else explains. Where they could not be checked, they cast no doubt on other causes.
   circumstantial: [
-    underlay.link.speed, underlay.link.flaps, underlay.link.bond, underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
-    underlay.kernel.conntrack, underlay.kernel.reassembly, underlay.name.unique, underlay.resource.memory, underlay.resource.cpu,
+    underlay.link.speed, underlay.link.bond, underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
+    underlay.route.gateway, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
-    agent.jvm.memory, zookeeper.config.timeout,
+    agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files,
   ]
   # One object that several servers make up: what takes it down is shown as one cause.
   sets:
@@ -75,7 +76,7 @@ rules:
   # Findings about several hosts at once: the value that lists the others.
   hosts:
     underlay.addr.unique: others
-    underlay.name.unique: others
+    underlay.identity.unique: others
     agent.host_id.unique: twins
     agent.bindings.unique: also_on
     overlay.zone.address: owner
@@ -84,7 +85,7 @@ rules:
   # Findings on several hosts about one object, and what names it: key or name of their subject.
   objects:
     underlay.addr.unique: key
-    underlay.name.unique: key
+    underlay.identity.unique: key
     agent.host_id.unique: key
     agent.bindings.unique: key
     overlay.zone.address: name
@@ -127,6 +128,71 @@ rules:
   # A server that takes connections, and on which this check failed, is no server reached.
   served_by:
     nsdb.zookeeper.connect: zookeeper.mode
+
+# Many faults do harm in the same few ways. Each way lists its effects once; `when` adds to the conditions of the cause.
+mechanisms:
+  # The host answers late or not at all.
+  timeouts:
+    - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+      join: centre
+      when: [&unanswered {effect: result, in: [timeout, unreachable], or_missing: true}]
+    - explains: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding, cassandra.ring]
+      join: same
+    - explains: [agent.process.uptime]
+      join: same
+      when: [&session_expired {effect: last_exit_code, in: [29]}]
+    - explains: [agent.process.midolman]
+      join: same
+      when: [{effect: session_lost, in: [true]}]
+    - explains: [zookeeper.log.errors, cassandra.log.errors]
+      join: pair
+      when: [{effect: signature, in: [zookeeper_peer_unreachable, cassandra_messages_dropped]}]
+  # Some other hosts cannot exchange packets with it.
+  isolation:
+    - explains: [underlay.ping.peer, underlay.neigh.peers, overlay.tunnel.delivery]
+      join: centre
+    - explains: [cassandra.ring]    # it alone sees the other nodes as down
+      join: all
+      when: [{member: cassandra.process, where: cause.host}, {effect: down_views, in: [1]}]
+  packet_loss:
+    - explains: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped]
+      join: centre
+  uplink_loss:
+    - explains: [bgp.session, bgp.session.stable]
+      join: same
+      when:
+        - {cause: used_for, contains_any: [uplink]}
+        - effect: down_reason
+          in: &hold_time [the peer heard nothing from here within the hold time, nothing came from the peer within the hold time, BFD lost the peer]
+          or_missing: true
+  lost_keepalives:
+    - explains: [bgp.session]
+      join: same
+      when: [{effect: down_reason, in: *hold_time}]
+    - explains: [bgp.session.stable]
+      join: same
+  expired_sessions:
+    - explains: [nsdb.events.expired, nsdb.zookeeper.session]
+      join: all
+    - explains: [agent.process.uptime]
+      join: all
+      when: [*session_expired]
+    - explains: [agent.process.midolman]
+      join: all
+      when: [{effect: session_lost, in: [true]}]
+  # Its services do not get to run.
+  stall:
+    - explains: [overlay.datapath.lost]
+      join: same
+    - explains: [zookeeper.ruok]
+      join: same
+      when: [{effect: ruok, in: [silent, timeout]}]
+    - explains: [agent.process.uptime]    # killed by its watchdog
+      join: same
+      when: [{effect: last_exit_code, in: [137], or_missing: true}]
+    - explains: [zookeeper.log.errors]
+      join: same
+      when: [{effect: signature, in: [zookeeper_slow_disk]}]
 
 edges:
   meta.host.answered:
@@ -276,49 +342,35 @@ edges:
           in: [zookeeper_peer_unreachable]
 
   underlay.link.flaps:
-    - explains: &lost_packets
-        [underlay.ping.peer, underlay.ping.quality, underlay.ping.server, underlay.neigh.peers, overlay.tunnel.delivery, overlay.tunnel.dropped,
-         nsdb.zookeeper.connect, nsdb.cassandra.connect, nsdb.events.expired, zookeeper.peer_ports]
-      join: centre
+    - through: &loss [packet_loss, isolation, timeouts]
       because: Packets are lost each time the link goes down.
-      from_warning: true
-      source: &any_loss lost packets show in whichever probe meets them
-      when:
-        - &unanswered
-          effect: result
-          in: [timeout, unreachable]
-          or_missing: true
-        - &underlay_card
-          cause: used_for
-          contains_any: [tunnel, zookeeper, cassandra]
-    - explains: [underlay.link.errors, underlay.link.bond, bgp.session.stable]
+      when: [&underlay_card {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
+    - &bad_uplink
+      through: [uplink_loss]
+      because: The uplink loses BGP keepalives.
+    - explains: [underlay.link.errors, underlay.link.bond]
       join: same
       because: The link keeps going down.
       from_warning: true
       source: a flapping link may be down at the moment of the sample
 
   underlay.link.aggregation:
-    - explains: *lost_packets
-      join: centre
+    - through: *loss
       because: Host and switch disagree on which links carry traffic, so some of it is lost.
-      from_warning: true
-      source: *any_loss
-      when: [*unanswered]
 
   underlay.link.bond:
     - explains: &congestion [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
       join: centre
       because: The remaining members have to carry all traffic.
       from_warning: true
-      source: *any_loss
+      source: &any_loss lost packets show in whichever probe meets them
 
   underlay.link.speed:
-    - explains: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped]
-      join: centre
+    - through: [packet_loss, timeouts]
       because: The link is too slow for its traffic.
-      from_warning: true
-      source: *any_loss
-      when: [*underlay_card]
+      # A faster card that is merely older has to show drops.
+      when: [*underlay_card, &slow {any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}]
+    - {<<: *bad_uplink, when: [*slow]}
     - explains: [underlay.link.drops]
       join: same
       because: The link is too slow for its traffic.
@@ -333,12 +385,10 @@ edges:
           in: [true]
 
   underlay.link.qdisc:
-    - explains: *lost_packets
-      join: centre
+    - through: *loss
       because: The queueing discipline drops packets.
-      from_warning: true
-      source: *any_loss
-      when: [*unanswered, *underlay_card]
+      when: [*underlay_card]
+    - *bad_uplink
 
   underlay.neigh.static:
     - explains: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, zookeeper.peer_ports]
@@ -349,28 +399,25 @@ edges:
       when: [*unanswered]
 
   underlay.addr.mask:
-    - explains: [underlay.route.peers, underlay.route.default, underlay.neigh.peers, underlay.ping.peer, nsdb.zookeeper.connect, nsdb.cassandra.connect]
+    - explains: [underlay.route.peers, underlay.route.default]
       join: centre
-      because: With a wrong netmask the host takes remote addresses for local ones, or local ones for remote.
+      because: &wrong_mask With a wrong netmask the host takes remote addresses for local ones, or local ones for remote.
       from_warning: true
       source: the netmask decides which addresses are on the link
-      when: [*unanswered]
+    - through: [isolation, timeouts]
+      because: *wrong_mask
+
+  underlay.route.gateway:
+    - through: [isolation, timeouts]
+      because: The route leads to a next hop that does not forward the packets.
 
   underlay.route.rp_filter:
-    - explains: *lost_packets
-      join: centre
+    - through: *loss
       because: The host drops packets that arrive on another interface than its answer would leave by.
-      from_warning: true
-      source: *any_loss
-      when: [*unanswered]
 
   underlay.kernel.conntrack:
-    - explains: *lost_packets
-      join: centre
+    - through: [packet_loss, isolation, timeouts, lost_keepalives]
       because: The connection tracking table is full, so the host drops the packets of new connections.
-      from_warning: true
-      source: *any_loss
-      when: [*unanswered]
     - explains: [underlay.kernel.messages]
       join: same
       because: The kernel logs that the table is full.
@@ -386,41 +433,26 @@ edges:
       from_warning: true
       source: tunnel packets may be fragmented
 
-  underlay.name.unique:
+  underlay.identity.unique:
     - explains: [topology.port.bound, agent.bindings.unique, vm.tap.name]
       join: same
       because: A port that is bound by host name may end up on the other host of that name.
       from_warning: true
       source: Neutron binds ports by host name
+      when: [{cause: what, in: [host name]}]
 
   underlay.resource.memory:
-    - explains: &stalls [zookeeper.latency, zookeeper.outstanding, nsdb.events.expired, overlay.datapath.lost, cassandra.ring]
-      join: same
+    - through: &stalls [stall, timeouts, lost_keepalives]
       because: A service stalls while its memory is read back from disk.
-      from_warning: true
-      source: &any_stall a stalled service misses its deadlines
-    - explains: [agent.process.uptime]
+    - explains: [underlay.kernel.messages]
       join: same
-      because: A stalled agent loses its session, or is killed by its watchdog.
-      from_warning: true
-      source: *any_stall
-      when: &stalled_agent
-        - effect: last_exit_code
-          in: [29, 137]
-          or_missing: true
+      because: Tasks hang and allocations fail while memory is short.
+      source: &any_stall a stalled service misses its deadlines
+      when: [{effect: signatures, contains_any: [hung_task, allocation_failed]}]
 
   underlay.resource.cpu:
-    - explains: *stalls
-      join: same
+    - through: *stalls
       because: A service stalls while it waits for a CPU.
-      from_warning: true
-      source: *any_stall
-    - explains: [agent.process.uptime]
-      join: same
-      because: A stalled agent loses its session, or is killed by its watchdog.
-      from_warning: true
-      source: *any_stall
-      when: *stalled_agent
     - explains: *congestion
       join: centre
       because: The CPU cannot keep up with incoming packets.
@@ -428,22 +460,17 @@ edges:
       source: *any_loss
 
   underlay.resource.load:
-    - explains: *stalls
-      join: same
+    - through: *stalls
       because: A service stalls while it waits for a CPU.
-      from_warning: true
-      source: *any_stall
 
   underlay.resource.iowait:
-    - explains: [zookeeper.latency, zookeeper.outstanding, zookeeper.log.errors, cassandra.log.errors]
+    - through: *stalls
+      because: A service stalls while it waits for its disk.
+    - explains: [underlay.kernel.messages]
       join: same
-      because: The server waits for its disk.
-      from_warning: true
+      because: Tasks hang while they wait for the disk.
       source: *any_stall
-      when:
-        - effect: signature
-          in: [zookeeper_slow_disk, cassandra_messages_dropped]
-          or_missing: true
+      when: [{effect: signatures, contains_any: [hung_task]}]
 
   underlay.link.errors:
     - explains: [underlay.ping.server]
@@ -460,6 +487,11 @@ edges:
       from_warning: true
       source: a counter sees only one end of the cable
       when: [{cause: status, in: [warn]}]
+    - &many_counted
+      through: [timeouts]
+      because: The interface loses many packets.
+      when: [*underlay_card, &failing {cause: status, in: [fail]}]
+    - {<<: *bad_uplink, when: [*failing]}
 
   underlay.link.drops:
     - explains: [underlay.ping.server]
@@ -470,6 +502,8 @@ edges:
       join: pair
       because: The interface runs out of buffer space and drops tunnel packets too.
     - *few_counted
+    - *many_counted
+    - {<<: *bad_uplink, when: [*failing]}
 
   underlay.mtu.consistent:
     - explains: [underlay.mtu.server]
@@ -527,7 +561,7 @@ edges:
     - explains: [underlay.neigh.peers, underlay.ping.peer, underlay.ping.quality, overlay.zone.address, nsdb.zookeeper.session]
       join: pair
       because: Replies alternate between the two owners of the address.
-    - explains: [underlay.addr.tunnel_ip]
+    - explains: [underlay.addr.tunnel_ip, underlay.identity.unique]
       join: same
       because: The host has another host's address instead of its own.
       source: an address that was copied is twice where it is and missing where it should be
@@ -606,6 +640,8 @@ edges:
     - explains: [underlay.route.peers, underlay.time.sources, underlay.name.resolves]
       join: same
       because: Other subnets are only reachable through the default route.
+    - through: [isolation, timeouts]
+      because: Without a default route the host cannot answer other subnets.
 
   underlay.route.peers:
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
@@ -686,6 +722,10 @@ edges:
       when:
         - effect: result
           in: [timeout, unreachable]
+    - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+      join: centre
+      because: A host that loses its pings to most peers does not reach the servers either.
+      when: [*failing, *unanswered, {failed: underlay.ping.peer, where: effect.host}]
 
   underlay.ping.quality:
     - explains: [underlay.kernel.reassembly]
@@ -709,6 +749,10 @@ edges:
     - explains: [nsdb.events.expired]
       join: pair
       because: Packet loss also affects session heartbeats.
+    - explains: [nsdb.zookeeper.session, underlay.ping.server]
+      join: centre
+      because: The host also loses packets to servers, including session heartbeats.
+      source: *any_loss
 
   underlay.ping.server:
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
@@ -729,6 +773,15 @@ edges:
       when:
         - effect: signature
           in: [zookeeper_peer_unreachable]
+    - explains: [cassandra.ring, zookeeper.outstanding]
+      join: centre
+      because: Packets between the servers are lost, too.
+      source: *any_loss
+    - explains: [nsdb.zookeeper.session]
+      join: pair
+      because: Packet loss also affects session heartbeats.
+      source: *any_loss
+      when: [{member: zookeeper.process, where: cause.peer}]
 
   underlay.firewall.ports:
     - explains: [overlay.tunnel.delivery]
@@ -975,24 +1028,21 @@ edges:
         - *log_read
         - cause: programs
           contains_any: [vm]
-    - explains: *lost_packets
-      join: centre
+    - through: *loss
       because: The kernel is out of room, or a CPU or card hangs, so the host drops packets.
-      from_warning: true
-      source: the kernel says "table full, dropping packet"
       when:
         - *log_read
         - cause: signatures
-          contains_any: [conntrack_full, neighbour_table_full, netdev_watchdog, allocation_failed, soft_lockup]
-        - *unanswered
-    - explains: [zookeeper.latency, zookeeper.outstanding, zookeeper.ruok, nsdb.events.expired, overlay.datapath.lost, cassandra.ring, agent.process.uptime]
+          contains_any: [conntrack_full, neighbour_table_full, netdev_watchdog, allocation_failed, soft_lockup, card_failed]
+    - through: *stalls
+      because: A service stalls while the kernel or a disk is stuck.
+      when: [{cause: signatures, contains_any: [soft_lockup, hung_task, disk_error]}]
+    - explains: [underlay.link.carrier, underlay.link.flaps, underlay.link.bond, underlay.link.errors, underlay.link.drops]
       join: same
-      because: A service stalls while the kernel is stuck.
+      because: The driver stops or resets a card that fails.
       from_warning: true
-      source: *any_stall
-      when:
-        - {cause: signatures, contains_any: [soft_lockup, hung_task]}
-        - {effect: last_exit_code, in: [29, 137], or_missing: true}
+      source: a reset takes the link down
+      when: [{cause: signatures, contains_any: [card_failed, netdev_watchdog]}]
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
       join: server
       because: A server drops new connections while its listen queue is full.
@@ -1018,9 +1068,10 @@ edges:
       from_warning: true
       source: as with bgpd
       when: [{cause: signatures, contains_any: [agent_crashed]}]
-    - explains: [zookeeper.process, zookeeper.mode, cassandra.process, api.process, agent.process.midolman, agent.process.uptime]
+    - explains: [zookeeper.process, zookeeper.mode, cassandra.process, api.process, agent.process.midolman, agent.process.uptime,
+                 zookeeper.ruok, zookeeper.log.errors, cassandra.native_port, cassandra.log.errors, agent.log.files]
       join: same
-      because: A service exits when it can no longer write to its disk.
+      because: A service stops when it can no longer write to its disk.
       from_warning: true
       source: a file system that the kernel makes read-only is as good as a full one
       when:
@@ -1045,9 +1096,10 @@ edges:
           in: [fail]
 
   underlay.time.synced:
-    - explains: [underlay.time.offset]
+    - explains: [underlay.time.offset, underlay.time.fleet]
       join: same
       because: An unsynchronised clock drifts.
+      source: without a source there is no offset to check
 
   underlay.time.offset:
     - explains: [underlay.time.fleet]
@@ -1104,9 +1156,10 @@ edges:
         - cause: used_for
           contains_any: [cassandra, log]
           or_missing: true
-    - explains: [agent.process.uptime]
+    - explains: [agent.process.uptime, agent.process.midolman]
       join: same
       because: The agent cannot write its logs and state.
+      source: without a watchdog it stays down
       when:
         - cause: used_for
           contains_any: [agent, log, system]
@@ -1280,9 +1333,9 @@ edges:
       source: *any_stall
 
   agent.host_id.unique:
-    - explains: [underlay.name.unique]
+    - explains: [underlay.identity.unique]
       join: same
-      because: A clone has the name of its original, too.
+      because: A clone shares its identities with the original.
       source: both are part of the image
     - explains: [overlay.tunnel.destination, overlay.tunnel.delivery]
       join: pair
@@ -1328,7 +1381,7 @@ edges:
     - explains: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
       join: same
       because: An agent that restarts over and over takes these down each time.
-    - explains: [bgp.process]
+    - explains: [bgp.process, bgp.namespace, bgp.uplink.plugged]
       join: same
       because: The BGP daemons are killed whenever the agent starts.
       source: the agent starts its BGP daemons anew when it starts
@@ -1336,6 +1389,11 @@ edges:
       join: same
       because: An agent that restarts over and over loses its session each time.
       source: a session ends with the agent that holds it
+    - explains: [overlay.datapath.lost, agent.log.errors]
+      join: same
+      because: The agent logs why it ends, and handles no packets until it is back.
+      source: as with a stopped agent
+      when: [*failing]
 
   nsdb.zookeeper.connect:
     - explains: [nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, agent.process.midolman]
@@ -1453,20 +1511,19 @@ edges:
       when:
         - effect: signature
           in: [zookeeper_peer_unreachable]
+    - explains: [underlay.identity.unique]
+      join: same
+      because: The server has the myid of another.
+      source: both checks compare it
+      when: [{effect: what, in: [ZooKeeper myid]}]
 
   zookeeper.config.timeout:
-    - explains: [nsdb.events.expired]
-      join: all
+    - through: [expired_sessions]
       because: With so short a timeout, any pause of an agent ends its session.
-      source: the server lowers the timeout that a client asks for to its own maximum
-    - explains: [agent.process.uptime]
-      join: all
-      because: An agent ends when its session has expired.
-      from_warning: true
-      source: as with the sessions
-      when:
-        - effect: last_exit_code
-          in: [29]
+
+  zookeeper.open_files:
+    - through: [timeouts, expired_sessions]
+      because: A server without a free file descriptor accepts no connections.
 
   zookeeper.connections:
     - explains: [nsdb.zookeeper.session]
@@ -1531,6 +1588,11 @@ edges:
       when:
         - failed: zookeeper.mode
           where: cause.host
+    - explains: [nsdb.zookeeper.connect]
+      join: server
+      because: The listen queue of a hung server fills up.
+      source: *any_stall
+      when: [{effect: result, in: [timeout]}]
 
   zookeeper.followers:
     - explains: [zookeeper.latency]
@@ -1657,14 +1719,17 @@ edges:
         - *of_the_session
 
   zookeeper.log.errors:
-    - explains: [zookeeper.latency, zookeeper.outstanding, nsdb.events.expired, nsdb.zookeeper.session]
+    - explains: [zookeeper.latency, zookeeper.outstanding]
       join: all
-      because: ZooKeeper writes each change to disk before replying, so a slow disk makes sessions expire.
+      because: ZooKeeper writes each change to disk before replying.
       from_warning: true
       source: the log says how long the disk took
       when:
         - cause: signature
           in: [zookeeper_slow_disk]
+    - through: [expired_sessions]
+      because: Sessions end when the server waits for its disk, or rejects a request as too large.
+      when: [{cause: signature, in: [zookeeper_slow_disk, zookeeper_frame_too_long]}]
 
   zookeeper.latency:
     - explains: [zookeeper.outstanding]
@@ -1673,9 +1738,12 @@ edges:
     - explains: [api.http]
       join: all
       because: The API waits for ZooKeeper on every request.
-    - explains: [nsdb.events.expired]
-      join: all
+    - &slow_server
+      through: [expired_sessions]
       because: Sessions expire when the server is too slow.
+
+  zookeeper.outstanding:
+    - *slow_server
 
   cassandra.config.files:
     - explains: [cassandra.process]
@@ -1747,6 +1815,11 @@ edges:
       join: server
       because: After a disk error, a node stops serving both clients and other nodes.
       source: disk_failure_policy stop, the default
+    - explains: [nsdb.cassandra.connect]
+      join: server
+      because: The listen queue of a hung server fills up.
+      source: *any_stall
+      when: [{effect: result, in: [timeout]}]
 
   api.config.files:
     - explains: [api.process]

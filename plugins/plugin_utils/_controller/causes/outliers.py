@@ -11,28 +11,39 @@ from __future__ import annotations
 import math
 import re
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from fnmatch import translate
 from functools import cache
+from itertools import islice
 from pathlib import Path
+from statistics import mean
 from typing import Any, NamedTuple
 
 import yaml
 
 from ..model import Cause, Difference
 from ..texts import t
+from .settings import READERS, settings
 
 MOST_PEERS = 50
 _FEW = 8  # with fewer hosts of its own groups, a host is compared with others, too
 _MOST_LINES = 3
 _MOST_SUSPECTS = 2
 _LONGEST = 160  # characters of a line of a log
-_WORTH_TELLING = 2.5  # bits: rarer than one of three
-_CHANGED = 4.0  # bits that a setting is worth that was another one when all was well
-_WEIGHTS = {"state": 0.7, "load": 0.4, "seen": 0.4}  # all others: 1
+# Scores: a setting that all peers agree on and the host does not is worth about 1.
+_WORTH_TELLING = 0.45
+_CHANGED = 0.9  # for a setting that was different in the last healthy run
+_SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
+_WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
 _UNITS = {"mbps": "Mb/s", "ratio": "%", "bytes": "bytes", "s": "s", "ms": "ms"}
 # Names and numbers that are a host's own.
-_OWN = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=vnet)\d+")
+_OWN = re.compile(
+    r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
+)
+# Headings and stack frames, and messages that only repeat an effect.
+_NO_NEWS = re.compile(r"^###|^\s+at |[Ll]ink is [Uu]p|\[wdog\] (?!.*(?:signal|unresponsive))|KeeperState is|so exiting|\.event\.agent\.")
+_STAMP = re.compile(r"^\[ *[\d.]+\] |\[myid:\d*\] - |\[\S*@\d+\] - ")
+_MAC_OR_IP = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?")
 _COUNTERS = re.compile(r"^\[\d+:\d+\] ")
 _NUMBER = re.compile(r"(?<![A-Za-z])\d[\d.,:]*")
 
@@ -55,7 +66,8 @@ Features = dict[Place, Any]
 
 def suspected(cause: Cause, effects: Collection[str]) -> list[str]:
     """The hosts that a cause is about most often; none where it is known, lies between groups, or is only a warning."""
-    if not cause.fails or cause.folded == "partition" or not all(one.check in effects for one in cause.findings):
+    is_clue = cause.certainty == "inferred" and all(one.status == "warn" for one in cause.findings)
+    if not cause.fails or cause.folded == "partition" or not (is_clue or all(one.check in effects for one in cause.findings)):
         return []
     named = Counter(host for one in cause.findings for host in {one.subject.host, one.subject.peer} - {""})
     least = len(cause.findings) if cause.folded == "path" else max(named.values(), default=0)
@@ -83,47 +95,92 @@ def differences(
 ) -> tuple[Difference, ...]:
     """The few things that set these hosts apart from others and from themselves, the rarest first.
 
-    features_of  a host's features, with those of its logs or without
+    features_of  a host's features, with those of its raw evidence or without
     once_of      a host's features when all was well; nothing when that is not known
     """
     values: dict[Place, list[Any]] = defaultdict(list)
-    twins: list[Features] = []
-    for number, host in enumerate((*alike, *others)):
-        known = features_of(host, number < _FEW)
-        if others and host in alike:
-            twins.append(known)
-        for place, value in known.items():
+    known = {host: features_of(host, number < _FEW) for number, host in enumerate((*alike, *others))}
+    for theirs in known.values():
+        for place, value in theirs.items():
             values[place].append(value)
-    found: list[tuple[float, Difference]] = []
+    # In some lists, such as sockets, many hosts have a row of their own.
+    varied = Counter(path for one in known.values() for path in {place.path for place in one if not place.name and len(values[place]) == 1})
+    found: list[_Line] = []
     for host in hosts[:_MOST_SUSPECTS]:
         mine, once = features_of(host, True), once_of(host)
-        rows: dict[str, tuple[float, Place]] = {}
-        for place in (*mine, *(place for place in values if place not in mine)):
-            if place.around in mine and (place.around in values or place.around in once):
-                rare = _rarity(place, mine, values) if place.around in values else None
-                bits = (rare or 0) * (1 - sum(one.get(place) == mine.get(place) for one in twins) / max(len(twins), 1))
-                bits = _since(place, mine, once, bits, rare is not None)
-                if bits > max(_WORTH_TELLING, rows.get(place.path, (0.0,))[0]):
-                    rows[place.path] = (bits, place)
-        found += [
-            (bits, Difference(host, _text(place, mine.get(place), values) + _once(place, mine, once))) for bits, place in rows.values()
-        ]
-    return tuple(one for _bits, one in sorted(found, key=lambda pair: (-pair[0], pair[1].host, pair[1].text))[:_MOST_LINES])
+        for place in (*mine, *(place for place in values | once if place not in mine)):
+            if not _is_comparable(place, mine):
+                continue
+            has_peers = place.around in values
+            score = _rarity(place, mine, values) if has_peers else 0.0
+            if score and others:
+                twins = [known[one] for one in alike if place.around in known[one]]
+                # Without a host of the same groups, an extra row may just be part of the role.
+                score *= mean(not _same(place, one, mine) for one in twins) ** 2 if twins else 1 if place.name else 0.7
+            if score and not place.name and not place.path.endswith("log:"):
+                score *= 1 - varied[place.path] / len(values[place.around])
+            score = _since(place, mine, once, score, has_peers)
+            if score > _WORTH_TELLING:
+                text = _text(place, mine.get(place), values) + _once(place, mine, once)
+                found.append(_Line(score, place, mine.get(place), Difference(host, text)))
+    return tuple(islice(_best(found), _MOST_LINES))
 
 
-def _since(place: Place, mine: Features, once: Features, bits: float, has_peers: bool) -> float:
+def _is_comparable(place: Place, mine: Features) -> bool:
+    """Leaves out section headings, facts that are merely unknown, absent log messages, and extra rules that allow traffic."""
+    if place.around not in mine:
+        return False
+    if place.path.endswith(":"):
+        return place in mine if place.path.endswith("log:") else bool(place.name)
+    return not place.row.endswith("-j ACCEPT") if place in mine else bool(place.row)
+
+
+class _Line(NamedTuple):
+    score: float
+    place: Place
+    value: Any
+    difference: Difference
+
+    @property
+    def gist(self) -> str:
+        """Equal for one setting that shows in several places."""
+        is_flag = self.value is None or isinstance(self.value, bool) or self.value in ("on", "off")
+        return (self.place.name or self.place.row.rpartition(" ")[2]) if is_flag else str(self.value).removesuffix("Mb/s").lower()
+
+
+def _best(lines: list[_Line]) -> Iterator[Difference]:
+    """The lines by score, without repetitions."""
+    while lines:
+        best = max(lines, key=lambda one: one.score)
+        yield best.difference
+        rest = (one._replace(score=one.score * _SAME_SUBSYSTEM) if one.place.path == best.place.path else one for one in lines)
+        lines = [one for one in rest if one.score > _WORTH_TELLING and one.gist != best.gist]
+
+
+def _same(place: Place, one: Features, other: Features) -> bool:
+    if isinstance(one.get(place), float) and isinstance(other.get(place), float):
+        return math.isclose(one[place], other[place], rel_tol=0.1)
+    return one.get(place) == other.get(place) if place.name else (place in one) == (place in other)
+
+
+def _kind(place: Place) -> str:
+    if place.path.endswith(":"):
+        return "kernel log" if "kernel_log" in place.path else "log" if place.path.endswith("log:") else "setting"
+    return kind_of(f"{place.path}.{place.name}" if place.name else place.path)
+
+
+def _since(place: Place, mine: Features, once: Features, score: float, has_peers: bool) -> float:
     """What was the same when all was well is hardly the cause; what has changed may be one where nobody can be compared."""
     if place.around not in once:
-        return bits
-    before, now = once.get(place, ""), mine.get(place, "")
-    if before == now or (isinstance(before, float) and isinstance(now, float) and math.isclose(before, now, rel_tol=0.1)):
-        return bits / 2
-    lasting = kind_of(f"{place.path}.{place.name}" if place.name else place.path) in ("setting", "state")
-    return max(bits, _CHANGED) if lasting and (bits >= 1 or not has_peers) else bits
+        return score
+    if _same(place, once, mine):
+        return score / 2
+    lasting = _kind(place) == "setting" or (_kind(place) == "state" and not _is_number(mine.get(place)))
+    return max(score, _CHANGED) if lasting and (score >= _WORTH_TELLING / 2 or not has_peers) else score
 
 
 def _rarity(place: Place, mine: Features, values: Mapping[Place, Sequence[Any]]) -> float:
-    """How surprising it would be in one of the peers, in bits; less for what few of them have at all."""
+    """How surprising it would be in one of the peers, from 0 to 1; less for what few of them have at all."""
     own, theirs, count = mine.get(place), values.get(place, ()), len(values[place.around])
     lacking = count - len(theirs)
     same = lacking if own is None else theirs.count(own) if place.name else len(theirs)
@@ -134,12 +191,13 @@ def _rarity(place: Place, mine: Features, values: Mapping[Place, Sequence[Any]])
         middle = sizes[len(sizes) // 2]
         spread = sorted(abs(value - middle) for value in sizes)[len(sizes) // 2]
         beyond = max(size - sizes[-1], sizes[0] - size, 0)
-        bits = math.log2(2 * (count + 1)) * (1 - math.exp(-beyond / (1 + 2 * spread))) * len(theirs) / count
+        score = (1 - math.exp(-beyond / (1 + 2 * spread))) * len(theirs) / count
     else:
         most = max(lacking, *Counter(theirs).values()) if place.name and theirs else max(lacking, len(theirs))
-        bits = math.log2((count + 1) / (same + 0.5)) * (most / count) ** 2
-    kind = kind_of(f"{place.path}.{place.name}" if place.name else place.path)
-    return bits * _WEIGHTS.get(kind, 1.0) * (0.5 if own is None else 1) * count / len(values[Place(place.path)])
+        score = math.log((count + 1) / (same + 0.5), 2 * (count + 1)) * most / count
+    # Few peers count only a little less than many: a ZooKeeper server has just two.
+    weight = _WEIGHTS.get(_kind(place), 1.0) * count / (count + 0.6) * (0.6 if own is None else 1)
+    return score * weight * (1 if place.path.endswith(":") else min(1, 2 * count / len(values[Place(place.path)])))
 
 
 def _is_number(value: Any) -> bool:
@@ -161,8 +219,8 @@ def kind_of(path: str) -> str:
     return next((kind for pattern, kind in _kinds() if pattern.match(path)), "setting")
 
 
-def features(facts: Mapping[str, Any], logs: Mapping[str, Iterable[str]]) -> Features:
-    """Everything of a host that can be compared. logs: id of the evidence → its lines."""
+def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
+    """Everything of a host that can be compared. evidence: id of a command → its output."""
     found: Features = {}
     shared = _Shared(facts)
     idle = {one["name"] for one in facts["links"] or () if not one["carrier"]}
@@ -198,11 +256,27 @@ def features(facts: Mapping[str, Any], logs: Mapping[str, Iterable[str]]) -> Fea
                 add_values(values, path, label)
 
     add_values(facts, "", "")
-    for item, lines in logs.items():
-        found[Place(item)] = True
-        for line in lines:
-            found[Place(item, _NUMBER.sub("#", shared(line[:_LONGEST])))] = line[:_LONGEST]
-    return found
+    return found | dict(_unparsed(evidence, shared, idle))
+
+
+def _unparsed(evidence: Mapping[str, str], shared: _Shared, idle: Collection[str]) -> Iterator[tuple[Place, Any]]:
+    """Log messages and settings, straight from the evidence."""
+    for item, text in evidence.items():
+        path = f"{item}:"  # not the fact of the same name
+        if item.endswith("log"):
+            yield Place(path), True
+            for line in text.splitlines():
+                line = _STAMP.sub("", line[: 2 * _LONGEST])[:_LONGEST]  # noqa: PLW2901
+                if line and not _NO_NEWS.search(line):
+                    yield Place(path, _NUMBER.sub("#", shared(line))), line
+        elif item in READERS and text:
+            yield Place(path), True
+            for section, name, value in settings(item, text):
+                if section not in idle:
+                    # Each gateway has other BGP neighbours.
+                    own = _OWN.sub("…", name) if item == "bgp.config" else shared(name)
+                    yield Place(path, shared(section)), True
+                    yield Place(path, shared(section), own), value if isinstance(value, bool) else shared(value, identifiers=False)
 
 
 class _Shared:
@@ -218,7 +292,9 @@ class _Shared:
             elif route["source"]:
                 self._addresses[route["destination"]] = f"network of {route['link']}"
 
-    def __call__(self, text: str) -> str:
+    def __call__(self, text: str, identifiers: bool = True) -> str:
+        if not identifiers and _MAC_OR_IP.fullmatch(text) is None and text not in self._names:
+            return text
         for name in self._names:
             if name in text:
                 text = re.sub(rf"(?<![\w-]){re.escape(name)}(?![\w-])", "own name", text)
@@ -234,6 +310,8 @@ class _Shared:
 def _text(place: Place, mine: Any, values: Mapping[Place, Sequence[Any]]) -> str:
     theirs, count = values.get(place, ()), len(values.get(place.around, ()))
     path, name = (part.replace("delta.", "").replace(".", " ").replace("_", " ") for part in (place.path, place.name))
+    if path.endswith(":"):
+        path, name = path[:-1].removeprefix("underlay "), place.name
     if not name:
         what = f"{mine if isinstance(mine, str) else place.row}{' is missing' if mine is None else ''}"
         return f"{path}: {what} ({len(theirs)} of {count} others have it)"
@@ -242,13 +320,15 @@ def _text(place: Place, mine: Any, values: Mapping[Place, Sequence[Any]]) -> str
     if not count:
         return f"{f'{path} {place.row}'.strip()}: {word if unit else name} {_value(mine, unit)}"
     others = _summary([*theirs, *[None] * (count - len(theirs))], unit)
-    return f"{f'{path} {place.row}'.strip()}: {word if unit else name} {_value(mine, unit)} ({count} others: {others})"
+    return f"{f'{path} {place.row}'.strip()}: {word if unit else name} {_value(mine, unit)} ({count} other{'s' * (count > 1)}: {others})"
 
 
 def _once(place: Place, mine: Features, once: Features) -> str:
     """What a property was in the last healthy run, where it has changed."""
-    if not place.name or place.around not in once or once.get(place) == mine.get(place):
+    if place.around not in once or _same(place, once, mine):
         return ""
+    if not place.name:
+        return f"; {'new' if place in mine else 'gone'} since the last healthy run"
     return f"; {_value(once.get(place), _UNITS.get(place.name.rpartition('_')[2], ''))} in the last healthy run"
 
 

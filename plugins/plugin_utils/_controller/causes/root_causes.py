@@ -25,6 +25,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ..model import LAYERS, Cause, Certainty, Finding, PossibleCause, Symptom
+from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
 from .edges import Edges
@@ -91,12 +92,14 @@ class _Run:
         self.graph.add_clues(clues, unexplained, edges, self.fleet)
 
     def _clues(self) -> list[Finding]:
-        """Unusual values, as warnings. A value that half of the fleet has is not unusual."""
+        """Unusual values, as warnings. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
         found = []
+        troubled = {host for node in self.nodes for host in self.fleet.centres(node)}
         for check in self.rules.circumstantial:
             unusual = [one for one in self.fleet.of_check(check) if one.status == "info" and not one.waiver]
+            harmless = {one.message for one in unusual if one.subject.host not in troubled}
             if len({one.subject.host for one in unusual}) < max(SEVERAL, HALF * len(self.fleet.hosts)):
-                found += [replace(one, status="warn") for one in unusual]
+                found += [replace(one, status="warn") for one in unusual if one.subject.host not in troubled or one.message not in harmless]
         return sorted(found, key=order)
 
     def naming(self) -> RootCauses:
@@ -191,8 +194,9 @@ class _Run:
         symptoms = tuple(Symptom(self.nodes[step.node], step.edge.cause, step.edge.because) for step in steps)
         found = self._suspects_of(one)
         sure = one.located and not any(self.suspects[id(root)] or self._is_inferred(root, symptoms) for root in one.findings)
+        title = titles.title(one, self.rules, self.seen)
         return Cause(
-            title=titles.title(one, self.rules, self.seen),
+            title=t("title.clue", title=title) if all(id(root) in self.clues for root in one.findings) else title,
             findings=one.findings,
             symptoms=symptoms,
             certainty="possible" if found else "direct evidence" if sure else "inferred",

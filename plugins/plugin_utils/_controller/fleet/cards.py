@@ -9,8 +9,9 @@ import socket
 from collections import Counter, defaultdict
 from typing import Annotated, TypedDict
 
+from . import ip
 from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about, is_shared, most_common
+from .hosts import Entry, Facts, Fleet, Host, Lists, about, is_shared, most_common
 
 
 class Card(HostEntry):
@@ -31,6 +32,7 @@ class Netmask(HostEntry):
     address: Annotated[str | None, "The address."]
     prefix_length: Annotated[int | None, "Its prefix length, in bits."]
     common_prefix_length: Annotated[int | None, "Prefix length of the most used network that contains the address, in bits."]
+    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks through a gateway that nobody else in the subnet uses."]
 
 
 class CardFacts(TypedDict):
@@ -52,7 +54,7 @@ def build(fleet: Fleet, used_links: list[Entry]) -> Lists:
             used[link["host"]][link["name"]] = link["used_for"]
     return {
         "cards": (_cards(fleet, used), about("known", "", ("underlay.link_settings", "underlay.activity", "underlay.kernel_log"))),
-        "netmasks": (_netmasks(fleet, used), about("known", "", ("underlay.ip_addr",))),
+        "netmasks": (_netmasks(fleet, used), about("known", "", ("underlay.ip_addr", "underlay.ip_route"))),
     }
 
 
@@ -126,7 +128,32 @@ def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry
                     numbered.append((int.from_bytes(socket.inet_aton(row["address"]), "big"), length, entry))
     members = Counter((number >> (_BITS - length), length) for number, length, _entry in numbered)
     lengths = Counter(length for _number, length, _entry in numbered)
-    for number, _length, entry in numbered:
+    users = Counter(gateway for host in fleet.hosts for gateway in {route["gateway"] for route in host.rows("routes")})
+    routed = {
+        (number >> (_BITS - length), length)
+        for number, length, entry in numbered
+        if any(users[one["gateway"]] > 1 for one in _routes(fleet, entry))
+    }
+    for number, own, entry in numbered:
         common = max((members[number >> (_BITS - length), length], times, length) for length, times in lengths.items())[-1]
-        entries.append({**entry, "common_prefix_length": common})
+        routes = _routes(fleet, entry) if (number >> (_BITS - own), own) in routed else []
+        odd = [
+            f"{one['destination']} via {one['gateway']}"
+            for one in routes
+            if users[one["gateway"]] == 1 and _covers(one["destination"], numbered)
+        ]
+        host = fleet.by_name[entry["host"]]
+        unread = {"odd_routes": None, "reason": host.why("routes")} if host.get("routes") is None else {}
+        entries.append({**entry, "common_prefix_length": common, "odd_routes": odd, **unread})
     return entries
+
+
+def _routes(fleet: Fleet, entry: Entry) -> list[Facts]:
+    """The routes through a gateway on the entry's interface."""
+    return [one for one in fleet.by_name[entry["host"]].rows("routes") if one["gateway"] and one["link"] == entry["link"]]
+
+
+def _covers(destination: str, numbered: list[tuple[int, int, Entry]]) -> bool:
+    """Whether a route's destination contains one of these addresses."""
+    network = ip.network("0.0.0.0/0" if destination == "default" else destination)
+    return network is not None and any(int(network.network_address) <= one[0] <= int(network.broadcast_address) for one in numbered)

@@ -43,9 +43,10 @@ class HeldAddress(PairEntry):
     card: Annotated[str | None, "Hardware address that answers for it and is no network card of the fleet."]
 
 
-class HostName(HostEntry):
-    hostname: Annotated[str | None, "The name that the host gives itself."]
-    others: Annotated[list[str] | None, "Other compute and gateway hosts of the same name."]
+class Identity(HostEntry):
+    what: Annotated[str, "host name, host ID, ZooKeeper myid or address; empty if the host shares nothing."]
+    value: Annotated[str, "The shared value."]
+    others: Annotated[list[str] | None, "Other hosts that have it."]
 
 
 class ClockOffset(HostEntry):
@@ -78,7 +79,7 @@ class CommonFacts(TypedDict):
         list[HeldAddress],
         "Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network.",
     ]
-    host_names: Annotated[list[HostName], "The name of every host with an agent: Neutron finds hosts by name."]
+    identities: Annotated[list[Identity], "Values that should be unique and are shared; one empty entry for a host without any."]
     clocks: Annotated[list[ClockOffset], "The clock of every host against the middle of the fleet."]
     time_servers: Annotated[
         list[str],
@@ -89,6 +90,7 @@ class CommonFacts(TypedDict):
 
 # Uptime and clock are read one after the other, with what a busy host does between.
 _SAME_BOOT_S = 30
+_DAY_S = 86400
 _MOST_NAMESAKES = 20
 # RFC 5798: the routers of a group have one hardware address.
 _VIRTUAL_ROUTER = "00:00:5e:00:01:"
@@ -96,11 +98,12 @@ _VIRTUAL_ROUTER = "00:00:5e:00:01:"
 
 def build(fleet: Fleet) -> Lists:
     machines = _machines(fleet)
+    addresses = _addresses(fleet, machines)
     return {
         "access_control": (_access_control(fleet), about("known", "", ("underlay.security", "underlay.kernel_log"))),
         "kernel_troubles": (_kernel_troubles(fleet), about("known", "", ("underlay.kernel_log",))),
-        "addresses": (_addresses(fleet, machines), about("known", "", ("underlay.ip_addr", "underlay.ip_neigh"))),
-        "host_names": (_host_names(fleet, machines), about("known", "", ("underlay.system",))),
+        "addresses": (addresses, about("known", "", ("underlay.ip_addr", "underlay.ip_neigh"))),
+        "identities": (_identities(fleet, machines, addresses), about("known", "", ("underlay.system",))),
         "clocks": (_clocks(fleet), about("known", "", ("underlay.clock",))),
         "time_servers": (_time_servers(fleet), about("known", "", ("underlay.time_daemon",))),
         "used_filesystems": (_filesystems(fleet), about("known", "", ("underlay.filesystems",))),
@@ -161,6 +164,7 @@ def _named_programs(command: str, host: Host) -> list[str]:
 # Signatures of the kernel's log that mean that something is wrong now, and what they mean.
 _TROUBLES = {
     "netdev_watchdog": "the card of {} stopped sending",
+    "card_failed": "the card of {} overheated or left the PCIe bus",
     "hung_task": "{} hung",
     "soft_lockup": "a CPU was stuck (soft lockup)",
     "kernel_oops": "a kernel oops occurred",
@@ -192,6 +196,15 @@ def _troubles_of(host: Host) -> Entry:
     if log is None:
         unknown = dict.fromkeys(("killed", "programs", "troubles", "signatures", "serious"))
         return {**unknown, "host": host.name, "log_read": False, "reason": host.why("kernel_log")}
+    # Older events still count while a service is down.
+    stopped = any(host.is_in(name) and host.section(name).get("running") is False for name in ("zookeeper", "cassandra", "api"))
+    if stopped or (host.is_in("compute", "gateway") and host.agent["running"] is False):
+        older = [event for event in log["events"] if _RECENT_S < (event["age_s"] or 0) <= _DAY_S]
+        recent += [
+            one
+            for one in older
+            if one["signature"] == "read_only_file_system" or (one["signature"], one["subject"]) == ("oom_kill", "java")
+        ]
     killed = [event for event in recent if event["signature"] == "oom_kill" and event["subject"]]
     others = [event for event in recent if event["signature"] in _MEANINGS]
     crashed = {f"{program}_crashed" for event in others if event["signature"] == "segfault" for program in _killed_programs(event, host)}
@@ -238,20 +251,30 @@ def _in_words(denial: Facts) -> str:
     return " ".join(str(part) for part in (denial.get("command"), denial.get("action"), denial.get("object")) if part)
 
 
-def _host_names(fleet: Fleet, machines: dict[str, str]) -> list[Entry]:
-    holders: dict[str | None, list[str]] = {}
-    for host in fleet.agents:
-        holders.setdefault(host.info["hostname"], []).append(host.name)
-    return [
-        {
-            "host": name,
-            "hostname": hostname,
-            "others": [other for other in names[:_MOST_NAMESAKES] if machines[other] != machines[name]] if hostname else None,
-            "reason": None if hostname else fleet.by_name[name].why("host"),
-        }
-        for hostname, names in holders.items()
-        for name in names
+def _own_values(host: Host) -> dict[str, object]:
+    """What no other host may have, apart from addresses. Names only matter where Nova and Neutron look them up."""
+    config = host.zookeeper_config
+    agent = {"host name": host.info["hostname"], "host ID": host.agent["host_id"]} if host.is_in("compute", "gateway") else {}
+    return {**agent, "ZooKeeper myid": config["my_id"] if config["servers"] else None}
+
+
+def _identities(fleet: Fleet, machines: dict[str, str], addresses: list[Entry]) -> list[Entry]:
+    held = [(host.name, what, str(value)) for host in fleet.hosts for what, value in _own_values(host).items() if value]
+    held += [(one["host"], "address", one["address"]) for one in addresses if one["others"]]
+    holders: dict[tuple[str, str], list[str]] = {}
+    for name, what, value in held:
+        holders.setdefault((what, value), []).append(name)
+    entries: list[Entry] = [
+        {"host": name, "what": what, "value": value, "others": others, "reason": None}
+        for name, what, value in held
+        if (others := [other for other in holders[what, value][:_MOST_NAMESAKES] if machines[other] != machines[name]])
     ]
+    sharing = {one["host"] for one in entries}
+    for host in fleet.hosts:
+        if host.name not in sharing:
+            reason = None if host.info["hostname"] else host.why("host")
+            entries.append({"host": host.name, "what": "", "value": "", "others": None if reason else [], "reason": reason})
+    return entries
 
 
 def _addresses(fleet: Fleet, machines: dict[str, str]) -> list[Entry]:

@@ -238,7 +238,7 @@ def _of_log(fleet: Fleet, host: Host, service: str) -> list[Entry]:
     if log is None:
         why = _why_no_log(host, service)
         return [{**nothing, "kept": False if _NONE_THERE in why else None, "reason": why}]
-    known = [one for one in log["signatures"] if one["signature"] in _WORTH[service]]
+    known = [one for one in log["signatures"] if one["signature"] in _WORTH[service] and not _is_over(fleet, host, one)]
     if service in _EVERY_ERROR:
         known += [
             {"signature": "error", "count": 1, "last": None, "age_s": one["age_s"], "message": one["message"]}
@@ -257,6 +257,12 @@ def _of_log(fleet: Fleet, host: Host, service: str) -> list[Entry]:
         }
         for one in known
     ]
+
+
+def _is_over(fleet: Fleet, host: Host, message: Facts) -> bool:
+    """Whether a voter missed another one, as at every start, and both are in the ensemble now."""
+    peer = fleet.by_name.get(_peer(fleet, message))
+    return peer is not None and all(one.zookeeper["mode"] in ("leader", "follower", "observer") for one in (host, peer))
 
 
 def _why_not_whole(log: Log) -> str:

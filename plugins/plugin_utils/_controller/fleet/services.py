@@ -61,6 +61,7 @@ class ServerConnection(PairEntry):
     servers: Annotated[int | None, "Servers that the client tried."]
     open: Annotated[int | None, "Servers that it reached."]
     accepts_others: Annotated[bool, "Another client reached the server."]
+    cut_off: Annotated[bool, "The server answers on its own host, but several remote clients get no answer and none connects."]
     serves_itself: Annotated[bool, "The service answers on the server's own host."]
 
 
@@ -390,7 +391,13 @@ def _clients(fleet: Fleet, service: str, groups: tuple[str, ...]) -> list[Entry]
             continue
         entries += _client(fleet, host, service, dict.fromkeys([*wanted, *results]), None if rows is None else results)
     reached = {entry["key"] for entry in entries if entry["result"] == "open"}
-    return [{**entry, "accepts_others": entry["result"] != "open" and entry["key"] in reached} for entry in entries]
+    remote = [entry for entry in entries if entry["serves_itself"] and entry["peer"] != entry["host"]]
+    missed = Counter(entry["peer"] for entry in remote if entry["result"] in ("timeout", "unreachable"))
+    cut_off = {peer for peer, clients in missed.items() if clients > 1} - {entry["peer"] for entry in remote if entry["result"] == "open"}
+    return [
+        {**entry, "accepts_others": entry["result"] != "open" and entry["key"] in reached, "cut_off": entry["peer"] in cut_off}
+        for entry in entries
+    ]
 
 
 def _client(fleet: Fleet, host: Host, service: str, names: dict[str, None], told: dict[str, Any] | None) -> list[Entry]:

@@ -99,7 +99,7 @@ underlay.mtu.path:
   line: &loss ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
 underlay.mtu.server: {run: "ping -n -c 3 -M do -s {payload} {name}", item: underlay.ping_servers, section: "{name}", line: *loss}
 underlay.name.resolves: {run: "getent hosts {name}", item: underlay.names}
-underlay.name.unique: {run: hostname}
+underlay.identity.unique: {run: hostname}
 underlay.neigh: {run: "ip neigh show {name}", item: underlay.ip_neigh, line: "^{name} .*(FAILED|INCOMPLETE|PERMANENT)"}
 underlay.ping: {run: "ping -n -c 20 -i 0.2 -I {from_address} {to_address}", item: underlay.ping, section: "{name}", line: *loss}
 underlay.ping.server: {run: "ping -n -c 20 -i 0.2 {name}", item: underlay.ping_servers}
@@ -128,6 +128,7 @@ zookeeper.followers: {item: zookeeper.mntr, line: synced_followers}
 zookeeper.latency: {line: ^Latency}
 zookeeper.log: {item: zookeeper.log, line: "{message}"}
 zookeeper.mode: {line: "not currently serving|^Mode"}
+zookeeper.open_files: {item: zookeeper.mntr, line: file_descriptor}
 zookeeper.outstanding: {line: ^Outstanding}
 zookeeper.process: {run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped', item: agent.processes}
 zookeeper.ruok: {item: zookeeper.ruok}

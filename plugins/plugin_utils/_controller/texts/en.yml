@@ -117,6 +117,7 @@ title:
   rest: the rest
   share: "{n} of {total:host}"
   no_server: no client reaches any server
+  clue: "{title} (this can be harmless, but nothing else explains the symptoms)"
   partition: nothing passes {where}
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect what they share, or the check itself"
@@ -447,7 +448,8 @@ labels:
   underlay.mtu.server: low MTU to servers
   underlay.mtu.uplink: low uplink MTU
   underlay.name.resolves: unresolved names
-  underlay.name.unique: shared host names
+  underlay.identity.unique: shared identities
+  underlay.route.gateway: unusual gateways
   underlay.neigh.peers: ARP failures
   underlay.neigh.static: outdated ARP entries
   underlay.ping.peer: pings lost
@@ -474,6 +476,7 @@ labels:
   zookeeper.config.ensemble: ensemble misconfigured
   zookeeper.config.files: missing ZooKeeper files
   zookeeper.config.timeout: short session timeouts
+  zookeeper.open_files: exhausted file descriptors
   zookeeper.connections: clients at the connection limit
   zookeeper.disk: ZooKeeper disk full
   zookeeper.followers: followers out of sync

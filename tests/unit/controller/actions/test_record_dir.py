@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 from collections import namedtuple
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.record_dir import has_room, prune
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.record_dir import has_room, last_healthy, prune
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 Usage = namedtuple("Usage", "total used free")
@@ -32,3 +33,12 @@ def test_only_our_finished_records_are_pruned(tmp_path: Path) -> None:
         Record.create(tmp_path / name, manifest)
     prune(tmp_path / "2026-11-22T03-14-07-10", 2)
     assert {path.name for path in tmp_path.iterdir()} == set(stay)
+
+
+def test_the_last_healthy_record_outlasts_a_long_outage(tmp_path: Path) -> None:
+    paths = [tmp_path / f"2026-11-22T03-{minute:02}-00" for minute in range(40)]
+    for path in paths:
+        Record.create(path, {"tool": {"name": "midonet.diagnostics"}, "finished": "yes", "last_healthy": last_healthy(tmp_path)})
+        (path / "diagnosis.json").write_text(json.dumps({"verdict": {"outcome": "healthy" if path == paths[0] else "faults", "scope": ""}}))
+    prune(paths[-1], 1)
+    assert sorted(tmp_path.iterdir()) == [paths[0], paths[-1]]

@@ -425,8 +425,10 @@
 - {check: zookeeper.connections, host: z1, item: zookeeper.cons, expect: unknown}
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: unknown}
 
-- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: warn, says: "logged 30 s ago (1 in total): Cannot open channel to 1",
+- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: both serve by now,
    append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"}
+- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: warn, says: "logged 30 s ago (1 in total): Cannot open channel to 4",
+   append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 4 at election address /10.0.0.99:3888\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, name: disk_full, expect: warn, says: No space left,
    append: "2026-11-22 12:13:37,000 [myid:2] - ERROR [SyncThread:2:SyncRequestProcessor@183] - Severe: java.io.IOException: No space left on device\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: what was is over,
@@ -850,6 +852,9 @@
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: info, says: "/24", replace: ["172.16.0.11/24", "172.16.0.11/28"]}
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: unknown}
 
+- {check: underlay.route.gateway, host: c1, item: underlay.ip_route, expect: info, says: "via 10.0.0.9", replace: ["via 10.0.0.1", "via 10.0.0.9"]}
+- {check: underlay.route.gateway, host: c1, item: underlay.ip_addr, expect: unknown}
+
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: warn, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 20']}
@@ -866,8 +871,10 @@
 - {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, round: 2, expect: warn, says: "900 times", regex: ["10593497(.* 17 3 0 0 0) 0", '10677187\1 900']}
 - {check: underlay.kernel.reassembly, host: c1, item: underlay.activity, expect: unknown}
 
-- {check: underlay.name.unique, host: c1, item: underlay.system, expect: warn, says: "with c2", replace: ["c1", "c2"]}
-- {check: underlay.name.unique, host: c1, item: underlay.system, expect: unknown}
+- {check: underlay.identity.unique, host: c1, item: underlay.ip_addr, expect: warn, says: "address 172.16.0.12", replace: ["172.16.0.11/", "172.16.0.12/"]}
+- {check: underlay.identity.unique, host: z1, item: zookeeper.config, expect: warn, says: "myid 2 with z2", replace: ["myid\n1", "myid\n2"]}
+- {check: underlay.identity.unique, host: c1, item: underlay.system, expect: warn, says: "with c2", replace: ["c1", "c2"]}
+- {check: underlay.identity.unique, host: c1, item: underlay.system, expect: unknown}
 
 - {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: warn, says: "88 MB", replace: ["9000000", "90000"]}
 - {check: underlay.resource.memory, host: c1, item: underlay.resources, expect: warn, says: "88 MB", regex: ['(?s)MemFree.*?Cached: +\d+', "MemFree: 50000 kB\n/proc/meminfo:Cached: 40000"]}
@@ -883,6 +890,8 @@
 - {check: agent.jvm.memory, host: c1, item: agent.log, expect: fail, says: "Java heap space", replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] Midolman - Unhandled exception\njava.lang.OutOfMemoryError: Java heap space\n"]}
 - {check: agent.jvm.memory, host: c1, item: agent.log, expect: unknown}
 
+- {check: zookeeper.open_files, host: z1, item: zookeeper.mntr, expect: warn, says: "4090 open files", regex: ['(open_file.*\t)\d+', '\g<1>4090']}
+- {check: zookeeper.open_files, host: z1, host_state: not_reached, expect: unknown}
 - {check: zookeeper.config.timeout, host: z1, item: zookeeper.conf, expect: warn, says: "4000 ms", replace: ["Timeout=40000", "Timeout=4000"]}
 - {check: zookeeper.config.timeout, host: z1, host_state: not_reached, expect: unknown}
 

@@ -1,0 +1,92 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A cause is found through any of the effects that it can have, and a setting that no check knows is listed. On generated fleets."""
+
+from __future__ import annotations
+
+import random
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "testbed"))
+from simulator import inject, layout
+from simulator.simulate import world
+from simulator.write import write
+
+Changes = list[dict[str, Any]]
+
+
+def to(path: str, value: object, host: str = "A") -> Changes:
+    return [{"host": host, "set": path, "to": value}]
+
+
+def edit(item: str, old: str, new: str, host: str = "A") -> Changes:
+    return [{"host": host, "item": item, "regex": [(old, new)]}]
+
+
+def restarts(code: int, host: str = "A") -> Changes:
+    return to("agent.restarts", [(ago, code) for ago in (900, 600, 300, 120, 4)], host) + to("agent.uptime_s", 3, host)
+
+
+LOSSY = to("lossy", True)
+HOLD_TIMER = to("speakers.0.peers.0.answers", False) + edit("bgp.neighbours", " +FAILED", " lladdr 52:54:fd:00:00:00 REACHABLE")
+SLOW = to("zookeeper.latency_ms", (0, 900, 31000)) + restarts(29, "compute01")
+UNREACHED = to("filtered_ports", [2181, 9042])
+STOPPED = to("zookeeper.running", False)
+SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1tbf")
+
+
+def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
+    fleet = layout.build(14, "v5", 1)
+    for change in changes:
+        inject.apply(fleet, change, {**fleet.hosts, "A": fleet.hosts[host]}, random.Random(1))
+    write(world(fleet), path / "record")
+    [cause] = pipeline.diagnose(Record.open(path / "record"))["causes"]
+    assert host in cause["title"]
+    assert cause["certainty"] != "possible"
+    return dict(cause)
+
+
+@pytest.mark.parametrize(
+    ("host", "changes", "title"),
+    [
+        ("compute02", to("machine.steal", 0.6) + restarts(29), "steal"),
+        ("compute02", to("links.underlay.more_missed", 9000) + LOSSY + restarts(29), "missed 9000"),
+        ("compute02", restarts(139), "signal 11"),
+        ("compute02", [{"host": "A", "loss_to": 0.4}, *LOSSY], "were lost"),
+        ("compute02", to("routes.0.via", "172.16.1.254"), "via 172.16.1.254"),
+        ("compute02", edit(*SHAPED) + LOSSY, "can be harmless"),
+        ("compute02", edit(*SHAPED) + edit(*SHAPED, "compute03") + LOSSY, "were lost"),
+        ("gw1", to("machine.available_ratio", 0.004) + HOLD_TIMER, "memory"),
+        ("gw1", to("links.uplink.rx.more_errors", 600) + HOLD_TIMER, "600 receive"),
+        ("zk1", UNREACHED, "zk1 is unreachable"),
+        ("zk1", edit("zookeeper.mntr", r"(open_file.*\t).*", r"\g<1>4095") + UNREACHED, "4095 open files"),
+        ("zk1", to("machine.iowait", 0.7) + SLOW, "I/O wait"),
+        ("zk1", to("links.underlay.addresses", ["$A.address/16"]), "netmask"),
+        ("zk1", to("machine.kernel_log", [(9000, "EXT4-fs (sdc1): Remounting filesystem read-only")]) + STOPPED, "read-only"),
+        ("cas1", to("routes", []), "no default route"),
+        ("cas1", to("clock.skew_s", 47.5) + to("clock.synced", False), "time sources"),
+        ("cas1", to("clock.skew_s", 47.5), "the clock is 47."),
+    ],
+)
+def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_path: Path) -> None:
+    assert title in only_cause(host, changes, tmp_path)["title"]
+
+
+@pytest.mark.parametrize(
+    ("host", "changes", "line"),
+    [
+        ("compute02", edit("underlay.link_settings", "0x800003df", "0x61c10001") + LOSSY, "firmware-version 0x61c10001"),
+        ("compute02", edit("underlay.ip_link", r"(eth1: .*mtu \d+)", r"\1 xdp") + LOSSY, "eth1: xdp"),
+        ("compute02", edit("agent.processes", "Xmx2048M", "Xmx256M") + restarts(1), "-Xmx 256M"),
+        ("zk1", edit("zookeeper.config", "syncLimit=5", "syncLimit=1") + STOPPED, "syncLimit 1 (2 others: 5)"),
+        ("zk1", edit("agent.files", "644 root", "600 root") + STOPPED, "600 root"),
+    ],
+)
+def test_an_unknown_setting_is_listed_first(host: str, changes: Changes, line: str, tmp_path: Path) -> None:
+    assert line in only_cause(host, changes, tmp_path)["differences"][0]["text"]
