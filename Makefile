@@ -40,7 +40,7 @@ pythons_2.20 := 3.13 3.12
 pythons_2.21 := 3.13 3.12
 matrix := 2.16 2.19 2.20 2.21
 
-.PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-bgp bench-linear live \
+.PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
 help: ## list the targets
@@ -143,9 +143,6 @@ bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reduce
 
 bench-linear: .venv/.lint ## check that every parser takes linear time and memory (PARSERS="nft mn_conf" selects some)
 	.venv/bin/python benchmarks/linear.py
-
-bench-bgp: .venv/.lint ## time and memory of reading a BGP table of 900,000 networks (PREFIXES=..., ROUNDS=...)
-	.venv/bin/python benchmarks/bgp.py
 
 live: .venv/.lint ## run the quick tests that need root and network namespaces
 	@tools/live.sh .venv

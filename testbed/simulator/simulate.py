@@ -18,7 +18,6 @@ from simulator.model import Agent, Conversation, Fleet, Host, Link, Route, drawn
 
 Outcome = Literal["open", "refused", "timeout", "unreachable"]
 
-PING_HEADERS = 28
 _RESTART_EVERY = 32  # seconds from one start of an agent without ZooKeeper to the next
 _EXIT_WITHOUT_ZOOKEEPER = 29
 _SESSION_AFTER = 10  # seconds from the start of an agent to its session
@@ -152,10 +151,6 @@ class World:
         return False
 
     # ---- services
-
-    @property
-    def has_quorum(self) -> bool:
-        return bool(self.serving)
 
     def serves(self, host: Host, server: str) -> bool:
         """Whether `host` gets an answer from a server of the network state database ("172.16.0.11:2181")."""

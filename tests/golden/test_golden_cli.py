@@ -92,27 +92,6 @@ def binding(one: Row) -> Row:
     return {"host": one["hostId"], "interface": one["interfaceName"], "port": one["portId"]}
 
 
-def interface(one: Row) -> Row:
-    names = ("name", "status", "addresses", "mac", "mtu", "type", "endpoint")
-    return {"host": one["hostId"], **{name: one.get(name) for name in names}}
-
-
-def bgp_peer(one: Row) -> Row:
-    return {
-        "id": one["id"],
-        "asn": one["asNumber"],
-        "address": one["address"],
-        "keep_alive_s": one.get("keepAlive"),
-        "hold_time_s": one.get("holdTime"),
-        "connect_retry_s": one.get("connectRetry"),
-        "password": one.get("password"),
-    }
-
-
-def bgp_network(one: Row) -> Row:
-    return {"id": one["id"], "network": _network(one, "subnetAddress", "subnetLength")}
-
-
 # command -> (parser, path of the REST body, what a line says of one of its objects)
 LISTINGS: list[tuple[str, Callable[[str], Any], str, Callable[[Row], Row]]] = [
     (r"list host", midonet_cli.parse_hosts, "hosts", host),
@@ -122,9 +101,6 @@ LISTINGS: list[tuple[str, Callable[[str], Any], str, Callable[[Row], Row]]] = [
     (r"router (\S+) list port", midonet_cli.parse_ports, "routers__{}__ports", port),
     (r"(?:router \S+ )?port (\S+) show", midonet_cli.parse_ports, "ports__{}", port),
     (r"host (\S+) list binding", midonet_cli.parse_bindings, "hosts__{}__ports", binding),
-    (r"host (\S+) list interface", midonet_cli.parse_interfaces, "hosts__{}__interfaces", interface),
-    (r"router (\S+) list bgp-peer", midonet_cli.parse_bgp_peers, "routers__{}__bgp_peers", bgp_peer),
-    (r"router (\S+) list bgp-network", midonet_cli.parse_bgp_networks, "routers__{}__bgp_networks", bgp_network),
 ]
 
 

@@ -77,9 +77,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     watchdog_log,
     zookeeper,
     zookeeper_cons,
-    zookeeper_dump,
-    zookeeper_envi,
-    zookeeper_wchs,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import EMPTY, OK, PARTIAL, Parsed, Unread
 
@@ -141,7 +138,6 @@ KINDS = tuple(
         (r"mm-ctl .*--list-hosts", r"Host: id=|Command ", mm_ctl.parse),
         (r"mm-trace list", r"mm-trace --", mm_trace.parse),
         (r"mm-meter list", r"meters:", mm_meter.parse),
-        (r"mm-meter get", r" +packets", mm_meter.parse_samples),
         (r"mn-conf (?:-\S+ )*(?:get|dump)\b", r"\S+ ?[={]", mn_conf.parse),
         (r"midonet-cli .*\blist host\b", r"host ", midonet_cli.parse_hosts),
         (r"midonet-cli .*\blist tunnel-zone\b", r"tzone ", midonet_cli.parse_tunnel_zones),
@@ -149,9 +145,6 @@ KINDS = tuple(
         (r"midonet-cli .*\blist router\b", r"router ", midonet_cli.parse_routers),
         (r"midonet-cli .*\blist port\b", r"port ", midonet_cli.parse_ports),
         (r"midonet-cli .*\bhost \S+ list binding\b", r"host ", midonet_cli.parse_bindings),
-        (r"midonet-cli .*\blist bgp-peer\b", r"peer ", midonet_cli.parse_bgp_peers),
-        (r"midonet-cli .*\blist bgp-network\b", r"net ", midonet_cli.parse_bgp_networks),
-        (r"midonet-cli .*\bhost \S+ list interface\b", r"iface ", midonet_cli.parse_interfaces),
         (r"(?:sestatus|getenforce)\b", r"SELinux status|Enforcing|Permissive|Disabled", selinux.parse),
         (r"(?:aa-status|apparmor_status)\b", r"apparmor module|\{", apparmor.parse),
         (r"modinfo\b", r"filename:", modinfo.parse),
@@ -215,9 +208,6 @@ KINDS = tuple(
         (r"(?:echo )?mntr\b", _ANY, zookeeper.parse_mntr),
         (r"(?:echo )?conf\b", _ANY, zookeeper.parse_conf),
         (r"(?:echo )?cons\b", _ANY, zookeeper_cons.parse),
-        (r"(?:echo )?dump\b", _ANY, zookeeper_dump.parse),
-        (r"(?:echo )?envi\b", _ANY, zookeeper_envi.parse),
-        (r"(?:echo )?wchs\b", _ANY, zookeeper_wchs.parse),
         (r"ovs-vsctl show", _ANY, ovs_vsctl.parse),
         (r"ovs-(?:appctl .*dpctl/|dpctl )show", _ANY, ovs_dpctl.parse),
         (r"ovs-(?:appctl .*dpctl/|dpctl )dump-flows", _ANY, parse_flows),

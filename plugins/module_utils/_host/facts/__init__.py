@@ -15,8 +15,6 @@ How to add a parser and facts: docs/add-a-parser.md. A builder is a module with
 evidence.read(item, parse) gives the parsed data or raises Missing; evidence.read_optional(...) gives None and notes a gap;
 evidence.read_second_sample(item, parse) is the second sample, evidence.seconds_between(item) the time between the two, and
 delta() subtracts counters. The builder, its record type and a field of HostFacts below make a subsystem.
-
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations

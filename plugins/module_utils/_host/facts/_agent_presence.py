@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a host that the inventory calls a compute or gateway host has a MidoNet agent at all. PRIVATE to the collection."""
+"""Whether a host that the inventory calls a compute or gateway host has a MidoNet agent at all."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a builder of facts is given: one host's evidence, and the words to say that something is missing.
-
-PRIVATE to the collection: may change without notice.
-"""
+"""What a builder of facts is given: one host's evidence, and the words to say that something is missing."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What several subsystems ask of a host's processes and of its answers over TCP. PRIVATE to the collection: may change without notice."""
+"""What several subsystems ask of a host's processes and of its answers over TCP."""
 
 from __future__ import annotations
 

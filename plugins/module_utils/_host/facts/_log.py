@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the logs of one service say, in one shape for all services. PRIVATE to the collection: may change without notice."""
+"""What the logs of one service say, in one shape for all services."""
 
 from __future__ import annotations
 

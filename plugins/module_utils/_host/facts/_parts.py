@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One part of an item that prints several. PRIVATE to the collection: may change without notice."""
+"""One part of an item that prints several."""
 
 from __future__ import annotations
 

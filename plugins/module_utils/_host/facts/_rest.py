@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The answers of the REST API that the items below hold. PRIVATE to the collection: may change without notice.
+"""The answers of the REST API that the items below hold.
 
 ### login
 HTTP/1.1 200 OK

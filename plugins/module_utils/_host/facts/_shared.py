@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Parsers for texts that several subsystems read, or that most hosts have in common. Their results are shared: never change them.
-
-PRIVATE to the collection: may change without notice.
-"""
+"""Parsers for texts that several subsystems read, or that most hosts have in common. Their results are shared: never change them."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which facts are wanted: the option gather_subset; and the result. PRIVATE to the collection: may change without notice."""
+"""Which facts are wanted: the option gather_subset; and the result."""
 
 from __future__ import annotations
 

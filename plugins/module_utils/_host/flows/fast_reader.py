@@ -5,7 +5,7 @@
 One pattern reads a whole flow. What differs from flow to flow (addresses, ports of TCP and UDP, keys of tunnels, counters) has a
 group in it for each value; what comes again and again (masks, ports of the datapath, EtherTypes, actions that only output) has one
 for its text, which is looked up among the texts read before. So values are shared between flows: to be read, not to be changed. A
-flow with anything unusual in it is left to typed.py. PRIVATE to the collection: may change without notice.
+flow with anything unusual in it is left to typed.py.
 """
 
 from __future__ import absolute_import, division, print_function

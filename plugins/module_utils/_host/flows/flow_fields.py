@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a flow in full says of who talks to whom, the same for every layout. PRIVATE to the collection: may change without notice."""
+"""What a flow in full says of who talks to whom, the same for every layout."""
 
 from __future__ import absolute_import, division, print_function
 

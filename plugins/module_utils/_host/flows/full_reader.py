@@ -11,8 +11,6 @@ packets, bytes        numbers since the flow was made
 tcp_flags, tcp_flag_names
 last_used_ms          milliseconds of the kernel's monotonic clock; 0: never used
 unknown               the lines that were not understood
-
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import absolute_import, division, print_function

@@ -5,7 +5,7 @@
 A pattern matches a whole flow, from its "Flow" line to the next one, or any single line. What of a flow it does not match comes
 out line by line and goes to the reader of lines (lines.py), so a pattern may be strict and has to be: it must not accept a line
 that the reader of lines would not. Every part ends at a line end and no two neighbouring parts begin alike, so a flow that
-does not match costs no more than its length. PRIVATE to the collection: may change without notice.
+does not match costs no more than its length.
 """
 
 from __future__ import absolute_import, division, print_function

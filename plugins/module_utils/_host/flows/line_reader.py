@@ -3,7 +3,7 @@
 """Read a dump of mm-dpctl line by line, as far as a summary needs it: any layout, any order, any damage.
 
 This is what the patterns of layouts.py are a fast form of. Of a line that is understood only its class and what is summed are
-read; the full types are in typed.py. PRIVATE to the collection: may change without notice.
+read; the full types are in typed.py.
 """
 
 from __future__ import absolute_import, division, print_function

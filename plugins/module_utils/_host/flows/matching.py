@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which flows are asked for. PRIVATE to the collection: may change without notice.
+"""Which flows are asked for.
 
 The rarest thing that is asked for is searched as bytes; a flow that holds it is read in full, and only then it is decided. So
 the bytes may be found in a mask, in a tunnel's end or in what an action sets: that costs time, not truth.

@@ -6,7 +6,7 @@
     tos=0/0,ttl=64,frag=no),tcp(src=1,dst=80), packets:10, bytes:980, used:1.2s, flags:SP., actions:set(tunnel(tun_id=0x64,...)),3
 
 Keys get the names and fields that mm-dpctl's have, so that a flow looks the same whoever dumped it; a key that MidoNet does not
-have keeps its name and has its text as "value". PRIVATE to the collection: may change without notice.
+have keeps its name and has its text as "value".
 """
 
 from __future__ import absolute_import, division, print_function

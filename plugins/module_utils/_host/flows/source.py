@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a dump comes from: a tool that is run with a deadline, or a file. PRIVATE to the collection: may change without notice.
+"""Where a dump comes from: a tool that is run with a deadline, or a file.
 
 Nothing but what COMMANDS lists is ever run, and none of it changes anything.
 """

@@ -3,7 +3,7 @@
 """Reduce the dump of a datapath's flows, which may have a million of them, to what one wants to know of it.
 
 Reads mm-dpctl's dumps of all releases and those of ovs-dpctl and ovs-appctl. Memory does not grow with the number of flows.
-Runs on managed hosts, on Python 2.7 and 3.6 and newer. PRIVATE to the collection: may change without notice.
+Runs on managed hosts, on Python 2.7 and 3.6 and newer.
 """
 
 from __future__ import absolute_import, division, print_function

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sums over flows in bounded memory. PRIVATE to the collection: may change without notice."""
+"""Sums over flows in bounded memory."""
 
 from __future__ import absolute_import, division, print_function
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Values as dumps print them, to plain types; each raises ValueError. PRIVATE to the collection: may change without notice.
+"""Values as dumps print them, to plain types; each raises ValueError.
 
 8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed. The parsers have the same rules
 in parsers/_numbers.py, which Python 2.7 cannot read.

@@ -1,7 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a tool, the shell, the kernel or a virtual machine says instead of the tool's output. PRIVATE to the collection: may change without
-notice.
+"""What a tool, the shell, the kernel or a virtual machine says instead of the tool's output.
 
 Only asked about a text in which a parser found nothing of the tool's own.
 """

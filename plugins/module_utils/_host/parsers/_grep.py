@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lines of several files as `grep -H` prints them. PRIVATE to the collection: may change without notice.
+"""The lines of several files as `grep -H` prints them.
 
 /proc/stat:cpu  426223 76 85118 464734
 /sys/class/net/eth0/carrier_changes:2

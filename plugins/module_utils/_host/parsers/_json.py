@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""JSON as tools print it: maybe cut anywhere, maybe with a warning before it or another document after it. PRIVATE to the collection.
+"""JSON as tools print it: maybe cut anywhere, maybe with a warning before it or another document after it.
 
 [{"ifname":"lo","mtu":65536},{"ifname":"eth0","mtu":15
 

@@ -1,12 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines of a tool's text, cleaned of what terminals add. PRIVATE to the collection: may change without notice."""
+"""Lines of a tool's text, cleaned of what terminals add."""
 
 from __future__ import annotations
 
 import re
 from itertools import count, repeat
-from typing import List, NamedTuple, Optional, TypeVar
+from typing import Callable, List, NamedTuple, Optional, Tuple, TypeVar
 
 from ._errors import TRACEBACK, complaint
 from ._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unread
@@ -48,8 +48,25 @@ def lines(text: str) -> List[Line]:
     return result
 
 
+def nonblank(text: str) -> List[Tuple[Line, str]]:
+    """Each line that is not blank, together with its stripped text."""
+    return [(line, stripped) for line in lines(text) if (stripped := line.text.strip())]
+
+
+def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
+    """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
+    found, not_read = [], []
+    for line, stripped in nonblank(text):
+        record = read(stripped) if line.terminated else None
+        if record is None:
+            not_read.append(unread(line))
+        else:
+            found.append(record)
+    return outcome(text, found, bool(found), not_read)
+
+
 def first(text: str) -> List[Line]:
-    """The first line that says something, for those that do not go by lines; empty when there is none."""
+    """The first non-blank line as a list, or an empty list."""
     return next(([line] for line in lines(text) if line.text.strip()), [])
 
 

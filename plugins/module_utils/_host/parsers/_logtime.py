@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Times in logs, against the host's own clock that was printed before them. PRIVATE to the collection: may change without notice.
+"""Times in logs, against the host's own clock that was printed before them.
 
 1795353042 2026-11-22 22:10:42 +0900
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Most lines, and most configuration files, are the same on every host of a fleet: read them once. PRIVATE to the collection."""
+"""Most lines, and most configuration files, are the same on every host of a fleet: read them once."""
 
 from __future__ import annotations
 

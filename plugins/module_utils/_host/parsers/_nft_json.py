@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`nft -j list ruleset` as the text that `nft list ruleset` prints. PRIVATE to the collection: may change without notice."""
+"""`nft -j list ruleset` as the text that `nft list ruleset` prints."""
 
 from __future__ import annotations
 

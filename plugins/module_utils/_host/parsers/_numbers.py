@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Numbers as the tools print them. PRIVATE to the collection: may change without notice.
+"""Numbers as the tools print them.
 
 Java prints unsigned fields of a kernel as its own signed types: 8 and 16 bits are made unsigned again here, 32 and 64 bits
 stay as they are printed, because a counter above 2^63 cannot be told from a wrong one. Each function raises ValueError.

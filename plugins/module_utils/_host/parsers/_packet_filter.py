@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Rules of packet filters in one form, whether iptables or nftables printed them. PRIVATE to the collection: may change without notice."""
+"""Rules of packet filters in one form, whether iptables or nftables printed them."""
 
 from __future__ import annotations
 

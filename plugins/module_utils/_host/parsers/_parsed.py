@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What every parser returns. PRIVATE to the collection: may change without notice."""
+"""What every parser returns."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What all answers of MidoNet's REST API have in common. PRIVATE to the collection: may change without notice.
+"""What all answers of MidoNet's REST API have in common.
 
 A body is one object or a list of objects in JSON; an error is an object too: {"code": 404, "message": "…", "violations": []}.
 Both generations name fields alike; what only one of them has is None in the other. Media types tell which version of a type
@@ -9,7 +9,6 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 
 from __future__ import annotations
 
-import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from . import _json
@@ -19,14 +18,6 @@ from ._parsed import Parsed, Unread
 
 T = TypeVar("T")
 Record = Dict[str, Any]
-
-_MEDIA = re.compile(r"application/vnd\.org\.midonet\.(collection\.)?([A-Za-z0-9.]{1,60}?)(?:-v([0-9]{1,4}))?\+json(?:\s*;.*)?")
-
-
-def media_type(text: str) -> Optional[Tuple[str, Optional[int], bool]]:
-    """(name, version, whether it is a list) of one of MidoNet's media types; None for another one."""
-    match = _MEDIA.fullmatch(text.strip()[:200])
-    return None if match is None else (match[2], int(match[3]) if match[3] else None, match[1] is not None)
 
 
 def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:

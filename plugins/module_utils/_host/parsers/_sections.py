@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The parts of an item that prints several things one after another. PRIVATE to the collection: may change without notice.
+"""The parts of an item that prints several things one after another.
 
 what the first command said
 ### inodes
@@ -53,11 +53,6 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
 def without_codes(text: str) -> str:
     """A text without colours and carriage returns, for those that do not read it by lines."""
     return "\n".join(line.text for line in lines(text)) + ("\n" if text.endswith("\n") else "") if "\x1b" in text else text
-
-
-def section(text: str, name: str) -> Optional[Section]:
-    """The first part of that name, or None."""
-    return next((part for part in sections(text) if part.name == name), None)
 
 
 def placed(parsed: Parsed[T], part: Section) -> Parsed[T]:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Known messages of logs, as data: what each program says when something is wrong. PRIVATE to the collection: may change without notice."""
+"""Known messages of logs, as data: what each program says when something is wrong."""
 
 from __future__ import annotations
 

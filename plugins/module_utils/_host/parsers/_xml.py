@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Elements of a configuration in XML, one after the other. PRIVATE to the collection: may change without notice.
+"""Elements of a configuration in XML, one after the other.
 
 Written for logback.xml and web.xml, which have no entities of their own, no sections of raw text and no processing that matters:
 a library would read more, and would also do what a hostile file tells it (entities that grow, files that it names).

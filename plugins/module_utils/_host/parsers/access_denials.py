@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -45,25 +45,24 @@ def parse(text: str) -> Parsed[List[Denial]]:
     found: List[Denial] = []
     not_read = []
     anything = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        denial = _denial(said) if line.terminated and len(said) <= _LONGEST else None
+    for line, stripped in nonblank(text):
+        denial = _denial(stripped) if line.terminated and len(stripped) <= _LONGEST else None
         if denial is not None:
             found.append(denial)
-        elif line.terminated and (_OTHER.fullmatch(said) or _APPARMOR.search(said) or (_EVENT.search(said) and "avc:" not in said)):
+        elif line.terminated and (
+            _OTHER.fullmatch(stripped) or _APPARMOR.search(stripped) or (_EVENT.search(stripped) and "avc:" not in stripped)
+        ):
             anything = True
         else:
             not_read.append(unread(line))
     return outcome(text, found, bool(found) or anything, not_read)
 
 
-def _denial(said: str) -> Optional[Denial]:
-    avc, apparmor, event = _AVC.search(said), _APPARMOR.search(said), _EVENT.search(said)
+def _denial(stripped: str) -> Optional[Denial]:
+    avc, apparmor, event = _AVC.search(stripped), _APPARMOR.search(stripped), _EVENT.search(stripped)
     epoch = float(event.group(1)) if event else None
     if avc is not None:
-        fields = _fields(said[avc.end() :])
+        fields = _fields(stripped[avc.end() :])
         permissive = fields.get("permissive")
         return Denial(
             system="selinux",
@@ -77,7 +76,7 @@ def _denial(said: str) -> Optional[Denial]:
             object_class=fields.get("tclass"),
         )
     if apparmor is not None and apparmor.group(1) in ("DENIED", "ALLOWED", "KILLED"):
-        fields = _fields(said[apparmor.end() :])
+        fields = _fields(stripped[apparmor.end() :])
         return Denial(
             system="apparmor",
             enforced=apparmor.group(1) != "ALLOWED",
@@ -92,10 +91,10 @@ def _denial(said: str) -> Optional[Denial]:
     return None
 
 
-def _fields(said: str) -> Dict[str, str]:
+def _fields(stripped: str) -> Dict[str, str]:
     """name=value and name="value"; the kernel writes a value with blanks or quotes in it as hexadecimal digits."""
     found: Dict[str, str] = {}
-    for name, value in _FIELD.findall(said):
+    for name, value in _FIELD.findall(stripped):
         if value.startswith('"'):
             found.setdefault(name, value[1:-1])
         elif name in ("comm", "name", "path", "profile") and _HEX.fullmatch(value):

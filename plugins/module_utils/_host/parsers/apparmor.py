@@ -11,7 +11,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from . import _json
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -54,24 +54,21 @@ def parse(text: str) -> Parsed[Status]:
     not_read = []
     error: Optional[str] = None
     kind, mode = "", ""
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        module, count, sysfs = _MODULE.fullmatch(said), _COUNT.fullmatch(said), _SYSFS.fullmatch(said)
+    for line, stripped in nonblank(text):
+        module, count, sysfs = _MODULE.fullmatch(stripped), _COUNT.fullmatch(stripped), _SYSFS.fullmatch(stripped)
         if not line.terminated:
             not_read.append(unread(line))
-        elif said.startswith(_NOT_TOLD):
-            error = said[:300]
-        elif said in ("Y", "N"):
-            data["enabled"] = said == "Y"
+        elif stripped.startswith(_NOT_TOLD):
+            error = stripped[:300]
+        elif stripped in ("Y", "N"):
+            data["enabled"] = stripped == "Y"
         elif module:
             data["enabled"] = not module.group(1)
         elif count:
             data["enabled"], kind = True, count.group(1)
             mode = count.group(2) if count.group(3) or count.group(2) == "unconfined" else ""
         elif kind and mode and line.text[0].isspace():
-            if not _listed(data, kind, mode, said):
+            if not _listed(data, kind, mode, stripped):
                 not_read.append(unread(line))
         elif sysfs and not kind:
             data["enabled"] = True
@@ -81,11 +78,11 @@ def parse(text: str) -> Parsed[Status]:
     return outcome(text, data, data["enabled"] is not None, not_read, error)
 
 
-def _listed(data: Status, kind: str, mode: str, said: str) -> bool:
+def _listed(data: Status, kind: str, mode: str, stripped: str) -> bool:
     if kind == "profiles":
-        data["profiles"].append(Profile(name=said, mode=mode))
+        data["profiles"].append(Profile(name=stripped, mode=mode))
         return True
-    process = _PROCESS.fullmatch(said)
+    process = _PROCESS.fullmatch(stripped)
     if process is None:
         return False
     command = process.group(1)

@@ -14,7 +14,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ._errors import complaint
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -54,22 +54,19 @@ def parse(text: str) -> Parsed[List[Probe]]:
     """The runs in the order of the text."""
     probes: List[Probe] = []
     not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        start = _START.fullmatch(said)
+    for line, stripped in nonblank(text):
+        start = _START.fullmatch(stripped)
         if start and line.terminated:
             probes.append(Probe(address=start.group(1), source=start.group(2), link=start.group(3), replies=[], sent=None, received=None))
-        elif not (line.terminated and probes and _of_probe(probes[-1], said)):
+        elif not (line.terminated and probes and _of_probe(probes[-1], stripped)):
             not_read.append(unread(line))
     error = None if probes else complaint(text, ("arping: ", "Interface "))
     return outcome(text, probes, bool(probes), [] if error else not_read, error)
 
 
-def _of_probe(probe: Probe, said: str) -> bool:
-    reply, habets = _REPLY.fullmatch(said), _REPLY_HABETS.fullmatch(said)
-    sent, received, summary = _SENT.fullmatch(said), _RECEIVED.fullmatch(said), _SUMMARY.fullmatch(said)
+def _of_probe(probe: Probe, stripped: str) -> bool:
+    reply, habets = _REPLY.fullmatch(stripped), _REPLY_HABETS.fullmatch(stripped)
+    sent, received, summary = _SENT.fullmatch(stripped), _RECEIVED.fullmatch(stripped), _SUMMARY.fullmatch(stripped)
     if reply:
         rtt = _seconds((reply.group(3) or "")[:-2], 1e-3) if (reply.group(3) or "").endswith("ms") else None
         probe["replies"].append(Reply(address=reply.group(1), mac=reply.group(2).lower(), rtt_s=rtt))
@@ -83,7 +80,7 @@ def _of_probe(probe: Probe, said: str) -> bool:
     elif summary:
         probe["sent"], probe["received"] = int(summary.group(1)), int(summary.group(2))
     else:
-        return _NOTES.fullmatch(said) is not None
+        return _NOTES.fullmatch(stripped) is not None
     return True
 
 

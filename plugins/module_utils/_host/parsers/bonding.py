@@ -17,9 +17,9 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Member(TypedDict):
@@ -62,17 +62,14 @@ def parse(text: str) -> Parsed[List[Bond]]:
     bonds: List[Bond] = []
     not_read = []
     part = ""
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        if _TITLE.fullmatch(said):
+    for line, stripped in nonblank(text):
+        if _TITLE.fullmatch(stripped):
             bonds.append(Bond(mode=None, up=None, active=None, aggregator=None, partner_mac=None, members=[]))
             part = ""
             continue
-        field = _FIELD.fullmatch(said)
-        if _HEADINGS.fullmatch(said) and bonds:
-            part = said if said.startswith("details") else ""
+        field = _FIELD.fullmatch(stripped)
+        if _HEADINGS.fullmatch(stripped) and bonds:
+            part = stripped if stripped.startswith("details") else ""
         elif field is None or not bonds or not line.terminated:
             not_read.append(unread(line))
         elif field.group(1) == "Slave Interface":
@@ -86,9 +83,7 @@ def parse(text: str) -> Parsed[List[Bond]]:
 
 
 def _member(name: str) -> Member:
-    return Member(
-        name=name, up=None, speed_mbps=None, duplex=None, failures=None, mac=None, aggregator=None, partner_mac=None, distributing=None
-    )
+    return {**blank(Member), "name": name}
 
 
 def _of_bond(bond: Bond, name: str, value: str) -> None:

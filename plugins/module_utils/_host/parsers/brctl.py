@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``brctl show``: the kernel's bridges with their interfaces. PRIVATE to the collection: may change without notice.
+"""Read ``brctl show``: the kernel's bridges with their interfaces.
 
 bridge name     bridge id               STP enabled     interfaces
 br0             8000.08002731ddfd       no              eth1
@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import List, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -34,19 +34,16 @@ def parse(text: str) -> Parsed[List[Bridge]]:
     found: List[Bridge] = []
     not_read = []
     heading = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        bridge = _BRIDGE.fullmatch(said)
+    for line, stripped in nonblank(text):
+        bridge = _BRIDGE.fullmatch(stripped)
         if not line.terminated:
             not_read.append(unread(line))
-        elif _HEADING.fullmatch(said):
+        elif _HEADING.fullmatch(stripped):
             heading = True
         elif bridge is not None and heading:
             found.append(Bridge(name=bridge.group(1), stp=bridge.group(2) == "yes", ports=[bridge.group(3)] if bridge.group(3) else []))
-        elif found and line.text[0].isspace() and " " not in said and "\t" not in said:
-            found[-1]["ports"].append(said)
+        elif found and line.text[0].isspace() and " " not in stripped and "\t" not in stripped:
+            found[-1]["ports"].append(stripped)
         else:
             not_read.append(unread(line))
     return outcome(text, found, bool(found) or (heading and not not_read), not_read)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read nodetool status of Cassandra 2.x to 5.x. PRIVATE to the collection: may change without notice.
+"""Read nodetool status of Cassandra 2.x to 5.x.
 
 Datacenter: datacenter1
 =======================
@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from typing import Any, Dict, List, Optional
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed, Unread
 
 Node = Dict[str, Any]
@@ -49,10 +49,7 @@ def parse_status(text: str) -> Parsed[List[Node]]:
     error: Optional[str] = None
     datacenter: Optional[str] = None
     cut = heading = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         named = _DATACENTER.fullmatch(stripped)
         row = _ROW.fullmatch(stripped)
         if not line.terminated:

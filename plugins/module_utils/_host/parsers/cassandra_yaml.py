@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read what is needed of cassandra.yaml. PRIVATE to the collection: may change without notice.
+"""Read what is needed of cassandra.yaml.
 
 A managed host has no YAML library, and nothing here needs one: all settings but the seeds are ``name: value`` at the start of
 a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.0.0.2"``.

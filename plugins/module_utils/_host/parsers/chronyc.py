@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, Tuple, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -56,15 +56,12 @@ def parse_tracking(text: str) -> Parsed[Tracking]:
     """The answer to `tracking`, for people or with -c."""
     found: Dict[str, str] = {}
     not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        name, colon, value = said.partition(":")
+    for line, stripped in nonblank(text):
+        name, colon, value = stripped.partition(":")
         if line.terminated and colon and name.strip() in _FIELDS:
             found.setdefault(name.strip(), value.strip())
-        elif said.count(",") == _CSV_FIELDS - 1 and not found:
-            found.update(_from_csv(said.split(",")))
+        elif stripped.count(",") == _CSV_FIELDS - 1 and not found:
+            found.update(_from_csv(stripped.split(",")))
         else:
             not_read.append(unread(line))
     reference, source = _reference(found.get("Reference ID"))

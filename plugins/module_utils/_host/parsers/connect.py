@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the lines of the collector's own `connect` function. PRIVATE to the collection: may change without notice.
+"""Read the lines of the collector's own `connect` function.
 
 connect 10.20.0.12 2181 open
 connect 10.20.0.13 2181 refused Connection refused
@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Any, Dict, List
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed, Unread
 
 RESULTS = ("open", "refused", "timeout", "unreachable", "unresolved", "no_tool")
@@ -23,10 +23,7 @@ def parse(text: str) -> Parsed[List[Dict[str, Any]]]:
     found: List[Dict[str, Any]] = []
     not_read: List[Unread] = []
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         attempt = _LINE.fullmatch(stripped)
         if attempt and attempt.group(3) in RESULTS:
             host, port, result, detail = attempt.groups()

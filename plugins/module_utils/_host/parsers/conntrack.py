@@ -14,9 +14,9 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Table(TypedDict):
@@ -41,16 +41,13 @@ _PER_CPU = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
 
 def parse(text: str) -> Parsed[Table]:
     """Any of the forms, alone or together."""
-    data = Table(count=None, limit=None, buckets=None, invalid=None, insert_failed=None, dropped=None, dropped_early=None)
+    data = blank(Table)
     anything = False
     not_read = []
     heading: List[str] = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        words = said.split()
-        setting, per_cpu = _SETTING.fullmatch(said), _PER_CPU.fullmatch(said)
+    for line, stripped in nonblank(text):
+        words = stripped.split()
+        setting, per_cpu = _SETTING.fullmatch(stripped), _PER_CPU.fullmatch(stripped)
         understood = line.terminated
         if not line.terminated:
             pass
@@ -64,10 +61,10 @@ def parse(text: str) -> Parsed[Table]:
         elif heading and len(words) == len(heading) and all(_HEX.fullmatch(word) for word in words):
             data["count"] = int(words[0], 16)  # every processor's line has the same number
             _add(data, {name: int(word, 16) for name, word in zip(heading, words)})
-        elif len(words) == 1 and maybe_integer(said) is not None and not said.startswith("-"):
-            data["count"] = int(said)
+        elif len(words) == 1 and maybe_integer(stripped) is not None and not stripped.startswith("-"):
+            data["count"] = int(stripped)
         else:
-            understood = _OTHER_SETTING.fullmatch(said) is not None
+            understood = _OTHER_SETTING.fullmatch(stripped) is not None
         anything = anything or understood
         if not understood:
             not_read.append(unread(line))

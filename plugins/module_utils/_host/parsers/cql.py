@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read Cassandra's answer to a CQL OPTIONS request. PRIVATE to the collection: may change without notice.
+"""Read Cassandra's answer to a CQL OPTIONS request.
 
 The answer is a binary frame (native_protocol_v4.spec, sections 2 and 4.2): version, flags, stream, opcode, length, body. It comes
 as text decoded with surrogateescape. The request speaks protocol 4; a server that does not know it (2.0, 2.1) answers with an

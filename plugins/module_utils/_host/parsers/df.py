@@ -15,7 +15,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ._errors import complaint
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, nonblank, outcome, unread
 from ._memo import memoised
 from ._numbers import maybe_integer
 from ._parsed import Parsed
@@ -50,9 +50,7 @@ def parse(text: str) -> Parsed[List[FileSystem]]:
     heading: Optional[Line] = None
     typed = False
     device = ""  # a name that stood on a line of its own
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         said = device + line.text if device and line.text[0].isspace() else line.text
         entry = _entry(said, block_bytes, typed) if line.terminated else None
         if entry is not None and heading is not None and "node" in heading.text.lower():

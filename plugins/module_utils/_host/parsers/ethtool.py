@@ -19,10 +19,10 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, Tuple, TypedDict
 
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, nonblank, outcome, unread
 from ._memo import memoised
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Feature(TypedDict):
@@ -80,24 +80,21 @@ def parse(text: str) -> Parsed[List[Device]]:
     part = ""  # settings, statistics, features
     complaint: Optional[str] = None
     anything = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        heading = _heading(said)
+    for line, stripped in nonblank(text):
+        heading = _heading(stripped)
         if heading:
             part = "settings" if heading.group(1) == "Settings" else "features"
             _device(found, heading.group(2), part == "settings")
             anything = True
-        elif said in _STATISTICS:
+        elif stripped in _STATISTICS:
             part, anything = "statistics", True
             _device(found, None, False)
-        elif _note(said):
-            complaint = complaint or said[:200]
-        elif said.startswith("driver: ") and line.terminated and not line.text[0].isspace():
+        elif _note(stripped):
+            complaint = complaint or stripped[:200]
+        elif stripped.startswith("driver: ") and line.terminated and not line.text[0].isspace():
             part, anything = "driver", True
-            _device(found, None, False)["driver"] = said[8:].strip() or None
-        elif not (line.terminated and part and _read(found[-1], part, line, said)):
+            _device(found, None, False)["driver"] = stripped[8:].strip() or None
+        elif not (line.terminated and part and _read(found[-1], part, line, stripped)):
             not_read.append(unread(line))
     parsed = outcome(text, found, anything, not_read)
     if not anything and complaint and not not_read:
@@ -115,40 +112,27 @@ def _device(found: List[Device], name: Optional[str], anew: bool) -> Device:
 
 
 def _nothing(name: Optional[str]) -> Device:
-    return Device(
-        name=name,
-        speed_mbps=None,
-        duplex=None,
-        auto_negotiation=None,
-        port=None,
-        link_detected=None,
-        driver=None,
-        driver_version=None,
-        firmware=None,
-        bus=None,
-        statistics={},
-        features={},
-    )
+    return {**blank(Device), "name": name, "statistics": {}, "features": {}}
 
 
-def _read(device: Device, part: str, line: Line, said: str) -> bool:
+def _read(device: Device, part: str, line: Line, stripped: str) -> bool:
     """Read a line of a part; False when it is none."""
     if part == "statistics":
-        counter = _COUNTER.fullmatch(said)
+        counter = _COUNTER.fullmatch(stripped)
         if counter:
             device["statistics"][counter.group(1)] = int(counter.group(2))
         return counter is not None
     if part == "features":
-        feature = _feature(said)
+        feature = _feature(stripped)
         if feature:
             device["features"][feature[0]] = feature[1]
         return feature is not None
     if part == "driver":
-        name, colon, value = said.partition(":")
+        name, colon, value = stripped.partition(":")
         if name in _DRIVER:
             device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
         return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
-    setting = _SETTING.fullmatch(said)
+    setting = _SETTING.fullmatch(stripped)
     if setting is None:
         return _CONTINUED.fullmatch(line.text) is not None
     _setting(device, setting.group(1), setting.group(2).strip())
@@ -156,8 +140,8 @@ def _read(device: Device, part: str, line: Line, said: str) -> bool:
 
 
 @memoised
-def _feature(said: str) -> Optional[Tuple[str, Feature]]:
-    match = _FEATURE.fullmatch(said)
+def _feature(stripped: str) -> Optional[Tuple[str, Feature]]:
+    match = _FEATURE.fullmatch(stripped)
     if match is None:
         return None
     name, state, remark = match.groups("")

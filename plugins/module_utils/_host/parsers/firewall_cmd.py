@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``firewall-cmd --list-all`` and ``--list-all-zones``: what firewalld was told. PRIVATE to the collection.
+"""Read ``firewall-cmd --list-all`` and ``--list-all-zones``: what firewalld was told.
 
 public (active)
   target: default
@@ -21,7 +21,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
+from ._lines import lines, nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -62,13 +62,10 @@ def parse(text: str) -> Parsed[Firewalld]:
     data = Firewalld(running=None, zones=[])
     not_read = []
     field = ""
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
+    for line, stripped in nonblank(text):
         zone, named, rule = _ZONE.fullmatch(line.text.rstrip()), _FIELD.fullmatch(line.text.rstrip()), _RULE.fullmatch(line.text.rstrip())
-        if said in _STATES:
-            data["running"] = _STATES[said]
+        if stripped in _STATES:
+            data["running"] = _STATES[stripped]
         elif not line.terminated:
             not_read.append(unread(line))
         elif named is not None and data["zones"] and _take(data["zones"][-1], named.group(1), (named.group(2) or "").strip()):

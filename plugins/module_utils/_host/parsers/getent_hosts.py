@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import List, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -31,10 +31,8 @@ def parse(text: str) -> Parsed[List[Entry]]:
     """The entries in the tool's order. A name that does not resolve prints nothing (and gives exit code 2)."""
     found: List[Entry] = []
     not_read = []
-    for line in lines(text):
-        words = line.text.split()
-        if not words:
-            continue
+    for line, stripped in nonblank(text):
+        words = stripped.split()
         kind = len(words) > 1 and words[1] in _KINDS
         names = words[2:] if kind else words[1:]
         if not line.terminated or not _ADDRESS.fullmatch(words[0]) or not all(_NAME.fullmatch(name) for name in names) or len(words) < 2:

@@ -16,7 +16,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _json, ip_link
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -46,9 +46,7 @@ def _parse_plain(text: str) -> Parsed[List[Address]]:
     found: List[Address] = []
     not_read = []
     link: Optional[str] = None
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         if not line.terminated:
             not_read.append(unread(line))
             break

@@ -23,7 +23,7 @@ from . import _json
 from ._lines import lines, outcome, unread
 from ._memo import memoised
 from ._numbers import maybe_integer, maybe_integers
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Link(TypedDict):
@@ -162,32 +162,7 @@ def carrier(flags: Sequence[str]) -> Optional[bool]:
 
 
 def _link(name: str, index: Optional[int], flags: List[str]) -> Link:
-    return Link(
-        name=name,
-        index=index,
-        flags=flags,
-        admin_up=admin_up(flags),
-        carrier=carrier(flags),
-        oper_state=None,
-        mtu=None,
-        mac=None,
-        kind=None,
-        qdisc=None,
-        master=None,
-        parent=None,
-        udp_port=None,
-        rx_packets=None,
-        rx_bytes=None,
-        rx_errors=None,
-        rx_dropped=None,
-        rx_missed=None,
-        rx_crc_errors=None,
-        tx_packets=None,
-        tx_bytes=None,
-        tx_errors=None,
-        tx_dropped=None,
-        tx_carrier_errors=None,
-    )
+    return {**blank(Link), "name": name, "index": index, "flags": flags, "admin_up": admin_up(flags), "carrier": carrier(flags)}
 
 
 def _parse_plain(text: str) -> Parsed[List[Link]]:

@@ -13,7 +13,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _json
-from ._lines import lines, outcome, unread
+from ._lines import each_line, outcome
 from ._parsed import Parsed
 
 
@@ -32,22 +32,7 @@ _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-
 
 def parse(text: str) -> Parsed[List[Neighbour]]:
     """The entries in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
-
-
-def _parse_plain(text: str) -> Parsed[List[Neighbour]]:
-    found: List[Neighbour] = []
-    not_read = []
-    for line in lines(text):
-        words = line.text.split()
-        if not words:
-            continue
-        neighbour = _neighbour(words) if line.terminated else None
-        if neighbour is None:
-            not_read.append(unread(line))
-        else:
-            found.append(neighbour)
-    return outcome(text, found, bool(found), not_read)
+    return _parse_json(text) if _json.is_json(text) else each_line(text, lambda line: _neighbour(line.split()))
 
 
 def _neighbour(words: List[str]) -> Optional[Neighbour]:

@@ -13,8 +13,8 @@ from typing import List, Optional, TypedDict
 
 from . import _json
 from ._errors import complaint
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import each_line, outcome
+from ._parsed import Parsed
 
 
 class Namespace(TypedDict):
@@ -34,17 +34,9 @@ def parse(text: str) -> Parsed[List[Namespace]]:
         records, cut = _json.records(text)
         known = [Namespace(name=str(record["name"]), id=_json.number(record, "id")) for record in records if _json.word(record, "name")]
         return outcome(text, known, bool(known) or not cut, cut)
-    found: List[Namespace] = []
-    not_read: List[Unread] = []
-    if complaint(text):
-        return outcome(text, found, False, not_read)
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        match = _LINE.fullmatch(said) if line.terminated else None
-        if match is None:
-            not_read.append(unread(line))
-        else:
-            found.append(Namespace(name=match.group(1), id=int(match.group(2)) if match.group(2) else None))
-    return outcome(text, found, bool(found), not_read)
+    return outcome(text, [], False, []) if complaint(text) else each_line(text, _namespace)
+
+
+def _namespace(line: str) -> Optional[Namespace]:
+    match = _LINE.fullmatch(line)
+    return Namespace(name=match[1], id=int(match[2]) if match[2] else None) if match else None

@@ -18,7 +18,7 @@ from typing import Any, Dict, List, Optional, Tuple, TypedDict
 from . import _json
 from ._lines import lines, outcome, unread
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Route(TypedDict):
@@ -89,18 +89,7 @@ def _route(words: List[str]) -> Tuple[Optional[Route], Optional[str]]:
 
 
 def _empty(destination: str, kind: str) -> Route:
-    return Route(
-        destination=destination,
-        type=kind,
-        gateway=None,
-        link=None,
-        source=None,
-        metric=None,
-        table=None,
-        linkdown=False,
-        dead=False,
-        multipath=False,
-    )
+    return {**blank(Route), "destination": destination, "type": kind, "linkdown": False, "dead": False, "multipath": False}
 
 
 def _destination(word: str) -> Optional[str]:

@@ -14,8 +14,8 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _json
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._lines import each_line, outcome
+from ._parsed import Parsed, blank
 
 
 class Rule(TypedDict):
@@ -49,22 +49,7 @@ _KNOWN = frozenset(
 
 def parse(text: str) -> Parsed[List[Rule]]:
     """The rules in the tool's order, which is that of their priority."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
-
-
-def _parse_plain(text: str) -> Parsed[List[Rule]]:
-    found: List[Rule] = []
-    not_read = []
-    for line in lines(text):
-        words = line.text.split()
-        if not words:
-            continue
-        rule = _rule(words) if line.terminated else None
-        if rule is None:
-            not_read.append(unread(line))
-        else:
-            found.append(rule)
-    return outcome(text, found, bool(found), not_read)
+    return _parse_json(text) if _json.is_json(text) else each_line(text, lambda line: _rule(line.split()))
 
 
 def _rule(words: List[str]) -> Optional[Rule]:
@@ -103,18 +88,7 @@ def _rule(words: List[str]) -> Optional[Rule]:
 
 
 def _nothing(priority: int) -> Rule:
-    return Rule(
-        priority=priority,
-        inverted=False,
-        source=None,
-        destination=None,
-        in_link=None,
-        out_link=None,
-        mark=None,
-        action="",
-        table=None,
-        other=[],
-    )
+    return {**blank(Rule), "priority": priority, "inverted": False, "action": "", "other": []}
 
 
 def _parse_json(text: str) -> Parsed[List[Rule]]:

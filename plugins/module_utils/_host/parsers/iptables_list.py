@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._packet_filter import Match, Rule, match, rule
 from ._parsed import Parsed
 from .iptables_save import PacketFilter, chain
@@ -45,22 +45,19 @@ def parse(text: str) -> Parsed[PacketFilter]:
     data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
     not_read = []
     heading: List[str] = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        head = _CHAIN.fullmatch(said)
-        words = said.split()
+    for line, stripped in nonblank(text):
+        head = _CHAIN.fullmatch(stripped)
+        words = stripped.split()
         if head and line.terminated:
             name, policy, packets, size = head.groups()
             data["chains"].append(chain("filter", name, policy or "-", _count(packets), _count(size)))
             heading = []
         elif "target" in words[:4] and "prot" in words and "source" in words:
             heading = words
-        elif said.startswith("#"):
-            data["hidden"] = said.lstrip("# ")[:200] if "legacy tables present" in said else data["hidden"]
+        elif stripped.startswith("#"):
+            data["hidden"] = stripped.lstrip("# ")[:200] if "legacy tables present" in stripped else data["hidden"]
         else:
-            made = _rule(data["chains"][-1]["name"], heading, said) if data["chains"] and heading and line.terminated else None
+            made = _rule(data["chains"][-1]["name"], heading, stripped) if data["chains"] and heading and line.terminated else None
             if made is None:
                 not_read.append(unread(line))
             else:
@@ -73,12 +70,12 @@ def _count(text: Optional[str]) -> Optional[int]:
     return int(match.group(1)) * _UNITS[match.group(2)] if match else None
 
 
-def _rule(chain: str, heading: List[str], said: str) -> Optional[Rule]:
+def _rule(chain: str, heading: List[str], stripped: str) -> Optional[Rule]:
     """Read a rule by the columns of the heading; the target is empty when the rule only counts."""
-    if len(said) > _LONGEST:
+    if len(stripped) > _LONGEST:
         return None
     columns = heading[: heading.index("source")]
-    words = [_numbered(word) for word in said.split()]
+    words = [_numbered(word) for word in stripped.split()]
     # The column before the source is "opt" or "out"; the first address ends what the heading names.
     place = next((at for at, word in enumerate(words) if _is_address(word) and at >= len(columns) - 1), None)
     if place not in (len(columns), len(columns) - 1) or place is None or place + 1 >= len(words):
@@ -86,7 +83,7 @@ def _rule(chain: str, heading: List[str], said: str) -> Optional[Rule]:
     if place == len(columns) - 1:
         columns = [name for name in columns if name != "target"]
     fields = dict(zip(columns, words))
-    rest = _COMMENT.sub("", said.split(None, place + 2)[place + 2] if len(words) > place + 2 else "")
+    rest = _COMMENT.sub("", stripped.split(None, place + 2)[place + 2] if len(words) > place + 2 else "")
     source, destination = words[place], words[place + 1]
     if not _is_address(destination) or ("pkts" in fields and _count(fields["pkts"]) is None):
         return None

@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, Set, Tuple, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._packet_filter import Chain, Match, Rule, match, rule
 from ._parsed import Parsed
@@ -85,18 +85,15 @@ def parse(text: str) -> Parsed[PacketFilter]:
     not_read = []
     table = "filter"
     anything = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        understood = line.terminated and len(said) <= _LONGEST
-        if understood and said.startswith("*") and len(said.split()) == 1:
-            table = said[1:]
-        elif understood and said.startswith("#"):
-            data["loaded"] = data["loaded"] and not said.endswith(NOT_LOADED)
-            if any(words in said for words in _HIDDEN):
-                data["hidden"] = said.lstrip("# ")[:200]
-        elif not (understood and (said == "COMMIT" or _line(data, table, said))):
+    for line, stripped in nonblank(text):
+        understood = line.terminated and len(stripped) <= _LONGEST
+        if understood and stripped.startswith("*") and len(stripped.split()) == 1:
+            table = stripped[1:]
+        elif understood and stripped.startswith("#"):
+            data["loaded"] = data["loaded"] and not stripped.endswith(NOT_LOADED)
+            if any(words in stripped for words in _HIDDEN):
+                data["hidden"] = stripped.lstrip("# ")[:200]
+        elif not (understood and (stripped == "COMMIT" or _line(data, table, stripped))):
             not_read.append(unread(line))
             continue
         anything = True
@@ -108,9 +105,9 @@ def parse(text: str) -> Parsed[PacketFilter]:
     return outcome(text, data, anything, not_read)
 
 
-def _line(data: PacketFilter, table: str, said: str) -> bool:
+def _line(data: PacketFilter, table: str, stripped: str) -> bool:
     """Read a chain or a rule; False when it is neither."""
-    words = _TOKEN.findall(said)
+    words = _TOKEN.findall(stripped)
     packets, size, words = _counters(words)
     found: Optional[Chain] = None
     if words and words[0].startswith(":") and len(words) > 1:
@@ -121,7 +118,7 @@ def _line(data: PacketFilter, table: str, said: str) -> bool:
     elif words and words[0] == "-N" and len(words) == 2:
         found = chain(table, words[1], "-", None, None)
     elif len(words) > 1 and words[0] == "-A":
-        made = _rule(table, words[1], words[2:], said)
+        made = _rule(table, words[1], words[2:], stripped)
         made["packets"], made["bytes"] = packets, size
         data["rules"].append(made)
         return True

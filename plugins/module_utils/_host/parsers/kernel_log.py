@@ -17,7 +17,7 @@ from datetime import datetime, timedelta
 from typing import List, Match, NamedTuple, Optional, Tuple, TypedDict
 
 from . import _logtime
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._memo import memoised
 from ._parsed import Parsed
 
@@ -117,17 +117,14 @@ def parse(text: str) -> Parsed[Log]:
     not_read = []
     clock = _Clock(None, None)
     frame = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        now, uptime = (_logtime.now(said), _NOW_UPTIME.fullmatch(said)) if not data["lines"] else (None, None)
+    for line, stripped in nonblank(text):
+        now, uptime = (_logtime.now(stripped), _NOW_UPTIME.fullmatch(stripped)) if not data["lines"] else (None, None)
         if now is not None and line.terminated:
             clock = clock._replace(now=now)
             data["now_s"] = float(now.epoch_s)
         elif uptime is not None and line.terminated:
             clock = clock._replace(uptime_s=float(uptime.group(1)))
-        elif _FRAME.fullmatch(said):
+        elif _FRAME.fullmatch(stripped):
             frame = True
         elif not _message(data, clock, line.text, line.terminated) or not line.terminated:
             not_read.append(unread(line))

@@ -12,7 +12,7 @@ import re
 from typing import List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -62,16 +62,13 @@ def parse(text: str) -> Parsed[List[Socket]]:
     found: List[Socket] = []
     not_read = []
     heading = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        if _HEADING.fullmatch(said):
+    for line, stripped in nonblank(text):
+        if _HEADING.fullmatch(stripped):
             heading = True
             continue
-        if line.terminated and _UNIX.fullmatch(said):
+        if line.terminated and _UNIX.fullmatch(stripped):
             continue
-        known, socket = _socket(said) if line.terminated else (False, None)
+        known, socket = _socket(stripped) if line.terminated else (False, None)
         if socket is not None:
             found.append(socket)
         elif not known and not (line.terminated and found and _DETAILS.fullmatch(line.text)):

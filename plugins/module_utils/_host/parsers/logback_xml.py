@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""logback.xml of the agent, the cluster and the API: levels, and where they log to. PRIVATE to the collection.
+"""logback.xml of the agent, the cluster and the API: levels, and where they log to.
 
 <configuration scan="true">
     <appender name="LOG-FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Records of every log that a MidoNet cloud writes: level, time, logger, message, stack. PRIVATE to the collection.
+"""Records of every log that a MidoNet cloud writes: level, time, logger, message, stack.
 
     1795353042 2026-11-22 22:10:42 +0900
     ### /var/log/zookeeper/zookeeper.log

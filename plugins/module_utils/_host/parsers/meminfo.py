@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._lines import nonblank, outcome, unread
+from ._parsed import Parsed, blank
 
 
 class Memory(TypedDict):
@@ -50,26 +50,11 @@ _KIBIBYTE = 1024
 
 def parse(text: str) -> Parsed[Memory]:
     """The fields above; the kernel prints many more."""
-    data = Memory(
-        total_bytes=None,
-        free_bytes=None,
-        available_bytes=None,
-        buffers_bytes=None,
-        cached_bytes=None,
-        swap_total_bytes=None,
-        swap_free_bytes=None,
-        locked_bytes=None,
-        huge_pages=None,
-        huge_pages_free=None,
-        huge_page_bytes=None,
-    )
+    data = blank(Memory)
     anything = False
     not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        match = _LINE.fullmatch(said) if line.terminated else None
+    for line, stripped in nonblank(text):
+        match = _LINE.fullmatch(stripped) if line.terminated else None
         if match is None:
             not_read.append(unread(line))
             continue

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the listings of midonet-cli. PRIVATE to the collection: may change without notice.
+"""Read the listings of midonet-cli.
 
 One object a line, its fields in a fixed order, and nothing quoted::
 
@@ -81,14 +81,6 @@ def _as_number(text: str) -> Optional[int]:
     return number if number > 0 else None
 
 
-def _python_list(text: str) -> List[str]:
-    """``[u'10.0.0.1', u'10.0.0.2']``: Python's repr of a list of addresses."""
-    if not (text.startswith("[") and text.endswith("]")):
-        raise ValueError("not a list")
-    inner = text[1:-1].strip()
-    return [part.strip().lstrip("u").strip("'\"") for part in inner.split(",")] if inner else []
-
-
 def _limit(text: str) -> Optional[int]:
     return None if text == "no-limit" else n.integer(text)
 
@@ -146,32 +138,6 @@ _PORT = _Listing(
     ),
 )
 _BINDING = _Listing("host", "host", (("interface", "interface", str), ("port", "port", _word)))
-_BGP_PEER = _Listing(
-    "peer",
-    "id",
-    (
-        ("asn", "asn", n.integer),
-        ("address", "address", _word),
-        ("keep-alive", "keep_alive_s", n.integer),
-        ("hold-time", "hold_time_s", n.integer),
-        ("connect-retry", "connect_retry_s", n.integer),
-        ("password", "password", str),
-    ),
-)
-_BGP_NETWORK = _Listing("net", "id", (("net", "network", _word),))
-_INTERFACE = _Listing(
-    "iface",
-    "name",
-    (
-        ("host_id", "host", _word),
-        ("status", "status", n.integer),
-        ("addresses", "addresses", _python_list),
-        ("mac", "mac", n.mac),
-        ("mtu", "mtu", n.integer),
-        ("type", "type", _word),
-        ("endpoint", "endpoint", _word),
-    ),
-)
 
 
 def parse_hosts(text: str) -> Parsed[List[Row]]:
@@ -208,21 +174,6 @@ def parse_ports(text: str) -> Parsed[List[Row]]:
 def parse_bindings(text: str) -> Parsed[List[Row]]:
     """``host ID list binding``: host, interface, port."""
     return _parse(text, _BINDING)
-
-
-def parse_bgp_peers(text: str) -> Parsed[List[Row]]:
-    """``router ID list bgp-peer`` (5.x): id, asn, address, keep_alive_s, hold_time_s, connect_retry_s."""
-    return _parse(text, _BGP_PEER)
-
-
-def parse_bgp_networks(text: str) -> Parsed[List[Row]]:
-    """``router ID list bgp-network`` (5.x): id, network."""
-    return _parse(text, _BGP_NETWORK)
-
-
-def parse_interfaces(text: str) -> Parsed[List[Row]]:
-    """``host ID list interface``: name, host, status (bit 0 up, bit 1 link), addresses, mac, mtu in bytes, type, endpoint."""
-    return _parse(text, _INTERFACE)
 
 
 def _parse(text: str, listing: _Listing) -> Parsed[List[Row]]:
@@ -300,9 +251,6 @@ def _value_end(text: str, at: int, convert: _Convert, later: Dict[str, Tuple[str
     Only names are free text. A router may be called "state of the art": a name reaches to the last place where a later
     field, in the order of the listing, stands with a value that fits it.
     """
-    if convert is _python_list:
-        end = text.find("]", at)
-        return len(text) if end < 0 else end + 1
     if convert is not str:
         return _word_end(text, min(at + 1, len(text)))
     for label, (_field, fits) in later.items():

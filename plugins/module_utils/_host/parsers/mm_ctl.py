@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read mm-ctl --list-hosts of MidoNet up to 2015.03. PRIVATE to the collection: may change without notice.
+"""Read mm-ctl --list-hosts of MidoNet up to 2015.03.
 
     Host: id=2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00 (*)
       name=gateway1
@@ -45,7 +45,6 @@ _HOST = re.compile(r"Host: id=(\S{1,64})(?: (\(\*\)))?")
 _ADDRESS = re.compile(r"[^/\s]{0,255}/([0-9a-fA-F.:]{2,45})(?:%\S{1,16})?")
 # Interfaces may be set in type with a blank before them.
 _MAPPING = re.compile(r"VirtualPortMapping\{virtualPortId=([^,\s]{1,64}), *localDeviceName=\s{0,4}'([^'\n]{0,64})'\}")
-_OUTCOME = re.compile(r"Command (?:succeeded|failed).*")
 _ERROR = re.compile(
     r"Invalid command.*|Failed to get host ID.*|State configuration error.*|Configuration file not found.*|.*Permission denied.*"
     r"|Command failed.*|.*ERROR: .*|Exception in thread .*|This command should be executed by root\.|.*command not found.*|.*No such file.*"

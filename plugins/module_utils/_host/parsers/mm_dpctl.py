@@ -1,8 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read mm-dpctl: one datapath with its ports. Dumps of flows: see flows/.
-
-PRIVATE to the collection: may change without notice. It reads the layouts of 2014.11, 2015.01 to 2015.06 and 5.x, and
+"""Read mm-dpctl: one datapath with its ports. Dumps of flows: see flows/. It reads the layouts of 2014.11, 2015.01 to 2015.06 and 5.x, and
 mixtures of them as the printed guide shows, without being told which it is::
 
     Datapath name   : midonet                     Name: midonet

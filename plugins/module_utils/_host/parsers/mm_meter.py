@@ -1,12 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read mm-meter list and get (2015.01 and newer). PRIVATE to the collection: may change without notice.
+"""`mm-meter list` (2015.01 and newer): one key per line.
 
-    meters:port:tx:0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000           packets        bytes
-    meters:tunnel:167772161:167772162                                10         1400
-    meters:user:NAME                                                  2          280
-
-list prints a key on each line; get a heading, the totals, and then what was added in each interval.
+meters:port:tx:0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000
+meters:tunnel:167772161:167772162
+meters:user:NAME
 """
 
 from __future__ import annotations
@@ -17,7 +15,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _numbers as n
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed, Unread
 
 
@@ -31,16 +29,7 @@ class Meter(TypedDict):
     destination: Annotated[Optional[str], "Tunnel destination address; null for other meters."]
 
 
-class Sample(TypedDict):
-    """The first one since the meter began, the others since the one before."""
-
-    packets: int
-    bytes: int
-
-
 _KEY = re.compile(r"meters:(?:(device|port:tx|port:rx):([0-9a-fA-F-]{36})|(tunnel):(-?[0-9]{1,10}):(-?[0-9]{1,10})|(user):(\S{1,200}))")
-_HEADING = re.compile(r"packets +bytes")
-_SAMPLE = re.compile(r"(-?[0-9]{1,20}) +(-?[0-9]{1,20})")
 _ERROR = re.compile(r"\[mm-meter\] .*|ERROR: .*|.*command not found.*|.*No such file.*|.*Permission denied.*|.*: not found")
 
 
@@ -50,10 +39,7 @@ def parse(text: str) -> Parsed[List[Meter]]:
     not_read: List[Unread] = []
     error: Optional[str] = None
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         if not line.terminated:
             cut = True
             continue
@@ -89,27 +75,3 @@ def _address(number: str) -> Optional[str]:
         return str(ipaddress.IPv4Address(n.signed32(number) & 0xFFFFFFFF))
     except ValueError:
         return None
-
-
-def parse_samples(text: str) -> Parsed[List[Sample]]:
-    """``mm-meter get -n KEY [delay [count]]``."""
-    samples: List[Sample] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    heading = cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        sample = _SAMPLE.fullmatch(stripped)
-        if not stripped:
-            continue
-        if not line.terminated:
-            cut = True
-        elif _HEADING.fullmatch(stripped):
-            heading = True
-        elif sample and heading:
-            samples.append(Sample(packets=int(sample.group(1)), bytes=int(sample.group(2))))
-        elif _ERROR.fullmatch(stripped):
-            error = error or stripped[:300]
-        else:
-            not_read.append(unread(line))
-    return outcome(text, samples, heading, not_read, error, cut or (heading and not samples))

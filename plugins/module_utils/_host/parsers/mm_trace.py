@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read mm-trace list: the tracers that an agent has. PRIVATE to the collection: may change without notice.
+"""Read mm-trace list: the tracers that an agent has.
 
     mm-trace --debug --limit 100 --ip-protocol 6 --ip-src 10.0.0.1 --dst-port 80
 
@@ -14,7 +14,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
 from . import _numbers as n
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed, Unread
 
 
@@ -54,10 +54,8 @@ def parse(text: str) -> Parsed[List[Tracer]]:
     not_read: List[Unread] = []
     error: Optional[str] = None
     cut = removed = False
-    for line in lines(text):
-        words = line.text.split()
-        if not words:
-            continue
+    for line, stripped in nonblank(text):
+        words = stripped.split()
         if not line.terminated:
             cut = True
         elif _REMOVED.fullmatch(line.text.strip()):

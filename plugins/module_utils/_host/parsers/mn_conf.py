@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read what mn-conf prints (2015.03 and newer): HOCON as it renders it. PRIVATE to the collection: may change without notice.
+"""Read what mn-conf prints (2015.03 and newer): HOCON as it renders it.
 
     agent {                                        agent.loggers.root = "INFO"
         loggers {

@@ -14,7 +14,7 @@ import re
 from typing import Dict, List, Optional, TypedDict
 
 from ._errors import complaint
-from ._lines import lines, outcome, unread
+from ._lines import lines, nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -37,9 +37,7 @@ def parse(text: str) -> Parsed[ModuleFile]:
     """The first value of each field; "parm" and signatures are passed over."""
     fields: Dict[str, str] = {}
     not_read = []
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         match = _FIELD.fullmatch(line.text) if line.terminated and not line.text[0].isspace() else None
         if match is not None and complaint(line.text) is None:
             fields.setdefault(match.group(1).strip(), (match.group(2) or "").strip())

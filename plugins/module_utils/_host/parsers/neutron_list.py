@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron's clients list with `-f json`: networks, routers, ports, security groups, agents. PRIVATE to the collection.
+"""What Neutron's clients list with `-f json`: networks, routers, ports, security groups, agents.
 
 openstack port list -f json
 [{"ID": "67318462-…", "Name": "", "MAC Address": "fa:16:3e:00:00:01", "Fixed IP Addresses": [{"subnet_id": "…", "ip_address": "10.0.0.3"}],

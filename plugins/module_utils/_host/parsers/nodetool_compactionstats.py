@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read nodetool compactionstats of Cassandra 2.x to 5.x. PRIVATE to the collection: may change without notice.
+"""Read nodetool compactionstats of Cassandra 2.x to 5.x.
 
     pending tasks: 2
     - midonet.flow_state: 2
@@ -18,7 +18,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _numbers as n
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._nodetool import ERROR, decimal, is_noise
 from ._parsed import Parsed, Unread
 
@@ -56,12 +56,9 @@ def parse(text: str) -> Parsed[Compactions]:
     not_read: List[Unread] = []
     error: Optional[str] = None
     table = cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
+    for line, stripped in nonblank(text):
         pending = _PENDING.fullmatch(stripped)
         row = _ROW.fullmatch(stripped) if table else None
-        if not stripped:
-            continue
         if not line.terminated:
             cut = True
         elif pending:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read nodetool describecluster of Cassandra 2.x to 5.x. PRIVATE to the collection: may change without notice.
+"""Read nodetool describecluster of Cassandra 2.x to 5.x.
 
     Cluster Information:
             Name: midonet
@@ -20,7 +20,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._nodetool import ERROR, is_noise
 from ._parsed import Parsed, Unread
 
@@ -67,11 +67,8 @@ def parse(text: str) -> Parsed[Cluster]:
     error: Optional[str] = None
     part = ""
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
+    for line, stripped in nonblank(text):
         heading = _PART.fullmatch(stripped)
-        if not stripped:
-            continue
         if not line.terminated:
             cut = True
         elif heading:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read nodetool info of Cassandra 2.x to 5.x. PRIVATE to the collection: may change without notice.
+"""Read nodetool info of Cassandra 2.x to 5.x.
 
 ID                     : ec039750-5126-4496-ab64-2023a8d43774
 Gossip active          : true

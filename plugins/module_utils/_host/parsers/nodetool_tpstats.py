@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read nodetool tpstats of Cassandra 2.x to 5.x. PRIVATE to the collection: may change without notice.
+"""Read nodetool tpstats of Cassandra 2.x to 5.x.
 
     Pool Name                      Active Pending Completed Blocked All time blocked
     ReadStage                      0      0       18        0       0
@@ -17,7 +17,7 @@ import re
 from typing import List, Optional, TypedDict, cast
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._nodetool import ERROR, is_noise
 from ._parsed import Parsed, Unread
 
@@ -62,13 +62,10 @@ def parse(text: str) -> Parsed[Pools]:
     table = ""
     columns: List[str] = []
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
+    for line, stripped in nonblank(text):
         heading = _POOL_HEADING.fullmatch(stripped)
         pool = _pool(stripped, columns) if table == "pools" else None
         drop = _DROP.fullmatch(stripped) if table == "dropped" else None
-        if not stripped:
-            continue
         if not line.terminated:
             cut = True
         elif heading:

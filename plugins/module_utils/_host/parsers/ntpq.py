@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -45,15 +45,12 @@ def parse(text: str) -> Parsed[List[Peer]]:
     not_read = []
     heading = False
     name = ""  # a long address that stood on a line of its own
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        if said.startswith("remote ") or not said.strip("="):
+    for line, stripped in nonblank(text):
+        if stripped.startswith("remote ") or not stripped.strip("="):
             heading = True
             continue
         peer = _peer(name + " " + line.text if name else line.text) if line.terminated else None
-        alone = not name and len(said.split()) == 1 and heading and line.terminated
+        alone = not name and len(stripped.split()) == 1 and heading and line.terminated
         name = ""
         if peer is not None:
             peers.append(peer)

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the datapaths of Open vSwitch: ``ovs-dpctl show`` and ``ovs-appctl dpctl/show``, with -s or without.
 
-PRIVATE to the collection: may change without notice.
-
 system@ovs-system:
   lookups: hit:60 missed:29 lost:0
   flows: 8
@@ -23,7 +21,7 @@ from __future__ import annotations
 import re
 from typing import Any, Dict, List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -72,9 +70,7 @@ def parse(text: str) -> Parsed[List[Datapath]]:
     found: List[Datapath] = []
     not_read = []
     cut = False
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         if not line.terminated:
             cut = True
         elif not _take(line.text.replace("\t", "  "), found):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``ovs-vsctl show``: the bridges of Open vSwitch with their ports. PRIVATE to the collection: may change without notice.
+"""Read ``ovs-vsctl show``: the bridges of Open vSwitch with their ports.
 
 8606af85-dde2-49f0-8d41-11f1ee4c1956
     Manager "ptcp:6640:127.0.0.1"
@@ -22,7 +22,7 @@ from __future__ import annotations
 import re
 from typing import Any, Dict, List, Optional, TypedDict
 
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -74,9 +74,7 @@ def parse(text: str) -> Parsed[Show]:
     """A text that ends inside a bridge is partial: of a last line without its end nothing is believed."""
     reader = _Reader()
     cut = False
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         if not line.terminated and not reader.is_last(line.text):
             cut = True
         elif not reader.take(line):

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import each_line
 from ._parsed import Parsed
 
 
@@ -29,16 +29,12 @@ _PACKAGE = re.compile(r"([a-zA-Z0-9][a-zA-Z0-9+._-]{0,100})(?::[a-z0-9]{2,10})? 
 
 def parse(text: str) -> Parsed[List[Package]]:
     """The packages in the tool's order."""
-    found: List[Package] = []
-    not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        match = _PACKAGE.fullmatch(said) if line.terminated else None
-        if match is None:
-            not_read.append(unread(line))
-            continue
-        version, state = match.group(2), match.group(3)
-        found.append(Package(name=match.group(1), version=version or None, installed=state == "installed" or state[1:2] == "i"))
-    return outcome(text, found, bool(found), not_read)
+    return each_line(text, _package)
+
+
+def _package(line: str) -> Optional[Package]:
+    match = _PACKAGE.fullmatch(line)
+    if match is None:
+        return None
+    name, version, state = match.group(1, 2, 3)
+    return Package(name=name, version=version or None, installed=state == "installed" or state[1:2] == "i")

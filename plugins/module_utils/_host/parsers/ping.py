@@ -16,7 +16,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, nonblank, outcome, unread
 from ._parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
 from ._sections import placed, sections
 
@@ -111,9 +111,7 @@ def parse_one(text: str) -> Parsed[Ping]:
         return Parsed(OK, ping)
     not_read = []
     anything = False
-    for line in lines(text):
-        if not line.text.strip():
-            continue
+    for line, _stripped in nonblank(text):
         if line.terminated and _line(ping, line):
             anything = True
         else:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -34,10 +34,8 @@ def parse(text: str) -> Parsed[List[Module]]:
     found: List[Module] = []
     not_read = []
     heading = False
-    for line in lines(text):
-        words = line.text.split()
-        if not words:
-            continue
+    for line, stripped in nonblank(text):
+        words = stripped.split()
         if not found and words[:2] == ["Module", "Size"]:
             heading = True
             continue

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -55,12 +55,9 @@ def parse(text: str) -> Parsed[Stat]:
     data = Stat(ticks=ticks, processors=None, softirq_ticks=[], boot_epoch_s=None, running=None, blocked=None)
     anything = False
     not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        name, _blank, rest = said.partition(" ")
-        match = _LINE.fullmatch(said) if line.terminated and not name.startswith(("intr", "softirq", "procs")) else None
+    for line, stripped in nonblank(text):
+        name, _blank, rest = stripped.partition(" ")
+        match = _LINE.fullmatch(stripped) if line.terminated and not name.startswith(("intr", "softirq", "procs")) else None
         if match and match.group(1) == "cpu":
             anything = True
             if match.group(2):

@@ -13,9 +13,9 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Process(TypedDict):
@@ -42,17 +42,14 @@ def parse(text: str) -> Parsed[List[Process]]:
     found: List[Process] = []
     not_read = []
     file: Optional[str] = None
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        match = _LINE.fullmatch(said) if line.terminated else None
+    for line, stripped in nonblank(text):
+        match = _LINE.fullmatch(stripped) if line.terminated else None
         if match is None:
             not_read.append(unread(line))
             continue
         pid, name, value = match.group(1), match.group(2), (match.group(3) or "").strip()
         if not found or (pid is not None and pid != file) or (pid is None and name == "Name"):
-            found.append(_nothing())
+            found.append(blank(Process))
             found[-1]["pid"] = int(pid) if pid else None
         file = pid
         if name == "Name":
@@ -63,7 +60,3 @@ def parse(text: str) -> Parsed[List[Process]]:
             size = _SIZE.fullmatch(value)
             found[-1][_SIZES[name]] = int(size.group(1)) * _KIBIBYTE if size else None  # type: ignore[literal-required]
     return outcome(text, found, bool(found), not_read)
-
-
-def _nothing() -> Process:
-    return Process(pid=None, name=None, parent_pid=None, threads=None, resident_bytes=None, swapped_bytes=None, locked_bytes=None)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""BGP in MidoNet's REST API: peers and announced networks, of both generations. PRIVATE to the collection.
+"""BGP in MidoNet's REST API: peers and announced networks, of both generations.
 
 5.x, /routers/ID/bgp_peers, BgpPeer-v1, and /routers/ID/bgp_networks, BgpNetwork-v1:
 [{"id": "be9b…", "routerId": "5a7d…", "asNumber": 64513, "address": "192.168.1.254", "keepAlive": 60, "holdTime": 180, "password": null, …}]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Virtual bridges of MidoNet's REST API with DHCP and their tables. PRIVATE to the collection.
+"""Virtual bridges of MidoNet's REST API with DHCP and their tables.
 
 /bridges, Bridge-v3 (2015.06), Bridge-v4 (5.x):
 [{"id": "b1f0…", "name": "net1", "adminStateUp": true, "tenantId": "…", …}]

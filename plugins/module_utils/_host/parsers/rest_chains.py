@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Chains of MidoNet's REST API with their rules, which security groups and NAT are made of. PRIVATE to the collection.
+"""Chains of MidoNet's REST API with their rules, which security groups and NAT are made of.
 
 /chains, Chain-v1:
 [{"id": "c4a1…", "name": "OS_SG_…_INGRESS", "tenantId": "…", …}]

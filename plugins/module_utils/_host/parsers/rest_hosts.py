@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts of MidoNet's REST API with their interfaces and the ports bound to them. PRIVATE to the collection.
+"""Hosts of MidoNet's REST API with their interfaces and the ports bound to them.
 
 /hosts, Host-v2 (2015.06), Host-v3 (5.x):
 [{"id": "2ff0…", "name": "gateway1", "alive": true, "addresses": ["10.0.0.1"], "containerLimit": -1, …}]

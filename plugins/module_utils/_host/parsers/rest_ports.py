@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Virtual ports of MidoNet's REST API (Port-v2 of 2015.06, Port-v3 and v4 of 5.x). PRIVATE to the collection.
+"""Virtual ports of MidoNet's REST API (Port-v2 of 2015.06, Port-v3 and v4 of 5.x).
 
 /ports, /routers/ID/ports, /bridges/ID/ports
 [{"id": "0df2…", "type": "Router", "deviceId": "5a7d…", "hostId": "2ff0…", "interfaceName": "eth1", "peerId": null, "adminStateUp": true,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Virtual routers of MidoNet's REST API with their routes. PRIVATE to the collection.
+"""Virtual routers of MidoNet's REST API with their routes.
 
 /routers, Router-v2 (2015.06), Router-v3 (5.x, which has asNumber):
 [{"id": "5a7d…", "name": "edge", "adminStateUp": true, "asNumber": 64512, …}]

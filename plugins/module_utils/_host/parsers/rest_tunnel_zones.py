@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel zones of MidoNet's REST API and their members. PRIVATE to the collection.
+"""Tunnel zones of MidoNet's REST API and their members.
 
 /tunnel_zones, TunnelZone-v1:
 [{"id": "a1c9…", "name": "tz1", "type": "gre", "hosts": "http://…", …}]

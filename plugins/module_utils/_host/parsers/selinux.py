@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._lines import nonblank, outcome, unread
+from ._parsed import Parsed, blank
 
 
 class Status(TypedDict):
@@ -32,18 +32,15 @@ _SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
 
 def parse(text: str) -> Parsed[Status]:
     """The status, from whichever of the three was asked."""
-    data = Status(mode=None, configured_mode=None, policy=None)
+    data = blank(Status)
     anything = False
     not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
+    for line, stripped in nonblank(text):
+        if line.terminated and _BOOLEAN.fullmatch(stripped):
             continue
-        if line.terminated and _BOOLEAN.fullmatch(said):
-            continue
-        field, sysfs = _FIELD.fullmatch(said), _SYSFS.fullmatch(said)
-        if said.lower() in _MODES:
-            data["mode"], anything = said.lower(), True
+        field, sysfs = _FIELD.fullmatch(stripped), _SYSFS.fullmatch(stripped)
+        if stripped.lower() in _MODES:
+            data["mode"], anything = stripped.lower(), True
         elif sysfs and line.terminated:
             data["mode"], anything = ("enforcing" if sysfs.group(1) == "1" else "permissive"), True
         elif field and line.terminated:

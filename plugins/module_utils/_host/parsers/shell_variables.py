@@ -11,7 +11,7 @@
     fi
 
 Such a file is a program, and only a shell could tell what it does: conditions are not looked at, the last assignment of a name
-counts, and names of variables that were set before it are replaced by their values. PRIVATE to the collection.
+counts, and names of variables that were set before it are replaced by their values.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from __future__ import annotations
 import re
 from typing import Dict
 
-from ._lines import first, lines, outcome, unread
+from ._lines import first, nonblank, outcome, unread
 from ._parsed import Parsed
 
 _ASSIGNMENT = re.compile(r"\s{0,200}(?:export\s+|declare\s+-x\s+)?([A-Za-z_][A-Za-z0-9_]{0,80})=(.*)")
@@ -31,10 +31,7 @@ def parse(text: str) -> Parsed[Dict[str, str]]:
     """Values by name. Lines that assign nothing are passed over. A value that goes on in the next line is its first line."""
     values: Dict[str, str] = {}
     anything = cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         if stripped.startswith("#"):
             anything = True
             continue

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read TCP connections as ss and netstat list them, with their owners. PRIVATE to the collection: may change without notice.
+"""Read TCP connections as ss and netstat list them, with their owners.
 
 0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",pid=1234,fd=45))     ss -tnp state established
 ESTAB  0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",1234,45))     ss of iproute2 3.x
@@ -13,7 +13,7 @@ import re
 from typing import Any, Dict, List, Optional, Tuple
 
 from . import _numbers as n
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, nonblank, outcome, unread
 from ._parsed import Parsed, Unread
 
 Connection = Dict[str, Any]
@@ -40,10 +40,7 @@ def parse(text: str) -> Parsed[List[Connection]]:
     found: List[Connection] = []
     not_read: List[Unread] = []
     header = cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         if _HEADER.fullmatch(stripped):
             header = True
             continue

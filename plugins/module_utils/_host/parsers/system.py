@@ -18,7 +18,7 @@ from typing import Dict, Optional, TypedDict
 
 from ._errors import complaint
 from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class System(TypedDict):
@@ -43,7 +43,7 @@ _REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("sc
 
 def parse(text: str) -> Parsed[System]:
     """What the parts say, whichever of them are there."""
-    data = System(hostname=None, kernel=None, uptime_s=None, os_id=None, os_version=None, uid=None)
+    data = blank(System)
     node: Optional[str] = None
     release: Dict[str, str] = {}
     not_read = []

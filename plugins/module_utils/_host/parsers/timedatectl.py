@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import Dict, Optional, Tuple, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -40,15 +40,12 @@ def parse(text: str) -> Parsed[TimeStatus]:
     found: Dict[str, str] = {}
     not_read = []
     last = ""
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        match = _FIELD.fullmatch(said) if line.terminated else None
+    for line, stripped in nonblank(text):
+        match = _FIELD.fullmatch(stripped) if line.terminated else None
         if match is not None and match.group(1) in (*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_OTHER):
             last = match.group(1)
             found.setdefault(last, match.group(2).strip())
-        elif not (line.terminated and line.text[0].isspace() and (last == "Warning" or ("DST" in last and _CHANGE.fullmatch(said)))):
+        elif not (line.terminated and line.text[0].isspace() and (last == "Warning" or ("DST" in last and _CHANGE.fullmatch(stripped)))):
             # Only a warning and a change of summer time go on over several lines.
             not_read.append(unread(line))
     zone = _first(found, _ZONE)

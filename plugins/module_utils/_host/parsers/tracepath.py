@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import nonblank, outcome, unread
 from ._parsed import Parsed
 
 
@@ -51,12 +51,9 @@ def parse(text: str) -> Parsed[Path]:
     data = Path(hops=[], path_mtu=None, hop_count=None, back_count=None, reached=False, too_many_hops=False)
     not_read = []
     anything = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said:
-            continue
-        hop = _hop(said) if line.terminated else None
-        resume, too_many = _RESUME.fullmatch(said), _TOO_MANY.fullmatch(said)
+    for line, stripped in nonblank(text):
+        hop = _hop(stripped) if line.terminated else None
+        resume, too_many = _RESUME.fullmatch(stripped), _TOO_MANY.fullmatch(stripped)
         if resume and line.terminated:
             data["path_mtu"], data["hop_count"] = int(resume.group(1)), _maybe(resume.group(2))
             data["back_count"] = _maybe(resume.group(3))
@@ -76,8 +73,8 @@ def _maybe(text: Optional[str]) -> Optional[int]:
     return None if text is None else int(text)
 
 
-def _hop(said: str) -> Optional[Hop]:
-    match = _HOP.fullmatch(said)
+def _hop(stripped: str) -> Optional[Hop]:
+    match = _HOP.fullmatch(stripped)
     if match is None:
         return None
     number, who, rest = int(match.group(1)), match.group(2), match.group(3).split()

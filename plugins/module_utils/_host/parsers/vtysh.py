@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the BGP summary of Quagga and FRR, as text and as FRR's JSON. PRIVATE to the collection: may change without notice.
+"""Read the BGP summary of Quagga and FRR, as text and as FRR's JSON.
 
     BGP router identifier 203.0.113.10, local AS number 64513 vrf-id 0
     RIB entries 4, using 768 bytes of memory

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the running configuration of Quagga's or FRR's BGP daemon. PRIVATE to the collection: may change without notice.
+"""Read the running configuration of Quagga's or FRR's BGP daemon.
 
 router bgp 64513
  bgp router-id 203.0.113.10

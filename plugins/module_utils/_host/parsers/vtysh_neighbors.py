@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read ``show ip bgp neighbors`` of Quagga and FRR, as text and as FRR's JSON; also what midonet-cli shows as a port's bgp-status.
 
-PRIVATE to the collection: may change without notice.
-
     BGP neighbor is 203.0.113.1, remote AS 64512, local AS 64513, external link
       BGP version 4, remote router ID 203.0.113.1, local router ID 203.0.113.10
       BGP state = Established, up for 00:00:34
@@ -27,7 +25,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
 
 from . import _json
 from . import _numbers as n
-from ._lines import lines, outcome, plain, unread
+from ._lines import lines, nonblank, outcome, plain, unread
 from ._parsed import Parsed, Unread
 from .vtysh import ERROR, as_number, as_number_of_json, uptime
 
@@ -222,10 +220,7 @@ def _parse_text(text: str) -> Parsed[List[Neighbour]]:
     not_read: List[Unread] = []
     error: Optional[str] = None
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    for line, stripped in nonblank(text):
         started = _START.fullmatch(stripped)
         if not line.terminated:
             cut = True

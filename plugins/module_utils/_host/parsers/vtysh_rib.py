@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the BGP table of Quagga and FRR, and the part of it that a neighbour is sent, as text and as FRR's JSON.
 
-PRIVATE to the collection: may change without notice.
-
     BGP table version is 2, local router ID is 203.0.113.10, vrf id 0
        Network          Next Hop            Metric LocPrf Weight Path
     *> 0.0.0.0/0        203.0.113.1              0             0 64512 i

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What matters of a BGP table, whatever its size: the default route, one's own networks, and how many there are.
 
-PRIVATE to the collection: may change without notice.
-
 A gateway with the whole Internet in its table has 900,000 rows. `parse` reads small tables row by row (vtysh_rib), and
 counts the rows of large ones without looking at them: only those of interest are read. `summarise` does so over the
 pieces of a stream, in bounded memory.

@@ -2,15 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR, as text and as FRR's JSON: what the daemons told the kernel.
 
-PRIVATE to the collection: may change without notice.
-
-    Codes: K - kernel route, C - connected, S - static, R - RIP,
-           > - selected route, * - FIB route, q - queued, r - rejected, b - backup
-    B>* 0.0.0.0/0 [20/0] via 203.0.113.1, eth0, weight 1, 00:00:34
-    C>* 203.0.113.0/24 is directly connected, eth0, 00:00:36
-    S>* 10.82.0.0/16 [1/0] via 10.0.1.2, eth0, weight 1, 00:00:33
-      *                    via 10.0.1.3, eth0, weight 1, 00:00:33
-    S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
+Codes: K - kernel route, C - connected, S - static, R - RIP,
+       > - selected route, * - FIB route, q - queued, r - rejected, b - backup
+B>* 0.0.0.0/0 [20/0] via 203.0.113.1, eth0, weight 1, 00:00:34
+C>* 203.0.113.0/24 is directly connected, eth0, 00:00:36
+S>* 10.82.0.0/16 [1/0] via 10.0.1.2, eth0, weight 1, 00:00:33
+  *                    via 10.0.1.3, eth0, weight 1, 00:00:33
+S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show version`` of Quagga and FRR. PRIVATE to the collection: may change without notice.
+"""Read ``show version`` of Quagga and FRR.
 
 FRRouting 8.4.4 (gw1) on Linux(6.1.0-13-amd64).
 Copyright 1996-2005 Kunihiro Ishiguro, et al.
@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._lines import nonblank, outcome, unread
+from ._parsed import Parsed, blank
 
 
 class Version(TypedDict):
@@ -31,14 +31,11 @@ _OTHER = re.compile(r"Copyright .*|This is (?:free|a git build).*|configured wit
 
 def parse(text: str) -> Parsed[Version]:
     """The first line tells; the others are passed over, if they are of this answer."""
-    data = Version(software=None, version=None, hostname=None)
+    data = blank(Version)
     not_read = []
     cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
+    for line, stripped in nonblank(text):
         head = _HEAD.fullmatch(stripped)
-        if not stripped:
-            continue
         if head is not None and line.terminated:
             data = Version(software="quagga" if head.group(1) == "Quagga" else "frr", version=head.group(2), hostname=head.group(3) or None)
         elif data["software"] is None or not _OTHER.fullmatch(stripped):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""web.xml of midonet-api (2015.06 and before): the parameters that configure it. PRIVATE to the collection.
+"""web.xml of midonet-api (2015.06 and before): the parameters that configure it.
 
 <context-param>
   <param-name>zookeeper-zookeeper_hosts</param-name>

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ZooKeeper's four-letter words and zoo.cfg, 3.3 to 3.9. PRIVATE to the collection: may change without notice.
+"""Read ZooKeeper's four-letter words and zoo.cfg, 3.3 to 3.9.
 
 A server that is up but has no quorum answers ruok with "imok" and every other word with one sentence; a server with a
 whitelist refuses words by name; a hung or overloaded one accepts the connection and says nothing. All three are answers,

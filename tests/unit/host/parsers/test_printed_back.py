@@ -307,30 +307,11 @@ ports = made_up(
     vni=optional(st.integers(0, 2**24 - 1)),
     vxlan_off_ramp=optional(st.booleans()),
 )
-bgp_peers = made_up(
-    id=uuids,
-    asn=st.integers(1, 2**32 - 1),
-    address=ipv4,
-    keep_alive_s=optional(counts),
-    hold_time_s=optional(counts),
-    connect_retry_s=optional(counts),
-)
-bgp_networks = made_up(id=uuids, network=st.tuples(ipv4, st.integers(0, 32)).map(lambda two: f"{two[0]}/{two[1]}"))
-cli_interfaces = made_up(
-    name=interfaces,
-    host=uuids,
-    status=st.integers(0, 3),
-    addresses=st.lists(ipv4 | ipv6, max_size=3),
-    mac=macs,
-    mtu=st.integers(68, 65536),
-    type=st.sampled_from(["Physical", "Virtual", "Tunnel", "Unknown"]),
-    endpoint=st.sampled_from(["DATAPATH", "PHYSICAL", "VM", "GRE", "LOCALHOST", "TUNTAP", "UNKNOWN"]),
-)
 
 
 @settings(deadline=None)
-@given(ports, bgp_peers, bgp_networks, cli_interfaces)
-def test_midonet_cli_ports_and_bgp(ports: Any, bgp_peers: Any, bgp_networks: Any, cli_interfaces: Any) -> None:
+@given(ports)
+def test_midonet_cli_ports(ports: Any) -> None:
     said = "".join(
         _line(
             ("port", one["id"]),
@@ -348,30 +329,3 @@ def test_midonet_cli_ports_and_bgp(ports: Any, bgp_peers: Any, bgp_networks: Any
         for one in ports
     )
     _same(midonet_cli.parse_ports, said, ports)
-    said = "".join(
-        _line(
-            ("peer", one["id"]),
-            ("asn", one["asn"]),
-            ("address", one["address"]),
-            ("keep-alive", one["keep_alive_s"]),
-            ("hold-time", one["hold_time_s"]),
-            ("connect-retry", one["connect_retry_s"]),
-        )
-        for one in bgp_peers
-    )
-    _same(midonet_cli.parse_bgp_peers, said, bgp_peers)
-    _same(midonet_cli.parse_bgp_networks, "".join(_line(("net", one["id"]), ("net", one["network"])) for one in bgp_networks), bgp_networks)
-    said = "".join(
-        _line(
-            ("iface", one["name"]),
-            ("host_id", one["host"]),
-            ("status", one["status"]),
-            "addresses [" + ", ".join(f"u'{address}'" for address in one["addresses"]) + "]",
-            ("mac", one["mac"]),
-            ("mtu", one["mtu"]),
-            ("type", one["type"]),
-            ("endpoint", one["endpoint"]),
-        )
-        for one in cli_interfaces
-    )
-    _same(midonet_cli.parse_interfaces, said, cli_interfaces)

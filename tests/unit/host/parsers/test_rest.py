@@ -7,9 +7,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
-    _rest,
     rest_bgp,
     rest_bridges,
     rest_chains,
@@ -135,16 +133,3 @@ def test_a_long_list_on_one_line_takes_linear_work() -> None:
     small, large = (json.dumps([one] * count) for count in (200, 800))
     assert len(rest_ports.parse(large).data) == 800
     assert work(rest_ports.parse, large) < 4.5 * work(rest_ports.parse, small)
-
-
-@pytest.mark.parametrize(
-    ("text", "meaning"),
-    [
-        ("application/vnd.org.midonet.collection.Port-v3+json", ("Port", 3, True)),
-        ("application/vnd.org.midonet.Host-v2+json;charset=UTF-8", ("Host", 2, False)),
-        ("application/vnd.org.midonet.neutron.Network-v1+json", ("neutron.Network", 1, False)),
-        ("application/json", None),
-    ],
-)
-def test_media_types(text: str, meaning: tuple[str, int, bool] | None) -> None:
-    assert _rest.media_type(text) == meaning

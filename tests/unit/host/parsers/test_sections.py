@@ -3,7 +3,7 @@
 """Items that print several things."""
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import df
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._sections import Section, placed, section, sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._sections import Section, placed, sections
 
 
 def test_parts_with_their_first_lines() -> None:
@@ -27,6 +27,6 @@ def test_a_comment_in_a_file_is_no_header() -> None:
 
 def test_unread_lines_are_counted_from_the_start_of_the_whole_text() -> None:
     text = "x\n### inodes\nFilesystem Inodes IUsed IFree IUse% Mounted on\nnonsense\nnonsense too\n"
-    part = section(text, "inodes")
+    part = sections(text)[-1]
     assert part is not None
     assert [line.line for line in placed(df.parse(part.text), part).unread] == [5]
