@@ -4,10 +4,7 @@
 """Write plugins/module_utils/_host/collector/compiled.py: the items of round 1 as the script that a host runs.
 
 Only midonet_facts in the form that gather_facts calls needs it: that form runs on the host, where the roles' files are not.
-Run this after a change of roles/*/commands.yml or of collector.sh, script.py or scrub.py beside it; a test says when it is stale.
-
-    python tools/generate_items.py            writes the file
-    python tools/generate_items.py --check    exit code 1 when it is stale
+Run this after a change of roles/*/commands.yml or of collector.sh, script.py or scrub.py beside it.
 """
 
 from __future__ import annotations
@@ -15,11 +12,11 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Iterator
-from pathlib import Path
 from pprint import pformat
 from typing import Any
 
-ROOT = Path(__file__).resolve().parent.parent
+from generated import ROOT, update
+
 TARGET = ROOT / "plugins" / "module_utils" / "_host" / "collector" / "compiled.py"
 
 sys.path.insert(0, str(ROOT / ".build"))
@@ -64,7 +61,7 @@ def generated() -> str:
 
 def _row(command: Any) -> str:
     fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "settings", "arguments")}
-    text = pformat({name: value for name, value in fields.items() if value is not None}, width=120, sort_dicts=False)
+    text = pformat({name: value for name, value in fields.items() if value is not None}, width=120, compact=True, sort_dicts=False)
     return text.replace("\n", "\n    ")
 
 
@@ -78,17 +75,5 @@ def _pieces(text: str) -> Iterator[str]:
                 start = end
 
 
-def main() -> int:
-    """Write or check."""
-    text = generated()
-    if "--check" in sys.argv[1:]:
-        stale = not TARGET.exists() or TARGET.read_text(encoding="utf-8") != text
-        if stale:
-            print(f"{TARGET.relative_to(ROOT)} is stale: run python tools/generate_items.py")
-        return int(stale)
-    TARGET.write_text(text, encoding="utf-8")
-    return 0
-
-
 if __name__ == "__main__":
-    raise SystemExit(main())
+    raise SystemExit(update({TARGET: generated()}))

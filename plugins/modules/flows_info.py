@@ -164,53 +164,43 @@ dump:
   contains:
     source:
       description: The command that was run, or the file that was read.
-      returned: always
       type: str
       sample: mm-dpctl --timeout 60 datapath --dump midonet
     layout:
       description:
         - The dump format. One of V(2014.11), V(2015.01-2015.06), V(5.x), V(ovs); null when there is no flow.
-      returned: always
       type: str
       sample: 5.x
     announced:
       description: The flow count in the dump's header, if any.
-      returned: always
       type: int
       sample: 200
     flows:
       description: The number of complete flows.
-      returned: always
       type: int
       sample: 200
     complete:
       description: Whether all flows were read; null if unknown.
-      returned: always
       type: bool
       sample: true
     note:
       description: An explanation if the dump is incomplete or grew while it was read.
-      returned: always
       type: str
       sample: ''
     packets:
       description: Total packets in all matching flows.
-      returned: always
       type: int
       sample: 507035032
     bytes:
       description: Total bytes in all matching flows.
-      returned: always
       type: int
       sample: 405729371390
     never_used:
       description: Flows that were never used.
-      returned: always
       type: int
       sample: 22
     in_ports:
       description: Totals by datapath input port; the key is null for flows without one.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -220,7 +210,6 @@ dump:
           bytes: 145296376949
     out_ports:
       description: Totals by output port. A flow counts once per port.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -230,7 +219,6 @@ dump:
           bytes: 151593229598
     tunnel_peers:
       description: Totals by tunnel peer and direction.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -241,7 +229,6 @@ dump:
           bytes: 38897228882
     ethertypes:
       description: Totals by EtherType (inside any VLAN tags); the key is null for flows without one.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -251,7 +238,6 @@ dump:
           bytes: 383584244216
     drops:
       description: Flows without an action, which drop their packets, by input port.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -261,12 +247,10 @@ dump:
           bytes: 4721452782
     others:
       description: For each table, the total of the entries beyond the O(entries) limit.
-      returned: always
       type: dict
       sample: {}
     top:
       description: The flows with the most bytes, in full; empty with a filter.
-      returned: always
       type: list
       elements: dict
       sample:
@@ -328,12 +312,10 @@ dump:
           unknown: []
     matched:
       description: The number of matching flows; null without a filter.
-      returned: always
       type: int
       sample: 1
     matches:
       description: With a filter, the first flows that match, in full; see RV(dump.top).
-      returned: always
       type: list
       elements: dict
       sample:
@@ -399,17 +381,14 @@ dump:
           unknown: []
     unknown_lines:
       description: Lines that were not understood. With a filter, only lines between flows are counted.
-      returned: always
       type: int
       sample: 0
     unknown_flows:
       description: Flows with unrecognised lines.
-      returned: always
       type: int
       sample: 0
     unknown:
       description: The first few unrecognised lines.
-      returned: always
       type: list
       elements: str
       sample: []

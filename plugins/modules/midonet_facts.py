@@ -83,7 +83,7 @@ ansible_facts:
   type: dict
   contains:
     midonet:
-      description: The facts by subsystem. Missing ones are null, and C(about) says why.
+      description: The subsystems in O(gather_subset). Missing ones are null, and C(about) says why.
       type: dict
       contains:
         host:
@@ -109,7 +109,6 @@ ansible_facts:
             os_version: {description: The operating system's version., type: str}
             kernel: {description: The running kernel's release (uname -r)., type: str}
             uptime_s: {description: 'Time since boot, in seconds.', type: float}
-          returned: when O(gather_subset) names it
         links:
           description: Interfaces of the host's own network namespace.
           type: list
@@ -159,7 +158,6 @@ ansible_facts:
                 tx_dropped: {description: Transmit drops between the samples (count)., type: int}
                 error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
                 drop_ratio: {description: 'The share of dropped packets, in both directions (0 to 1).', type: float}
-          returned: when O(gather_subset) names it
         addresses:
           description: Addresses of all interfaces.
           type: list
@@ -170,12 +168,11 @@ ansible_facts:
             address: {description: The address without its prefix length., type: str}
             prefix_length: {description: The prefix length., type: int}
             scope: {description: 'The address scope: global, link, host or a number.', type: str}
-          returned: when O(gather_subset) names it
         routes:
           description: Routes of the main IPv4 table, one entry for each next hop.
           type: list
           elements: dict
-          contains:
+          contains: &id001
             destination: {description: 'default, or prefix/length; a single host has /32.', type: str}
             type: {description: 'unicast, blackhole, unreachable, prohibit, throw, …', type: str}
             gateway: {description: The next hop's address; null for a directly connected network., type: str}
@@ -184,7 +181,6 @@ ansible_facts:
             metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
             linkdown: {description: 'The kernel does not use it, because the interface is down or has no carrier.', type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
-          returned: when O(gather_subset) names it
         routing_rules:
           description: IPv4 policy routing rules, in the kernel's order.
           type: list
@@ -205,17 +201,7 @@ ansible_facts:
               description: Routes in its table; null for the default tables or if not reported.
               type: list
               elements: dict
-              contains:
-                destination: {description: 'default, or prefix/length; a single host has /32.', type: str}
-                type: {description: 'unicast, blackhole, unreachable, prohibit, throw, …', type: str}
-                gateway: {description: The next hop's address; null for a directly connected network., type: str}
-                link: {description: The outgoing interface., type: str}
-                source: {description: The preferred source address; null if not set., type: str}
-                metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
-                linkdown: {description: 'The kernel does not use it, because the interface is down or has no carrier.',
-                  type: bool}
-                multipath: {description: One of several next hops that share the traffic of one route., type: bool}
-          returned: when O(gather_subset) names it
+              contains: *id001
         neighbours:
           description: Entries of the IPv4 neighbour table.
           type: list
@@ -226,7 +212,6 @@ ansible_facts:
             mac: {description: Its MAC address in lower case; null while it is not resolved., type: str}
             state: {description: 'REACHABLE, STALE, DELAY, PROBE (all three normal ageing), PERMANENT, NOARP, INCOMPLETE,
                 FAILED.', type: str}
-          returned: when O(gather_subset) names it
         filesystems:
           description: Local file systems; network file systems are skipped.
           type: list
@@ -240,7 +225,6 @@ ansible_facts:
             used_ratio: {description: The fraction of non-reserved space in use (0 to 1); null for a file system without
                 a size., type: float}
             inodes_used_ratio: {description: The share of inodes in use (0 to 1); null if inodes are unlimited., type: float}
-          returned: when O(gather_subset) names it
         kernel:
           description: The kernel's modules.
           type: dict
@@ -250,7 +234,6 @@ ansible_facts:
             ovs_file: {description: The file that would be loaded for the Open vSwitch module., type: str}
             ovs_matches_running: {description: The module file exists and was built for the running kernel., type: bool}
             modules: {description: Names of the loaded modules., type: list, elements: str}
-          returned: when O(gather_subset) names it
         clock:
           description: The system clock and its synchronisation.
           type: dict
@@ -282,9 +265,7 @@ ansible_facts:
             disagree_s: {description: 'Spread of the disagreeing sources, in seconds.', type: float}
             skew_s: {description: 'Offset from the controller''s clock, in seconds; positive if the host is ahead.', type: float}
             skew_error_s: {description: 'Margin of error of skew_s (half the round trip), in seconds.', type: float}
-          returned: when O(gather_subset) names it
-        firewall: {description: 'See RV(midonet.diagnostics.firewall_info#module:firewall).', type: dict, returned: when
-            O(gather_subset) names it}
+        firewall: {description: 'See RV(midonet.diagnostics.firewall_info#module:firewall).', type: dict}
         sockets:
           description: Listening sockets.
           type: list
@@ -303,7 +284,6 @@ ansible_facts:
                 name: {description: The process's name., type: str}
                 pid: {description: Process id., type: int}
             namespace: {description: Its BGP namespace; null for the host's own namespace., type: str}
-          returned: when O(gather_subset) names it
         link_settings:
           description: Physical interfaces, if any.
           type: list
@@ -321,7 +301,6 @@ ansible_facts:
             large_receive_offload: {description: 'Large receive offload is on, which breaks forwarded traffic.', type: bool}
             large_receive_offload_fixed: {description: The driver does not allow changing LRO., type: bool}
             offloads: {description: 'Checksum, segmentation and tunnel offloads that are on.', type: list, elements: str}
-          returned: when O(gather_subset) names it
         bonds:
           description: Bonds, if any.
           type: list
@@ -353,7 +332,6 @@ ansible_facts:
                 does not bundle.', type: list, elements: str}
             standby_members: {description: '802.3ad: other members outside the active aggregator, such as those on a second
                 switch.', type: list, elements: str}
-          returned: when O(gather_subset) names it
         memory:
           description: Memory usage.
           type: dict
@@ -374,7 +352,6 @@ ansible_facts:
                 pid: {description: Process id., type: int}
                 bytes: {description: 'Swapped memory of the process, in bytes.', type: int}
                 program: {description: 'The program type, as in processes; null for other programs.', type: str}
-          returned: when O(gather_subset) names it
         processors:
           description: CPU usage.
           type: dict
@@ -397,7 +374,6 @@ ansible_facts:
                 busiest_softirq_ratio: {description: The largest share that a single processor spent in soft interrupts
                     (0 to 1), type: float}
                 steal_ratio: {description: Share of CPU time stolen by the hypervisor (0 to 1), type: float}
-          returned: when O(gather_subset) names it
         conntrack:
           description: The conntrack table; not applicable without connection tracking.
           type: dict
@@ -405,7 +381,6 @@ ansible_facts:
             count: {description: Connections in the table (count)., type: int}
             limit: {description: The table's capacity (count)., type: int}
             used_ratio: {description: The share of the table in use (0 to 1)., type: float}
-          returned: when O(gather_subset) names it
         stack:
           description: 'The network stack: reverse path filtering, errors and carrier changes.'
           type: dict
@@ -466,7 +441,6 @@ ansible_facts:
                 link: {description: The interface., type: str}
                 changes: {description: Carrier changes since the interface was created (count)., type: int}
                 delta: {description: Carrier changes between the two samples (count)., type: int}
-          returned: when O(gather_subset) names it
         security:
           description: SELinux and AppArmor.
           type: dict
@@ -498,7 +472,6 @@ ansible_facts:
                 count: {description: Occurrences (count)., type: int}
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
-          returned: when O(gather_subset) names it
         kernel_log:
           description: Messages in the kernel buffer that indicate problems.
           type: dict
@@ -516,7 +489,6 @@ ansible_facts:
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                 message: {description: The latest message., type: str}
-          returned: when O(gather_subset) names it
         names:
           description: Lookups of the host's own name, then of the server names in its configuration.
           type: list
@@ -526,7 +498,6 @@ ansible_facts:
             own: {description: It is the host's own name., type: bool}
             resolves: {description: The name resolves on this host., type: bool}
             addresses: {description: The addresses it resolves to., type: list, elements: str}
-          returned: when O(gather_subset) names it
         files:
           description: Configuration and log files of MidoNet and its dependencies.
           type: dict
@@ -551,7 +522,6 @@ ansible_facts:
                 service: {description: The service that needs it., type: str}
                 name: {description: 'The file name, or alternatives such as ''a or b''.', type: str}
                 exists: {description: It exists; null if a directory is not readable., type: bool}
-          returned: when O(gather_subset) names it
         processes:
           description: Processes of MidoNet, its dependencies and conflicting services.
           type: list
@@ -562,7 +532,6 @@ ansible_facts:
             pid: {description: Process id., type: int}
             parent_pid: {description: The parent's PID; null if not shown., type: int}
             age_s: {description: 'How long it has been running, in seconds.', type: int}
-          returned: when O(gather_subset) names it
         agent:
           description: The MidoNet agent.
           type: dict
@@ -602,7 +571,7 @@ ansible_facts:
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
-              contains:
+              contains: &id002
                 files: {description: The logs that were read; empty when the record does not show their names., type: list,
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
@@ -721,11 +690,8 @@ ansible_facts:
                   contains:
                     port: {description: UUID of the port., type: str}
                     interface: {description: Name of the interface., type: str}
-          returned: when O(gather_subset) names it
-        datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict, returned: when
-            O(gather_subset) names it}
-        tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict, returned: when
-            O(gather_subset) names it}
+        datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict}
+        tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict}
         path_flows:
           description: Flows between two virtual machines, in both directions.
           type: dict
@@ -751,13 +717,9 @@ ansible_facts:
                 more: {description: Packets between the samples (count); a lower bound., type: int}
                 mean_bytes: {description: 'Mean packet size between the samples, in bytes; 0 without packets.', type: int}
                 active: {description: A packet used one of the flows between the samples., type: bool}
-          returned: when O(gather_subset) names it
-        nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict, returned: when O(gather_subset)
-            names it}
-        zookeeper: {description: 'See RV(midonet.diagnostics.zookeeper_info#module:zookeeper).', type: dict, returned: when
-            O(gather_subset) names it}
-        cassandra: {description: 'See RV(midonet.diagnostics.cassandra_info#module:cassandra).', type: dict, returned: when
-            O(gather_subset) names it}
+        nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict}
+        zookeeper: {description: 'See RV(midonet.diagnostics.zookeeper_info#module:zookeeper).', type: dict}
+        cassandra: {description: 'See RV(midonet.diagnostics.cassandra_info#module:cassandra).', type: dict}
         api:
           description: The REST API on this host.
           type: dict
@@ -781,48 +743,7 @@ ansible_facts:
             log:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
-              contains:
-                files: {description: The logs that were read; empty when the record does not show their names., type: list,
-                  elements: str}
-                reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
-                    read from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-                errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
-                warnings: {description: Entries at WARN in the part that was read (count)., type: int}
-                errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing.,
-                  type: int}
-                warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing.,
-                  type: int}
-                signatures:
-                  description: Known messages by id.
-                  type: list
-                  elements: dict
-                  contains:
-                    signature: {description: ID of a known message., type: str}
-                    count: {description: Occurrences in the part of the log that was read (count)., type: int}
-                    last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
-                    age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
-                    message: {description: 'The last such message, limited to 160 characters.', type: str}
-                loggers:
-                  description: Up to 20 loggers with errors or warnings, most errors first.
-                  type: list
-                  elements: dict
-                  contains:
-                    logger: {description: Logger name; empty if the log has none., type: str}
-                    errors: {description: Entries at ERROR or above (count)., type: int}
-                    warnings: {description: Entries at WARN (count)., type: int}
-                newest:
-                  description: The last five errors, warnings and known messages, newest last.
-                  type: list
-                  elements: dict
-                  contains:
-                    file: {description: The log file that contains it., type: str}
-                    age_s: {description: 'Age of the entry, in seconds.', type: float}
-                    level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
-                      type: str}
-                    logger: {description: Name of the logger., type: str}
-                    message: {description: 'The message, limited to 160 characters.', type: str}
-                    signature: {description: ID of a known message; null for other messages., type: str}
-                    stack: {description: The first lines of its stack trace., type: list, elements: str}
+              contains: *id002
             open: {description: It can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: It can read NSDB; null if unknown., type: bool}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
@@ -851,13 +772,9 @@ ansible_facts:
                 uri: {description: Its permanent MAC address., type: str}
                 resources: {description: The collections it offers., type: list, elements: str}
                 templates: {description: The objects it has URL templates for., type: list, elements: str}
-          returned: when O(gather_subset) names it
-        bgp: {description: 'See RV(midonet.diagnostics.bgp_info#module:bgp).', type: dict, returned: when O(gather_subset)
-            names it}
-        topology: {description: 'See RV(midonet.diagnostics.topology_info#module:topology).', type: dict, returned: when
-            O(gather_subset) names it}
-        probes: {description: 'See RV(midonet.diagnostics.ping_info#module:probes).', type: dict, returned: when O(gather_subset)
-            names it}
+        bgp: {description: 'See RV(midonet.diagnostics.bgp_info#module:bgp).', type: dict}
+        topology: {description: 'See RV(midonet.diagnostics.topology_info#module:topology).', type: dict}
+        probes: {description: 'See RV(midonet.diagnostics.ping_info#module:probes).', type: dict}
         server_pings:
           description: Pings to a sample of the servers, in the second round.
           type: list
@@ -869,7 +786,6 @@ ansible_facts:
             sent: {description: 'Pings sent (count): full-size ones, or small ones if those all failed.', type: int}
             received: {description: Replies received (count)., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
-          returned: when O(gather_subset) names it
         about: {description: 'By subsystem, how well it is known, as in RV(midonet.diagnostics.datapath_info#module:about).',
           type: dict}
       sample:
@@ -888,56 +804,6 @@ ansible_facts:
           os_version: '12'
           kernel: 6.18.44-fc-v669
           uptime_s: 21025.29
-        agent:
-          running: true
-          count: 1
-          pid: 84
-          uptime_s: 732
-          watchdog: true
-          host_id: ce4cf993-fd6d-5378-b9f7-560b8225e504
-          packages:
-            - {name: midolman, version: 5.2.2}
-          version: 5.2.2
-          config:
-            zookeeper_servers: ['172.16.1.11:2181', '172.16.2.12:2181', '172.16.2.13:2181']
-            root_key: /midonet
-            cassandra_servers: ['172.16.1.16:9042', '172.16.2.17:9042']
-            max_flow_count: null
-            vxlan_overlay_udp_port: null
-            vxlan_vtep_udp_port: null
-            dhcp_mtu_bytes: null
-            log_level: INFO
-            max_heap_bytes: 2147483648
-            watchdog_disabled: false
-          settings:
-            of_host: true
-            log_level: INFO
-            cluster_log_level: null
-            max_flow_count: 1500000
-            vxlan_overlay_udp_port: 6677
-            vxlan_vtep_udp_port: 4789
-            dhcp_mtu_bytes: null
-            max_bgp_peer_routes: null
-            cassandra_servers: ['172.16.1.16:9042', '172.16.2.17:9042']
-          restarts_last_hour: 0
-          last_exit_code: null
-          jvm_error: null
-          log:
-            files: [/var/log/midolman/midolman.log]
-            reaches_back_s: null
-            errors: 0
-            warnings: 0
-            errors_last_hour: 0
-            warnings_last_hour: 0
-            signatures: []
-            loggers: []
-            newest: []
-          starts_last_hour: null
-          session_lost: false
-          pipeline: null
-          tracers: null
-          meters: null
-          hosts: null
         datapath:
           exists: true
           name: midonet
@@ -957,13 +823,6 @@ ansible_facts:
             state: known
             reason: ''
             evidence: [underlay.system]
-            cut: []
-            unread: 0
-            crash: null
-          agent:
-            state: known
-            reason: ''
-            evidence: [agent.config, agent.host_id, agent.log, agent.metrics]
             cut: []
             unread: 0
             crash: null

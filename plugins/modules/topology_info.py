@@ -20,8 +20,8 @@ description:
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
   - Runs the commands C(api.http), C(overlay.bindings), C(overlay.hosts), C(overlay.tunnel_zones), C(topology.host_bindings),
-    C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.rest), C(topology.rest_details), C(topology.routers),
-    C(topology.subnets).
+    C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.rest), C(topology.rest_details),
+    C(topology.routers), C(topology.subnets).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
   - module: midonet.diagnostics.host_bindings_info
@@ -80,7 +80,7 @@ topology:
       description: Virtual ports bound to interfaces.
       type: list
       elements: dict
-      contains:
+      contains: &id001
         host_id: {description: UUID of the host., type: str}
         interface: {description: Name of the interface., type: str}
         port: {description: UUID of the virtual port., type: str}
@@ -88,10 +88,7 @@ topology:
       description: Each host's own binding list (up to 2015.06, which stores bindings twice); null if not requested.
       type: list
       elements: dict
-      contains:
-        host_id: {description: UUID of the host., type: str}
-        interface: {description: Name of the interface., type: str}
-        port: {description: UUID of the virtual port., type: str}
+      contains: *id001
     routers:
       description: Virtual routers.
       type: list
@@ -289,7 +286,7 @@ topology:
           description: Networks.
           type: list
           elements: dict
-          contains:
+          contains: &id002
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
@@ -297,7 +294,7 @@ topology:
           description: Ports.
           type: list
           elements: dict
-          contains:
+          contains: &id003
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
@@ -312,7 +309,7 @@ topology:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains:
+          contains: &id004
             id: {description: UUID., type: str}
             group: {description: 'UUID of its group, or the name if the client prints names.', type: str}
             direction: {description: ingress (to the port) or egress; null if not reported., type: str}
@@ -325,7 +322,7 @@ topology:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains:
+          contains: &id005
             id: {description: UUID., type: str}
             address: {description: The external address., type: str}
             fixed_address: {description: 'The associated fixed address, if any.', type: str}
@@ -334,7 +331,7 @@ topology:
           description: Security groups.
           type: list
           elements: dict
-          contains:
+          contains: &id006
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
         routers:
@@ -367,54 +364,27 @@ topology:
           description: Networks.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            name: {description: Name., type: str}
-            kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
+          contains: *id002
         ports:
           description: Ports.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            name: {description: Name., type: str}
-            status: {description: 'active, down, build or error.', type: str}
-            mac: {description: MAC address in lower case., type: str}
-            addresses: {description: Its fixed addresses., type: list, elements: str}
-            security_groups: {description: UUIDs of its security groups; null if not reported., type: list, elements: str}
-            network: {description: UUID of its network., type: str}
-            kind: {description: 'Its device_owner, such as compute:nova.', type: str}
-            host: {description: The host that it is bound to; only administrators see it., type: str}
-            admin_up: {description: It is administratively up., type: bool}
+          contains: *id003
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            group: {description: 'UUID of its group, or the name if the client prints names.', type: str}
-            direction: {description: ingress (to the port) or egress; null if not reported., type: str}
-            ether_type: {description: ipv4 or ipv6., type: str}
-            protocol: {description: 'IP protocol; null: any.', type: str}
-            ports: {description: 'First and last port as printed (22:22); null: any.', type: str}
-            remote: {description: 'The remote network; null: any.', type: str}
-            remote_group: {description: The remote security group., type: str}
+          contains: *id004
         floating_ips:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            address: {description: The external address., type: str}
-            fixed_address: {description: 'The associated fixed address, if any.', type: str}
-            port: {description: UUID of the port that has that address., type: str}
+          contains: *id005
         security_groups:
           description: Security groups.
           type: list
           elements: dict
-          contains:
-            id: {description: UUID., type: str}
-            name: {description: Name., type: str}
+          contains: *id006
   sample:
     hosts:
       - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
@@ -483,14 +453,6 @@ about:
         be incomplete., type: list, elements: str}
     unread: {description: Lines of evidence that no parser understood (count)., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
-  sample:
-    state: known
-    reason: ''
-    evidence: [overlay.bindings, overlay.hosts, overlay.tunnel_zones, topology.rest]
-    cut: []
-    unread: 0
-    crash: null
 """
 
-# Generated by tools/generate_info_modules.py: do not edit.
-# The body is the action plugin of the same name, which runs on the controller; nothing of this file runs anywhere.
+# `make generate` updates RETURN and the list of commands. The action plugin of the same name does the work.

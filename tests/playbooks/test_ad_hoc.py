@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import importlib
 import json
 import re
 import shlex
@@ -13,11 +12,11 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
+from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
 from .conftest import ROOT, Ended, Shop, variants
 
 MODULES = sorted(info.QUERIES)
-WORDS = yaml.safe_load((ROOT / "tools" / "info_modules.yml").read_text())
 PAGE = (ROOT / "docs" / "ad-hoc.md").read_text()
 DEMO = ROOT / "inventories" / "demo"
 HEALTHY = ROOT / "inventories" / "demo-healthy"
@@ -25,11 +24,6 @@ RECORD = ROOT / "inventories" / "demo-record"
 DUMP = ROOT / "tests" / "golden" / "data" / "v5" / "dump-06.txt"
 GROUPS = {"compute1": "compute", "gw1": "gateway", "zk1": "zookeeper", "cas2": "cassandra", "api1": "api"}
 SHOWN = {"ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_GATHERING": "explicit"}
-
-
-def examples(name: str) -> list[dict]:
-    module = importlib.import_module(f"ansible_collections.midonet.diagnostics.plugins.modules.{name}")
-    return yaml.safe_load(module.EXAMPLES)
 
 
 def demo(shop: Shop, program: str, *arguments: str, record: Path = HEALTHY, **environment: str) -> Ended:
@@ -47,7 +41,9 @@ def test_examples(shop: Shop) -> None:
     plays = []
     for name in MODULES:
         done = {"name": "Done", "ansible.builtin.debug": {"msg": f"done {name} {{{{ result.changed }}}} {{{{ result.about is defined }}}}"}}
-        plays.append({"name": name, "hosts": GROUPS[WORDS[name]["sample_host"]], "gather_facts": False, "tasks": [*examples(name), done]})
+        plays.append(
+            {"name": name, "hosts": GROUPS[SAMPLE_HOSTS[name]], "gather_facts": False, "tasks": [*document(name, "EXAMPLES"), done]}
+        )
     ended = play(shop, plays)
     assert ended.code == 0, ended.output[-3000:]
     assert re.findall(r"failed=[1-9]|unreachable=[1-9]|rescued=[1-9]|ignored=[1-9]", ended.output) == []
@@ -57,7 +53,7 @@ def test_examples(shop: Shop) -> None:
 
 def test_examples_of_facts(shop: Shop) -> None:
     """The last one lets Ansible run the module on the host, which is this one."""
-    tasks = examples("midonet_facts")
+    tasks = document("midonet_facts", "EXAMPLES")
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
     last = {"ansible.builtin.debug": {"msg": "done {{ ansible_facts.midonet | length }} {{ ansible_facts.system }}"}}
     ended = play(shop, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": [*tasks, last]}])
@@ -82,7 +78,7 @@ def test_examples_of_flows(shop: Shop) -> None:
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
     last = {"ansible.builtin.debug": {"msg": "done {{ result.dump.flows }} {{ path.dump.matched }} {{ kept.dump.flows }}"}}
     keywords = {"hosts": "compute1", "gather_facts": False, "environment": {"PATH": f"{tool.parent}:/usr/bin:/bin"}}
-    tasks = [*examples("flows_info"), last]
+    tasks = [*document("flows_info", "EXAMPLES"), last]
     ended = play(shop, [{**keywords, "vars": variables, "tasks": tasks}])
     assert ended.code == 0, ended.output[-3000:]
     assert re.search(r"done 200 [1-9]\d* 200", ended.output), ended.output[-3000:]
@@ -190,14 +186,16 @@ def test_commands_of_the_page(shop: Shop) -> None:
 
 @pytest.mark.parametrize(
     ("module", "arguments", "words"),
-    variants([
-        ("datapath_info", "host=compute1", "host is not an option of datapath_info"),
-        ("midonet_facts", "gather_subsets=all", "gather_subsets is not an option of midonet_facts; did you mean gather_subset?"),
-        ("midonet_facts", "gather_subset=lnks", "gather_subset: lnks is not a subset; did you mean links?"),
-        ("ping_info", "", "ping_info: missing required arguments: peers"),
-        ("ping_info", "peers=gw1", "ping_info: peers: 'gw1' is not an IPv4 address"),
-        ("midonet_facts", "gather_timeout=long", "midonet_facts: argument 'gather_timeout'"),
-    ]),
+    variants(
+        [
+            ("datapath_info", "host=compute1", "host is not an option of datapath_info"),
+            ("midonet_facts", "gather_subsets=all", "gather_subsets is not an option of midonet_facts; did you mean gather_subset?"),
+            ("midonet_facts", "gather_subset=lnks", "gather_subset: lnks is not a subset; did you mean links?"),
+            ("ping_info", "", "ping_info: missing required arguments: peers"),
+            ("ping_info", "peers=gw1", "ping_info: peers: 'gw1' is not an IPv4 address"),
+            ("midonet_facts", "gather_timeout=long", "midonet_facts: argument 'gather_timeout'"),
+        ]
+    ),
 )
 def test_a_mistake_is_one_clear_line(shop: Shop, module: str, arguments: str, words: str) -> None:
     ended = demo(shop, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)
@@ -223,7 +221,7 @@ def test_all_modules_on_this_host_without_a_group_or_python(shop: Shop) -> None:
     for name in MODULES:
         told = f"told {name} {{{{ result.about.state | default('several') }}}} {{{{ result | length > 3 }}}}"
         tasks += [
-            {f"midonet.diagnostics.{name}": WORDS[name].get("sample_arguments"), "register": "result"},
+            {f"midonet.diagnostics.{name}": SAMPLE_ARGUMENTS.get(name), "register": "result"},
             {"ansible.builtin.debug": {"msg": told}},
         ]
     tasks += [

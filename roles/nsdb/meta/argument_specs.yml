@@ -14,20 +14,14 @@ argument_specs:
       nsdb_fail_on:
         type: raw
         default: never
-        description:
-          - The lowest severity that makes the role fail for a host.
-          - One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
       nsdb_disconnects_warn:
         type: raw
         default: 3
-        description:
-          - Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A single disconnect
-            is normal when a server restarts.
-          - A number.
+        description: Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A
+          single disconnect is normal when a server restarts. A number.
       nsdb_events_recent_s:
         type: raw
         default: 600
-        description:
-          - Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A single disconnect
-            is normal when a server restarts.
-          - A number.
+        description: Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A
+          single disconnect is normal when a server restarts. A number.

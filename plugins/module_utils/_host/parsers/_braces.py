@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read Java's toString texts: ``SetKey{Tunnel{tun_id=-1, ipv4_src=10.0.3.1}}``, ``FlowMask[InPort{-1}, ...]``. Every part
-carries its position in the text, so that a caller can
-point at what it did not understand.
+"""Read Java's toString texts: ``SetKey{Tunnel{tun_id=-1, ipv4_src=10.0.3.1}}``, ``FlowMask[InPort{-1}, ...]``.
+
+Every part carries its position in the text, so that a caller can point at what it did not understand.
 """
 
 from __future__ import annotations

@@ -4,7 +4,8 @@
 
 Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one.
 
-To add a module, add entries to QUERIES and tools/info_modules.yml, then run `make generate`. Most facts need no module of their own,
+To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_modules.py), document it in plugins/modules, and run
+`make generate`. Most facts need no module of their own,
 because midonet_facts returns them all.
 """
 

@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
 ROOT = Path(__file__).resolve().parents[4]
 COLLECTION = "ansible_collections.midonet.diagnostics.plugins"
@@ -23,12 +24,7 @@ MODULES = sorted(info.QUERIES)
 RECORDS = [ROOT / "inventories" / name for name in ("demo-healthy", "demo-record")]
 SCHEMA = schema_of(facts.HostFacts)["properties"]
 KINDS = {"list": list, "dict": dict, "str": str, "int": int, "float": (int, float), "bool": bool}
-WORDS = yaml.safe_load((ROOT / "tools" / "info_modules.yml").read_text())
 ACTION = SimpleNamespace(template=lambda value: value)
-
-
-def document(name, part):
-    return yaml.safe_load(getattr(importlib.import_module(f"{COLLECTION}.modules.{name}"), part))
 
 
 def variables(record, host, **more):
@@ -42,7 +38,7 @@ def variables(record, host, **more):
 
 
 def answer(name, task_vars):
-    return info.answer(ACTION, name, WORDS[name].get("sample_arguments", {}), task_vars)
+    return info.answer(ACTION, name, SAMPLE_ARGUMENTS.get(name, {}), task_vars)
 
 
 def mismatches(returned, documented, place=""):
@@ -63,31 +59,6 @@ def mismatches(returned, documented, place=""):
                 yield from mismatches(value, documented["contains"][key], f"{place}.{key}")
 
 
-def differences(documented, schema, place=""):
-    """Where the documentation of a value and its JSON Schema differ."""
-    words = schema.get("type", "string")
-    words = [word for word in ([words] if isinstance(words, str) else words) if word != "null"]
-    names = {"array": "list", "object": "dict", "string": "str", "integer": "int", "number": "float", "boolean": "bool"}
-    if [names[word] for word in words] != [documented["type"]]:
-        yield f"{place}: {documented['type']} is {words}"
-    if "array" in words:
-        inner, kind = schema["items"], documented["elements"]
-        yield from differences({**documented, "type": kind, "elements": documented.get("elements")}, inner, f"{place}[]")
-    elif set(documented.get("contains", ())) != set(schema.get("properties", ())):
-        yield f"{place}: {sorted(set(documented.get('contains', ())) ^ set(schema.get('properties', ())))}"
-    else:
-        for name, part in schema.get("properties", {}).items():
-            yield from differences(documented["contains"][name], part, f"{place}.{name}")
-
-
-@pytest.mark.parametrize("name", [name for name in MODULES if not info.QUERIES[name].view])
-def test_documentation_and_schema_say_the_same(name):
-    returned = document(name, "RETURN")
-    names = info.QUERIES[name].subsystems
-    assert set(returned) == {*names, "about"}
-    assert [one for subsystem in names for one in differences(returned[subsystem], SCHEMA[subsystem], subsystem)] == []
-
-
 @pytest.mark.parametrize("name", MODULES)
 @pytest.mark.parametrize("record", RECORDS, ids=lambda path: path.name)
 def test_what_is_returned_is_what_is_documented(name, record):
@@ -106,7 +77,7 @@ def test_what_is_returned_is_what_is_documented(name, record):
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_every_value_is_described_and_samples_fit(name):
+def test_every_value_is_described(name):
     def undescribed(values, place=""):
         for key, value in values.items():
             if not value.get("description") or not value.get("type") or not (place or value.get("returned")):
@@ -115,33 +86,6 @@ def test_every_value_is_described_and_samples_fit(name):
 
     returned = document(name, "RETURN")
     assert list(undescribed(returned)) == []
-    assert all("sample" in value for value in returned.values())
-    samples = {key: value["sample"] for key, value in returned.items()}
-    assert list(mismatches(samples, {"type": "dict", "contains": returned})) == []
-
-
-def parts(value, whole):
-    """Whether a sample is a part of what was returned."""
-    if isinstance(value, dict):
-        return isinstance(whole, dict) and set(value) <= set(whole) and all(parts(one, whole[key]) for key, one in value.items())
-    if isinstance(value, list):
-        return isinstance(whole, list) and all(any(parts(one, other) for other in whole) for one in value)
-    return value == whole
-
-
-@pytest.mark.parametrize("name", [*MODULES, "midonet_facts"])
-def test_samples_were_really_returned(name):
-    record = RECORDS[1]
-    if name == "midonet_facts":
-        returned = document(name, "RETURN")["ansible_facts"]["contains"]["midonet"]
-        really = midonet_facts.answer(ACTION, {"gather_subset": ["all"]}, variables(record, "compute1"))["ansible_facts"]["midonet"]
-        assert set(returned["contains"]) == {*facts.SUBSYSTEMS, "about"}
-        assert parts(returned["sample"], really)
-        assert returned["sample"]["datapath"]["ports"]
-        return
-    samples = {key: value["sample"] for key, value in document(name, "RETURN").items()}
-    given = [answer(name, variables(record, host)) for host in Record.open(record).hosts()]
-    assert any(parts(samples, one) for one in given)
 
 
 @pytest.mark.parametrize("name", MODULES)
@@ -187,7 +131,7 @@ def test_a_host_in_no_group_is_asked(name):
 
 
 def sample_host(name):
-    return WORDS[name]["sample_host"]
+    return SAMPLE_HOSTS[name]
 
 
 def test_a_host_that_could_not_be_asked(monkeypatch):
