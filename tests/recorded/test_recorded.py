@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from parser_cases import agrees
 from recordings import Piece, pieces
 
 RECORDED = Path(os.environ.get("RECORDED_DIR") or Path(__file__).parent / "data")
@@ -24,24 +25,6 @@ def truth_of(state: Path) -> dict[str, Any]:
     file = state / "truth.json"
     found: dict[str, Any] = json.loads(file.read_text(encoding="utf-8")) if file.is_file() else {}
     return found
-
-
-def agrees(expected: Any, actual: Any, where: str = "data") -> None:
-    """An expected object may leave out keys; an expected list is complete."""
-    if isinstance(expected, dict):
-        assert isinstance(actual, dict), where
-        for key, value in expected.items():
-            assert key in actual, f"{where}.{key}"
-            agrees(value, actual[key], f"{where}.{key}")
-    elif isinstance(expected, list):
-        assert isinstance(actual, list), where
-        assert len(actual) == len(expected), f"{where}: {actual}"
-        for number, (one, other) in enumerate(zip(expected, actual, strict=True)):
-            agrees(one, other, f"{where}[{number}]")
-    elif isinstance(expected, float):
-        assert actual == pytest.approx(expected), where
-    else:
-        assert actual == expected, where
 
 
 def test_there_is_something_to_read() -> None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import graphlib
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -52,6 +53,7 @@ NOT_DRAWN = {
 }
 
 
+@cache
 def shipped_checks() -> dict[str, str]:
     """Check id → the text of the role's file that has it."""
     found = {}
@@ -96,8 +98,6 @@ def test_an_edge_that_the_catalogue_lacks_says_where_it_comes_from() -> None:
 
 def test_edges_and_rules_name_checks_that_exist() -> None:
     checks = shipped_checks()
-    if not checks:
-        pytest.skip("no role has checks yet")
     assert checks_named(load_edges()) - set(checks) == set()
 
 
@@ -109,8 +109,6 @@ def test_a_stand_in_goes_when_the_check_comes() -> None:
 
 def test_checks_give_the_values_that_edges_ask_for() -> None:
     checks = shipped_checks()
-    if not checks:
-        pytest.skip("no role has checks yet")
     missing = {(check, name) for check, name in values_read(load_edges()) if check in checks and name not in checks[check]}
     assert missing == set()
 

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import parsers
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import Parsed
 
@@ -60,3 +61,21 @@ def work(function: Callable[..., Any], *arguments: Any) -> int:
     finally:
         sys.setprofile(before)
     return calls
+
+
+def agrees(expected: Any, actual: Any, where: str = "data") -> None:
+    """An expected object may leave out keys; an expected list is complete."""
+    if isinstance(expected, dict):
+        assert isinstance(actual, dict), where
+        for key, value in expected.items():
+            assert key in actual, f"{where}.{key}"
+            agrees(value, actual[key], f"{where}.{key}")
+    elif isinstance(expected, list):
+        assert isinstance(actual, list), where
+        assert len(actual) == len(expected), f"{where}: {actual}"
+        for number, (one, other) in enumerate(zip(expected, actual, strict=True)):
+            agrees(one, other, f"{where}[{number}]")
+    elif isinstance(expected, float):
+        assert actual == pytest.approx(expected), where
+    else:
+        assert actual == expected, where

@@ -24,7 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers.
 )
 from hypothesis import given
 from hypothesis import strategies as st
-from parser_cases import FIXTURES, FUNCTIONS, NAMES, TESTS, Parse, functions, tools, work
+from parser_cases import FIXTURES, FUNCTIONS, NAMES, TESTS, Parse, agrees, functions, tools, work
 from simulator.write import commands_with_examples
 
 GOLDEN = TESTS / "golden"
@@ -74,24 +74,6 @@ def _check(parsed: Parsed[Any], text: str, name: tuple[str, str]) -> None:
         assert parsed.error
 
 
-def _agrees(expected: Any, actual: Any, where: str = "data") -> None:
-    """An expected object may leave out keys; an expected list is complete."""
-    if isinstance(expected, dict):
-        assert isinstance(actual, dict), where
-        for key, value in expected.items():
-            assert key in actual, f"{where}.{key}"
-            _agrees(value, actual[key], f"{where}.{key}")
-    elif isinstance(expected, list):
-        assert isinstance(actual, list), where
-        assert len(actual) == len(expected), f"{where}: {actual}"
-        for number, (one, other) in enumerate(zip(expected, actual, strict=True)):
-            _agrees(one, other, f"{where}[{number}]")
-    elif isinstance(expected, float):
-        assert actual == pytest.approx(expected), where
-    else:
-        assert actual == expected, where
-
-
 @pytest.mark.parametrize("tool", tools())
 def test_every_parser_has_a_function_and_a_fixture(tool: str) -> None:
     assert functions(tool), f"{tool}.py has no parse function of one text"
@@ -105,7 +87,7 @@ def test_fixture_is_read_as_a_person_reads_it(path: Path) -> None:
     wanted = json.loads(path.read_text())
     parsed = _main(path.parent.name)(TEXTS[path.with_suffix(".txt")])
     assert (parsed.state, parsed.unread if wanted["state"] == OK else []) == (wanted["state"], [])
-    _agrees(wanted["data"], parsed.data)
+    agrees(wanted["data"], parsed.data)
 
 
 GENUINE = [path for path in TEXTS if path.parent.name in tools() and f"| {path.stem} | genuine" in (FIXTURES / "README.md").read_text()]

@@ -6,8 +6,6 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import midonet_cli
-from hypothesis import given
-from hypothesis import strategies as st
 
 RECORDED = Path(__file__).resolve().parents[3] / "recorded"
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures" / "midonet_cli"
@@ -84,19 +82,3 @@ def test_a_cut_line_is_left_out() -> None:
     parsed = midonet_cli.parse_members(f"zone {ID} host {ID} address 172.16.0.11\nzone {ID} host {ID} address 172.1")
     assert parsed.state == "partial"
     assert [row["address"] for row in parsed.data] == ["172.16.0.11"]
-
-
-words = st.from_regex(r"[A-Za-z0-9_.\-]{1,12}", fullmatch=True)
-names = st.lists(words, min_size=1, max_size=4).map(" ".join)
-
-
-@given(st.lists(st.tuples(names, st.booleans(), st.lists(st.just("10.0.0.1") | st.just("fe80:0:0:0:0:0:0:1"), max_size=3), st.booleans())))
-def test_hosts_printed_back(hosts: list[tuple[str, bool, list[str], bool]]) -> None:
-    out = []
-    for name, alive, addresses, new in hosts:
-        line = f"host {ID} name {name} alive {str(alive).lower()}"
-        line += f" addresses {','.join(addresses)}" if addresses else ""
-        out.append(line + (" flooding-proxy-weight 1 container-weight 1 container-limit no-limit" if new else ""))
-    parsed = midonet_cli.parse_hosts("".join(line + "\n" for line in out))
-    assert parsed.unread == []
-    assert [(row["name"], row["alive"], row["addresses"] or []) for row in parsed.data] == [one[:3] for one in hosts]

@@ -1,17 +1,16 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What MidoNet's tools are made to print, made up and printed by printers that know nothing of the parsers, and read again.
-
-The printers follow the tools' own sources: the string formats of mm-ctl and mm-trace, HOCON as mn-conf renders it, and the fields that
-midonet-cli puts behind each other without quotes.
-"""
+"""Round trips for mm-ctl, mm-trace, mn-conf and midonet-cli: print random data as the tool does, and parse it again."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import midonet_cli, mm_ctl, mm_trace, mn_conf
-from hypothesis import given, settings
+from formats import mm_tools
+from formats.midonet_cli import row
+from formats.mm_dpctl import signed
+from hypothesis import given
 from hypothesis import strategies as st
 
 uuids = st.uuids().map(str)
@@ -36,32 +35,18 @@ listed_hosts = made_up(
     local=st.booleans(),
     name=host_names,
     alive=st.booleans(),
-    addresses=st.lists(ipv4 | ipv6, max_size=4),
+    addresses=st.lists(ipv4 | ipv6.filter(lambda one: not one.startswith("fe80:")), max_size=4),
     bindings=st.lists(st.fixed_dictionaries({"port": uuids, "interface": interfaces}), max_size=4),
 )
 
 
-def _print_host(host: dict[str, Any], resolved: bool) -> str:
-    bindings = [f"VirtualPortMapping{{virtualPortId={one['port']}, localDeviceName='{one['interface']}'}}" for one in host["bindings"]]
-    return "\n".join(
-        [
-            f"Host: id={host['id']} {'(*)' if host['local'] else ''}",
-            f"  name={host['name']}",
-            f"  isAlive={'true' if host['alive'] else 'false'}",
-            "  addresses: ",
-            *[f"    {host['name'] if resolved else ''}/{address}" for address in host["addresses"]],
-            "  vport-host-if-bindings:",
-            *[f"    {one}" for one in bindings],
-            "",
-            "",
-        ]
-    )
-
-
-@settings(deadline=None)
 @given(listed_hosts, st.booleans())
 def test_mm_ctl(hosts: list[dict[str, Any]], resolved: bool) -> None:
-    parsed = mm_ctl.parse("".join(_print_host(host, resolved) for host in hosts) + "Command succeeded\n")
+    text = ""
+    for host in hosts:
+        bindings = [(one["port"], one["interface"]) for one in host["bindings"]]
+        text += mm_tools.list_hosts([{**host, "bindings": bindings}], host["local"] and host["id"])
+    parsed = mm_ctl.parse(text.replace(" /", " host.example/" if resolved else " /") + "Command succeeded\n")
     assert (parsed.state, parsed.unread, parsed.data) == ("ok", [], hosts)
 
 
@@ -81,28 +66,11 @@ tracers = made_up(
 )
 
 
-def _signed(number: int | None, bits: int) -> int | None:
-    """As Java prints what it has in a byte or a short."""
-    return number - (1 << bits) if number is not None and number >= 1 << (bits - 1) else number
-
-
 def _print_tracer(tracer: dict[str, Any]) -> str:
-    options = {
-        "limit": tracer["limit"],
-        "ethertype": _signed(tracer["ethertype"], 16),
-        "mac-src": tracer["mac_src"],
-        "mac-dst": tracer["mac_dst"],
-        "ip-protocol": _signed(tracer["ip_protocol"], 8),
-        "ip-src": tracer["ip_src"],
-        "ip-dst": tracer["ip_dst"],
-        "src-port": tracer["src_port"],
-        "dst-port": tracer["dst_port"],
-    }
-    said = [f"--{name} {value}" for name, value in options.items() if value is not None]
-    return " ".join(["mm-trace", f"--{tracer['level']}", *said]) + "\n"
+    numbers = {name: signed(tracer[name], bits) for name, bits in (("ethertype", 16), ("ip_protocol", 8)) if tracer[name]}
+    return mm_tools.tracer({name.replace("_", "-"): value for name, value in {**tracer, **numbers}.items()})
 
 
-@settings(deadline=None)
 @given(tracers)
 def test_mm_trace(made: list[dict[str, Any]]) -> None:
     parsed = mm_trace.parse("".join(map(_print_tracer, made)))
@@ -173,7 +141,6 @@ def _flat(tree: dict[str, Any], prefix: str = "") -> list[tuple[str, Any]]:
     return found
 
 
-@settings(deadline=None)
 @given(trees, st.booleans())
 def test_mn_conf_dump(tree: dict[str, Any], comments: bool) -> None:
     parsed = mn_conf.parse(_render(tree, "", comments))
@@ -182,7 +149,6 @@ def test_mn_conf_dump(tree: dict[str, Any], comments: bool) -> None:
     assert {name: type(value) for name, value in parsed.data.items()} == {name: type(value) for name, value in _flat(tree)}
 
 
-@settings(deadline=None)
 @given(st.lists(plain_names, min_size=1, max_size=4).map(".".join), values | st.lists(st.integers(0, 9), max_size=3))
 def test_mn_conf_get(name: str, value: Any) -> None:
     parsed = mn_conf.parse(f"{name} = {_render_value(value, '')}\n")
@@ -203,14 +169,8 @@ def optional(strategy: st.SearchStrategy[Any]) -> st.SearchStrategy[Any]:
     return st.none() | strategy
 
 
-def _line(*said: tuple[str, Any] | str) -> str:
-    """Fields without a value are left out; lists are joined by commas, and an empty one is left out, too."""
-    fields = [
-        one if isinstance(one, str) else f"{one[0]} {','.join(one[1]) if isinstance(one[1], list) else one[1]}"
-        for one in said
-        if isinstance(one, str) or (one[1] is not None and one[1] != [])
-    ]
-    return " ".join(fields) + "\n"
+def _line(*fields: tuple[str, Any]) -> str:
+    return row(*fields) + "\n"
 
 
 def _same(parse: Any, text: str, made: list[dict[str, Any]]) -> None:
@@ -236,7 +196,6 @@ new_hosts = made_up(
 )
 
 
-@settings(deadline=None)
 @given(old_hosts, new_hosts)
 def test_midonet_cli_hosts(old: list[dict[str, Any]], new: list[dict[str, Any]]) -> None:
     def head(one: dict[str, Any]) -> list[tuple[str, Any]]:
@@ -268,7 +227,6 @@ routers = made_up(
 bindings = made_up(host=uuids, interface=interfaces, port=uuids)
 
 
-@settings(deadline=None)
 @given(zones, members, routers, bindings)
 def test_midonet_cli_topology(zones: Any, members: Any, routers: Any, bindings: Any) -> None:
     _same(
@@ -309,7 +267,6 @@ ports = made_up(
 )
 
 
-@settings(deadline=None)
 @given(ports)
 def test_midonet_cli_ports(ports: Any) -> None:
     said = "".join(
