@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What asking a host costs the controller, beside what `ansible -m setup` costs on the same hosts.
+"""Compare the controller's cost of collecting from a host with that of `ansible -m setup`.
 
     benchmarks/collect.py [--hosts N] [--groups GROUP,…] [--repeat N] [--ansible DIRECTORY]
 
@@ -38,7 +38,7 @@ GROUPS = ("compute", "gateway", "zookeeper", "cassandra", "api")
 
 
 def start_sshd(directory: Path, more_environment: str = "") -> tuple[subprocess.Popen[bytes], int]:
-    """One sshd on all loopback addresses, whose sessions have a home of their own: a shell's start-up files are not what is measured."""
+    """Start one sshd on all loopback addresses. Sessions get an empty home, so shell start-up files are not measured."""
     for name in ("host", "key"):
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / name], check=True)
     with socket.socket() as free:

@@ -47,7 +47,7 @@ def flows_of(path: Path) -> list[bytes]:
 
 
 def template(flow: bytes) -> bytes:
-    """The flow as a format in which what differs between flows has a name."""
+    """Turn a flow into a format string with a placeholder for each value that varies."""
     assert b"%" not in flow
     seen: Counter[str] = Counter()
 
@@ -62,7 +62,7 @@ def template(flow: bytes) -> bytes:
 
 
 def values(number: int) -> dict[bytes, bytes]:
-    """What a template is filled with: the same number gives the same."""
+    """Values for a template, determined by the number."""
     # Knuth's multiplicative hash: neighbours differ in all digits.
     mixed = number * 2654435761 & 0xFFFFFFFF
     packets = 0 if number % 12 == 0 else 1 + mixed % 10 ** (1 + number % 5)

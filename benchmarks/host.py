@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What one run costs each host, beside what it cost at an earlier commit: processor time, starts of Java, bytes that it sends.
-The last column is the processor time that collecting costs the controller.
+"""Compare a run's cost per host with an earlier commit: CPU time, JVM starts and bytes sent. The last column is the controller's CPU
+time.
 
     benchmarks/host.py [--against COMMIT] [--hosts N] [--repeat N] [--ansible DIRECTORY]
 

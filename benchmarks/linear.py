@@ -115,7 +115,7 @@ def texts_of(tool: str) -> list[str]:
 
 
 def lines_of(texts: list[str]) -> list[str]:
-    """Different lines: of those that begin alike, one."""
+    """Distinct lines, keeping one of each group that starts alike."""
     found: dict[str, str] = {}
     for text in texts:
         for line in text.split("\n"):
@@ -131,7 +131,7 @@ def places_in(line: str) -> list[int]:
 
 
 def hurting(tool: str) -> Iterator[tuple[str, Make]]:
-    """What hurts, by its name."""
+    """Worst-case inputs by name."""
     for piece in PIECES:
         yield f"piece {piece!r}", repeated(piece)
     for piece in DEEP:
@@ -166,7 +166,7 @@ def seconds(parse: Callable[[str], Any], text: str) -> float:
 
 
 def peak(parse: Callable[[str], Any], text: str) -> int:
-    """Bytes at the highest, without those of the text."""
+    """Peak memory in bytes, excluding the input."""
     gc.collect()
     tracemalloc.start()
     parse(text)
@@ -185,7 +185,7 @@ def growth(cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[
 
 
 def looked_at(name: tuple[str, str]) -> tuple[int, float, list[str]]:
-    """How many texts there were, the worst growth that was timed, and what is wrong."""
+    """Return the number of inputs, the worst growth measured, and any problems."""
     parse, wrong, worst, number = FUNCTIONS[name], [], 0.0, 0
     for what, make in hurting(name[0]):
         number += 1

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How one reads a flow dump at first: line by line, each to a dictionary, then the sums. What the reducer is measured against.
+"""The baseline for the flow reducer: parse each line into a dictionary, then add up.
 
 `python naive.py every FILE` reads every line; `python naive.py needed FILE` only the lines that are summed. Both know mm-dpctl's
 genuine output only; the plain reference of the tests also knows damaged ones.

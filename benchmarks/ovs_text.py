@@ -82,7 +82,7 @@ _KEYS: dict[str, tuple[str, list[_Field]]] = {
 
 
 def _key(key: dict[str, Any], mask: dict[str, Any] | None) -> str:
-    """One key with its mask; empty for what Open vSwitch does not print so."""
+    """One key with its mask, or "" if Open vSwitch has no equivalent."""
     if key["key"] == "VLAN":
         return f"vlan(vid={key['tci'] & 0xFFF},pcp={key['tci'] >> 13})"
     if key["key"] == "Encap":
@@ -115,7 +115,7 @@ def _action(action: dict[str, Any]) -> str:
 
 
 def line(flow: dict[str, Any], number: int) -> str:
-    """A flow in full of 2014.11 to 2015.06 as a line; `number` tells it from the others."""
+    """Format a parsed 2014.11 to 2015.06 flow as one line; `number` makes it unique."""
     keys = [_key(key, mask) for key, mask in zip(flow["keys"], flow["masks_per_key"], strict=True)]
     keys.insert(1, "recirc_id(0)")  # behind the priority
     actions = [_action(action) for action in flow["actions"]]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How fast, and in how much memory, a flow dump is reduced, beside what else reads it: `make bench-parse`.
+"""Compare the flow reducer's time and memory with other readers: `make bench-parse`.
 
 Every figure is the median of processes that take turns in one run; only ratios within a run mean anything. Before anything is
 timed, the reducer's sums must be those of a plain reader on the same flows, and its flows in full those of the plain reader of them.
@@ -183,7 +183,7 @@ MAWK_SUMS = {
 
 
 def measured(command: list[str]) -> tuple[float, float, bytes]:
-    """CPU seconds, peak memory in MB (0 when it is not known), and what the command said."""
+    """Return CPU seconds, peak memory in MB (0 if unknown) and the command's output."""
     with tempfile.TemporaryFile() as said, tempfile.TemporaryFile() as peak:
         process = subprocess.Popen(command, stdout=said, stderr=peak, env={**os.environ, "LC_ALL": "C"})
         _pid, status, usage = os.wait4(process.pid, 0)
@@ -290,7 +290,7 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
 
 
 def compare_ovs(sources: list[Path], scratch: Path, count: int, part: int, rounds: int) -> None:
-    """Open vSwitch's own library on the flows of the first dump that has masks, printed as Open vSwitch does, beside ours on every dump."""
+    """Compare our reader with Open vSwitch's library, which gets the first dump with masks in its own format."""
     texts = {source: scratch / f"in-full-{at}.txt" for at, source in enumerate(sources)}
     for source, text in texts.items():
         write(source, {str(text): part})

@@ -49,7 +49,7 @@ def _record(directory: Path, hosts: int, given: argparse.Namespace) -> Path:
 
 
 def _raw_copy(record: Path, target: Path) -> None:
-    """The manifest and what hosts said, without anything that was concluded from it."""
+    """Copy the manifest and the evidence, without any derived files."""
     for path in (record / "manifest.json", *record.glob("hosts/*/host.json"), *record.glob("hosts/*/*.evidence")):
         copy = target / path.relative_to(record)
         copy.parent.mkdir(parents=True, exist_ok=True)

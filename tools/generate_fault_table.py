@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Write the table of all faults into docs/faults.md: how it went in the lab, and what must be named.
+"""Write the table of faults, with their lab results and expected causes, into docs/faults.md.
 
     python tools/generate_fault_table.py                                       writes the table
     python tools/generate_fault_table.py --check                               exit code 1 when it is stale
@@ -48,7 +48,7 @@ def last_run() -> dict[str, Any]:
 
 
 def note(results: Path, date: str, commit: str, words: str) -> None:
-    """Add a run. A run of which no fault's verdict stands any more is dropped."""
+    """Add a run, and drop older runs whose results have all been superseded."""
     told = last_run()
     run = {"date": date, "commit": commit, "words": words}
     runs = [*told["runs"], run]

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Write meta/argument_specs.yml and README.md of every role from what the role is made of.
+"""Generate each role's meta/argument_specs.yml and README.md.
 
 Thresholds and their comments come from defaults/main.yml, items from commands.yml, checks from checks.yml, the sentence about
 the role from meta/main.yml.
@@ -36,7 +36,7 @@ class Threshold:
 
 @dataclass(frozen=True)
 class Role:
-    """What a role is made of."""
+    """The contents of a role."""
 
     name: str
     describes: str

@@ -62,7 +62,7 @@ def paths() -> dict[str, Path]:
 
 
 def path_of(name: str, beside: Path | None = None) -> Path:
-    """The file of a fault by its id; those in the directory of `beside` are known, too."""
+    """The path of a fault file by ID. Also looks in the directory of `beside`."""
     known = paths()
     if beside:
         known = {one.stem: one for suffix in SUFFIXES for one in beside.parent.glob(f"*{suffix}")} | known

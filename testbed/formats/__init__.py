@@ -1,4 +1,4 @@
-"""Printers of the texts of MidoNet's tools and its REST API, one for each format: the lab's stand-ins and the generator print with them.
+"""One printer for each output format of MidoNet's tools and REST API, shared by the lab, the simulator and the tests.
 
 The standard library is all they need. What they print is held to recordings of the real programs (tests/recorded/data).
 """

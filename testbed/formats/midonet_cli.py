@@ -1,4 +1,4 @@
-"""midonet-cli of both generations: its rows, printed from bodies of the REST API, and what it prints around them.
+"""The output of midonet-cli in both generations, printed from REST API bodies.
 
 `fetch` is a function from a path below the API's root, such as "hosts/ID/ports", to the body that the API has there, or None.
 """
@@ -18,14 +18,14 @@ CHILDREN = {
 
 
 class CommandError(Exception):
-    """What the tool prints, on standard output, of a command that it cannot do."""
+    """An error that the tool prints on standard output."""
 
 
 # ---- rows
 
 
 def row(*attributes):
-    """A row of (word, value): what is null is left out, and so is an empty list."""
+    """A row of (label, value) pairs, omitting nulls and empty lists."""
     return " ".join(f"{word} {','.join(value) if isinstance(value, list) else value}" for word, value in attributes if value is not None and value != [])
 
 
@@ -122,7 +122,7 @@ def _listed(kind, items, generation, fetch):
 
 
 def _parsed(words):
-    """(verb, kind and identity of what it is about, the word after it); CommandError when this is no command.
+    """Parse a command into (verb, kind and ID of its object, next word). Raises CommandError if it is invalid.
 
     "list" and "show" stand before or after their noun: "list host", "host list", "router ID list port", "router ID port list".
     """
@@ -144,7 +144,7 @@ def _parsed(words):
 
 
 def answer(words, generation, fetch):
-    """The lines that answer a command; CommandError when there is none, with what was told before it already given."""
+    """Yield a command's output lines. May raise CommandError partway through."""
     verb, kind, identity, noun = _parsed(words)
     if not kind:
         yield from _listed(noun, fetch(KINDS[noun]) or [], generation, fetch)
@@ -165,7 +165,7 @@ def answer(words, generation, fetch):
 
 
 def lines(command, generation, fetch, ascii_only=False):
-    """(line, whether it is an error) of what a command prints. Without PYTHONIOENCODING a pipe takes ASCII only: the first other letter ends a listing."""
+    """A command's output as (line, is_error). Without PYTHONIOENCODING, the first non-ASCII character ends a piped listing."""
     try:
         for line in answer(command.split(), generation, fetch):
             if ascii_only and not line.isascii():
@@ -178,7 +178,7 @@ def lines(command, generation, fetch, ascii_only=False):
 
 
 def session(answers):
-    """What the tool prints of commands on standard input, piece by piece: a prompt, then the lines of an answer, and a last prompt."""
+    """Yield the output for commands on standard input: a prompt before each answer, and a final prompt."""
     for answer in answers:
         yield PROMPT
         yield from (f"{line}\n" for line, _ in answer)

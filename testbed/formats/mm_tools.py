@@ -26,20 +26,20 @@ def list_hosts(hosts, this_host):
 
 
 def tracer(entry):
-    """A line of `mm-trace list`: what would make it again, less the verb. Numbers are Java's signed ones."""
+    """A line of `mm-trace list`: the command that would recreate the tracer, without the verb. Numbers are signed, as in Java."""
     options = "".join(f" --{name} {entry[name]}" for name in TRACER_OPTIONS if entry.get(name) is not None)
     return f"mm-trace --{entry['level']} --limit {entry['limit']}{options}\n"
 
 
 def no_agent(tool):
-    """What mm-trace and mm-meter say, on standard error, when no agent runs; they end with 1."""
+    """The error that mm-trace and mm-meter print before exiting with 1 when no agent is running."""
     return (f"[{tool}] Failed: [{tool}] Failed to connect to remote agent: Failed to retrieve RMIServer stub: "
             "javax.naming.ServiceUnavailableException [Root exception is java.rmi.ConnectException: Connection refused to host: localhost; "
             "nested exception is: \n\tjava.net.ConnectException: Connection refused]\n")  # fmt: skip
 
 
 def meter(packets, size):
-    """`mm-meter get -n KEY`: a heading, and what was counted since the meter began."""
+    """`mm-meter get -n KEY`: a heading and the meter's totals."""
     return f"{'packets':>12} {'bytes':>12}\n{packets:12d} {size:12d}\n"
 
 
@@ -50,7 +50,7 @@ def rendered(value):
 
 
 def dump(flat, generation="v5"):
-    """`mn-conf dump`: the settings as a tree, from {dotted key: value}. 2015.06 says before each key where it has it from."""
+    """`mn-conf dump`: {dotted key: value} as a tree. 2015.06 precedes each key with its origin."""
     tree = {}
     for name, value in flat.items():
         *way, last = name.split(".")
@@ -83,7 +83,7 @@ NO_ZOOKEEPER_CODE = 3
 
 
 def no_zookeeper(servers):
-    """What mn-conf says, on standard error, when it does not reach ZooKeeper."""
+    """The error that mn-conf prints when it cannot reach ZooKeeper."""
     return (f"[mn-conf] Could not connect to zookeeper at '{','.join(servers)}'\n"
             "[mn-conf] Check the FILES and ENVIRONMENT sections of the the mn-conf(1) manual page for details.\n")  # fmt: skip
 

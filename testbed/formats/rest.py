@@ -151,14 +151,14 @@ FORMS = {
 
 
 class Api:
-    """Answers reading requests about things; see the head of this file. `base` is the address of the API's root, without a slash at its end."""
+    """Answers GET requests; see the module docstring. `base` is the API's root URL without a trailing slash."""
 
     def __init__(self, generation, things, base="http://127.0.0.1/midonet-api"):
         self.generation, self.things, self.base = generation, things, base
         self._indexes = {}
 
     def answer(self, path, accept="*/*"):
-        """(status, media type, body) of what stands at a path such as "hosts/ID/ports"."""
+        """(status, media type, body) for a path such as "hosts/ID/ports"."""
         parts = [part for part in path.split("/") if part]
         if len(parts) == 2 and parts[0] == "neutron" and parts[1] in self.things.get("neutron", ()):
             return 200, media_type(f"neutron.{parts[1].title().replace('_', '')}", 1), _write(self.things["neutron"][parts[1]])
@@ -177,7 +177,7 @@ class Api:
         return 200, media, text
 
     def _by(self, kind, field):
-        """{value of a field: those that have it} of a kind."""
+        """Group the objects of one kind by a field's value."""
         index = self._indexes.get((kind, field))
         if index is None:
             index = self._indexes[kind, field] = {}

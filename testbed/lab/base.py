@@ -1,4 +1,4 @@
-"""What all labs share and only read: a clean Debian with the services in it, Cassandra, and on request a Neutron server.
+"""The read-only base of all labs: a clean Debian with the services, Cassandra and optionally a Neutron server.
 
 Each is made once, under a lock, beside the place where it will be, and gets its name when it is whole: what was killed half way
 is never taken for the finished one, is swept away, and is made anew.
@@ -67,7 +67,7 @@ def _made(name: str, recipe: str, needs: tuple[str, ...], megabytes: int, make: 
 
 
 def sweep() -> None:
-    """Remove what was killed while it was made. What somebody makes at this moment stays."""
+    """Remove the remains of killed builds, leaving running ones alone."""
     for making in CACHE.glob("*.making"):
         with making.with_suffix(".lock").open("w") as lock:
             try:
@@ -138,7 +138,7 @@ chroot "$making/root" apt-get -qq --yes --no-install-recommends install "$@"
 
 
 def neutron_layer() -> Path:
-    """What OpenStack's Neutron server adds to the base root: a layer that lies over it."""
+    """The overlay that adds a Neutron server to the base root."""
     base = base_root()
 
     def make(making: Path, lock: int) -> None:

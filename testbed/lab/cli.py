@@ -38,11 +38,11 @@ dies with its first process.
 
 
 FAULTS: dict[str, Callable[[argparse.Namespace], None]] = {
-    "faults": lambda _arguments: faults.tell_all(),
-    "inject": lambda arguments: faults.inject_for_people(arguments.faults),
-    "undo": lambda arguments: faults.undo_for_people(arguments.faults),
-    "look": lambda arguments: faults.tell_of(arguments.host, arguments.item),
-    "health": lambda _arguments: faults.tell_health(),
+    "faults": lambda _arguments: faults.cmd_list(),
+    "inject": lambda arguments: faults.cmd_inject(arguments.faults),
+    "undo": lambda arguments: faults.cmd_undo(arguments.faults),
+    "look": lambda arguments: faults.cmd_look(arguments.host, arguments.item),
+    "health": lambda _arguments: faults.cmd_health(),
 }
 
 

@@ -1,4 +1,4 @@
-"""What the lab uses of the collection that is tested in it: the items of evidence and the way they are asked, the ids of checks."""
+"""The parts of the collection that the lab uses: its commands, the collector and the check IDs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Running the machine's commands, with one line that says what failed."""
+"""Run local commands, with one-line error messages."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def need(*commands: str) -> None:
 
 
 def run(*command: str, check: bool = True, **options: Any) -> subprocess.CompletedProcess[str]:
-    """Run a command to its end; with `check`, a failure is a LabError that quotes what it said."""
+    """Run a command. With `check`, a failure raises LabError quoting its output."""
     try:
         result = subprocess.run(command, capture_output=True, text=True, check=False, **options)
     except FileNotFoundError:

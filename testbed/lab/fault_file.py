@@ -1,4 +1,4 @@
-"""What the lab makes of a fault file: the steps that break and mend it, its evidence, and the causes that a diagnosis must name."""
+"""The lab's view of a fault file: steps to inject and undo it, its evidence and the expected causes."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Sign:
-    """What tells a healthy from a broken lab: a text, and which of two patterns it matches (re.search, MULTILINE).
+    """A text and two patterns (re.search, MULTILINE) that distinguish a healthy lab from a broken one.
 
     The text is that of an item of evidence or of a command, run on the host. At least one pattern is given. Healthy means that the
     text matches `healthy` and does not match `broken`; broken means the opposite of both.

@@ -29,7 +29,7 @@ INJECTED = STATE / "injected"
 
 
 class NotShown(LabError):
-    """The evidence of a fault does not show what its file says. One line for each sign."""
+    """A fault's evidence does not match its file. The message has one line per sign."""
 
     def __init__(self, when: str, seen: Iterable[Seen]) -> None:
         super().__init__("\n".join(f"{when}: {one}" for one in seen))
@@ -44,7 +44,7 @@ def fleet_up() -> Fleet:
 
 
 def meant(fault: Fault, fleet: Fleet) -> Fault:
-    """The fault in this fleet: what is said of a rack or of a kind of hosts is said of each of them.
+    """Resolve the fault for this fleet, expanding racks and groups to their hosts.
 
     Raises LabError when it speaks of what this fleet does not have.
     """
@@ -82,7 +82,7 @@ def fits(fault: Fault, fleet: Fleet) -> Fault:
 
 
 def take(fleet: Fleet, step: Step) -> None:
-    """Run one step. Raises LabError with what it said when it fails or does not end."""
+    """Run one step. Raises LabError with its output if it fails or times out."""
     command = [*into(fleet, step.on), "/bin/bash", "-c", step.run]
     try:
         # What a step starts in the background may keep its output open: that goes nowhere.
@@ -118,7 +118,7 @@ def inject(fleet: Fleet, fault: Fault) -> None:
 
 
 def undo(fleet: Fleet, fault: Fault) -> list[str]:
-    """Mend it: every step is taken, also after one that fails. What failed, one line each."""
+    """Run every undo step, even after one fails. Returns one line per failure."""
     failed = []
     for step in fault.undo:
         try:
@@ -136,7 +136,7 @@ def _remember(fault: Fault) -> None:
 
 
 def recover(fleet: Fleet, faults: Iterable[Fault], seconds: float = HEALTHY_WITHIN_SECONDS) -> None:
-    """Wait until the evidence of these faults and the lab's own health look healthy; leave nothing behind that tells of them.
+    """Wait until the faults' evidence and the whole lab look healthy, and remove their traces.
 
     Raises NotShown when they do not in time.
     """
@@ -152,7 +152,7 @@ def recover(fleet: Fleet, faults: Iterable[Fault], seconds: float = HEALTHY_WITH
 
 
 def forget(fleet: Fleet) -> None:
-    """Empty the agents' logs and drop what the kernel has learnt about neighbours and paths, so that the past is over."""
+    """Clear the agents' logs and the kernel's neighbour and path caches."""
     for host in fleet.hosts.values():
         if pid_of(host) is None:
             continue
@@ -164,7 +164,7 @@ def forget(fleet: Fleet) -> None:
 
 
 def injected() -> list[Fault]:
-    """What was injected and not undone yet, the latest first, with the steps of that time."""
+    """The active faults, newest first, with the steps saved when they were injected."""
     files = sorted(INJECTED.iterdir(), key=lambda path: path.stat().st_mtime, reverse=True) if INJECTED.is_dir() else []
     return [_remembered(json.loads(path.read_text())) for path in files]
 
@@ -178,7 +178,7 @@ def _remembered(told: dict[str, Any]) -> Fault:
 # ---- what the command line offers
 
 
-def tell_all() -> None:
+def cmd_list() -> None:
     """List every fault; raises FaultError with a line for each file that cannot be used."""
     faults, errors = every()
     for fault in faults:
@@ -189,8 +189,8 @@ def tell_all() -> None:
         raise FaultError("\n".join(errors))
 
 
-def inject_for_people(names: list[str]) -> None:
-    """Inject, show the evidence, and tell how to mend it."""
+def cmd_inject(names: list[str]) -> None:
+    """Inject a fault, then print its evidence and how to undo it."""
     fleet = fleet_up()
     for fault in [fits(load(name), fleet) for name in names]:
         print(f"{fault.id}: {fault.title}")
@@ -201,7 +201,7 @@ def inject_for_people(names: list[str]) -> None:
         print(f"  mend it with: make unfault FAULT={fault.id}")
 
 
-def undo_for_people(names: list[str]) -> None:
+def cmd_undo(names: list[str]) -> None:
     """Undo these, or everything that was injected, and wait for health."""
     fleet = fleet_up()
     known = {fault.id: fault for fault in injected()}
@@ -217,16 +217,16 @@ def undo_for_people(names: list[str]) -> None:
     print("the lab is healthy again" if faults else "the lab is healthy")
 
 
-def tell_of(place: str, asked: str) -> None:
-    """Print what an item of evidence, or a command, says on a host."""
+def cmd_look(place: str, asked: str) -> None:
+    """Print the output of a collector or shell command on a host."""
     sign = Sign(on=place, item=asked) if asked in items() else Sign(on=place, run=asked)
     if sign.item and place == "fabric":
         raise LabError("items are asked of hosts; of fabric, ask a command")
     print(look(fleet_up(), sign).text, end="")
 
 
-def tell_health() -> None:
-    """Raises NotShown when the lab does not show what health.yml says."""
+def cmd_health() -> None:
+    """Raises NotShown if the lab does not match health.yml."""
     fleet = fleet_up()
     others = [seen for seen in look_at(fleet, health(fleet)) if seen.state != "healthy"]
     if others:

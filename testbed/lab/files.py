@@ -1,4 +1,4 @@
-"""The files that make a host what it is. What a component reads is in the format of that component."""
+"""Each lab host's files, in the formats that its components expect."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ class Layer:
 
 
 def common(fleet: Fleet) -> Path:
-    """The layer that all hosts of a lab share and only read: the lab's programs, and what everybody knows of the fleet."""
+    """The read-only layer that all hosts of a lab share: the lab's programs and the fleet description."""
     layer = Layer(STATE / "common")
     programs = {path: path.relative_to(HERE / "host") for path in (HERE / "host").rglob("*")}
     programs |= {path: path.relative_to(HERE.parent) for path in (HERE.parent / "formats").glob("*.py")}
@@ -152,7 +152,7 @@ def configure(host: Host, base: Path) -> None:
 
 
 def _described(host: Host) -> dict[str, object]:
-    """For the stand-ins: the fleet's topology, and who this host is in it."""
+    """The fleet's topology and this host's place in it, for the stand-ins."""
     machines = [
         {"name": f"{other.name}-vm{vm}", "host": other.name, "number": vm, "port": other.port_id(f"vm{vm}"), "mac": other.vm_mac(vm), "address": other.vm_address(vm)}
         for other in host.fleet.of_role("compute") for vm in range(other.vms)
@@ -210,7 +210,7 @@ def _chrony(host: Host) -> str:
 
 
 def _packages(host: Host) -> str:
-    """What dpkg says of MidoNet: the packages that the stand-ins stand for."""
+    """dpkg entries for the MidoNet packages that the stand-ins replace."""
     generation = host.fleet.generation
     api = ["midonet-api" if generation == "legacy" else "midonet-cluster", "python-midonetclient"]
     names = {"gateway": ["midolman"], "compute": ["midolman"], "api": api}.get(host.role, [])

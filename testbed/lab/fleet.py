@@ -82,7 +82,7 @@ class Host:
 
     @property
     def directory(self) -> Path:
-        """What the host has of its own on the machine: the upper layer of its root, its console, the number of its process."""
+        """The host's private directory: the upper layer of its root, its console log and its PID."""
         return STATE / "hosts" / self.name
 
     @property
@@ -166,7 +166,7 @@ class Fleet:
         return [Host(f"{word}{n}", kind, first + n - 1, {"eth0": "management", **nics}, vms, self) for n, nics in enumerate(places, 1)]
 
     def _impossible(self) -> str | None:
-        """What no fleet can be, though its file has the right form."""
+        """Find problems in a fleet that the schema cannot express."""
         if (int(self.version.split(".")[0]) >= 2000) != (self.generation == "legacy"):
             return f"version: {self.version} is none of generation {self.generation}, which is {'up to 2015.06' if self.generation == 'legacy' else '5.0 or later'}"
         if not self.of_role("zookeeper") and self.of_role(*AGENT_KINDS, "api"):
@@ -215,7 +215,7 @@ class Fleet:
         return sum(size * (size - 1) for size in sizes) + 2 * len(self.hosts)
 
     def bgp_names(self, host: Host) -> tuple[str, str]:
-        """What MidoNet calls the interface and the namespace of a gateway's BGP daemon: another rule from 5.2.2 on."""
+        """MidoNet's names for a gateway's BGP interface and namespace. The scheme changed in 5.2.2."""
         if tuple(int(part) for part in self.version.split(".")[:3]) < (5, 2, 2) or self.generation == "legacy":
             return "mbgp0", "mbgp0_ns"
         name = f"bgp-{host.port_id('uplink')[:7]}"
@@ -241,7 +241,7 @@ class Fleet:
         }
 
     def topology(self) -> dict[str, Any]:
-        """What the network state database of this fleet holds, for the stand-ins that answer from it."""
+        """The fleet's NSDB content, for the stand-ins."""
         agents = self.of_role(*AGENT_KINDS)
         vms = [(host, vm) for host in agents for vm in range(host.vms)]
         uplinks = [
@@ -282,7 +282,7 @@ def _schema() -> dict[str, Any]:
 
 
 def _read(path: Path) -> dict[str, Any]:
-    """What a fleet file says, with what it leaves out. Raises LabError with one line for its author."""
+    """Read a fleet file and fill in defaults. Raises LabError with a one-line message."""
     try:
         data = yaml.safe_load(path.read_text("utf-8"))
     except FileNotFoundError:

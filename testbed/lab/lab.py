@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A small MidoNet cloud on one Linux machine; `lab.py --help` tells what it does. The program is in cli.py."""
+"""A small MidoNet cloud on one Linux machine. See `lab.py --help` and cli.py."""
 
 import sys
 from pathlib import Path

@@ -30,7 +30,7 @@ TRIALS = {
 
 
 def prepare(fleet: Fleet) -> tuple[Path, Path | None, Path | None]:
-    """Make what all labs share, unless it is there: the root of all hosts, Cassandra's programs, Neutron's layer; what no host needs is None."""
+    """Build the shared root, Cassandra and the Neutron layer if they are missing. Parts that no host needs are None."""
     need("ip", "unshare", "nsenter", "mount", "umount", "ssh", "ssh-keygen", "sysctl")
     root = base.base_root()
     return root, base.cassandra_jars() if fleet.of_role("cassandra") else None, base.neutron_layer() if fleet.of_role("neutron") else None
@@ -80,7 +80,7 @@ def up(fleet: Fleet, only: frozenset[str] = frozenset(), wait: float = 180) -> N
 
 
 def _kernel_can() -> None:
-    """Raises LabError, in one line, when this machine's kernel cannot do what a lab is made of."""
+    """Raises LabError if the kernel lacks a feature that the lab needs."""
     for what, trial in TRIALS.items():
         ran = run(*trial, check=False)
         if ran.returncode:

@@ -1,4 +1,4 @@
-"""Look at the lab: is what a fault file or health.yml describes healthy, broken, or neither?
+"""Check whether the signs in a fault file or health.yml look healthy, broken or neither.
 
 What an item of evidence says is asked exactly as a run asks it: by the collector's own script, on the host, as root.
 """
@@ -31,14 +31,14 @@ AT_ONCE = 4
 
 @dataclass(frozen=True)
 class Seen:
-    """What was seen of one sign: "healthy", "broken" or "neither", and the text."""
+    """One sign's state ("healthy", "broken" or "neither") and text."""
 
     sign: Sign
     state: str
     text: str
 
     def __str__(self) -> str:
-        """What there is, and why it counts as that: where each pattern matches, and the beginning of a text that none does."""
+        """Explain the state: where each pattern matches, or the start of the text if neither does."""
         found = {name: self._where(getattr(self.sign, name)) for name in ("healthy", "broken") if getattr(self.sign, name)}
         told = ", ".join(f"{name} matches {where!r}" if where else f"{name} matches nothing" for name, where in found.items())
         lines = [line.strip() for line in self.text.splitlines() if line.strip()]
@@ -55,7 +55,7 @@ class Seen:
 
 
 def into(fleet: Fleet, place: str) -> list[str]:
-    """The command prefix for a host, or for the fabric. Raises LabError with what there is when there is no such host."""
+    """The command prefix for a host or the fabric. Raises LabError, listing the hosts, for an unknown name."""
     if place == "fabric":
         # With the tools of the lab's hosts, which the machine need not have.
         tools = next(pid for host in fleet.hosts.values() if (pid := pid_of(host)))
@@ -95,7 +95,7 @@ def _of_item(fleet: Fleet, sign: Sign) -> str:
 
 
 def parameters(fleet: Fleet, name: str) -> Params:
-    """What the second round of a run would tell this host to probe."""
+    """This host's probe parameters for the second round."""
     host = fleet.hosts[name]
     agents = [other for other in fleet.of_role(*AGENT_KINDS) if other is not host]
     return {
@@ -117,7 +117,7 @@ def look_at(fleet: Fleet, signs: Iterable[Sign]) -> list[Seen]:
 
 
 def wait(fleet: Fleet, signs: Sequence[Sign], state: str, seconds: float) -> list[Seen]:
-    """Look until every sign shows this state. What still does not when the time is over; nothing when all is as wanted."""
+    """Poll until every sign is in this state. Returns the signs that still are not at the timeout."""
     end = time.monotonic() + seconds
     waiting: Sequence[Sign] = signs
     while True:
@@ -133,7 +133,7 @@ def wait(fleet: Fleet, signs: Sequence[Sign], state: str, seconds: float) -> lis
 
 
 def health(fleet: Fleet) -> list[Sign]:
-    """What this fleet shows when all is well, from health.yml."""
+    """This fleet's health signs, from health.yml."""
     signs = []
     for number, one in enumerate(yaml.safe_load(HEALTH.read_text("utf-8")), 1):
         roles = one.pop("each")

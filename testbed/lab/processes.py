@@ -48,7 +48,7 @@ def start(host: Host, layers: list[Path], cassandra: Path) -> None:
 
 
 def console_of(host: Host) -> str:
-    """The end of what the host's first process said, on one line."""
+    """The tail of the host's console log, on one line."""
     return " ".join((host.directory / "console").read_text().split())[-400:]
 
 
@@ -97,7 +97,7 @@ def end_all(seconds: float = 10) -> None:
 
 
 def builders() -> list[int]:
-    """The processes that build this lab at the moment, or wait to: what they make would come after what is removed."""
+    """The processes that are building this lab or waiting to. They could recreate parts of it during removal."""
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         try:

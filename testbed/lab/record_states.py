@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Record what real components print in named states, from the running lab (v5), into DIRECTORY/<component>/<state>/.
+"""Record the output of real components in a running v5 lab into DIRECTORY/<component>/<state>/.
 
     record_states.py DIRECTORY [STATE …]
 
@@ -42,7 +42,7 @@ class Recorder:
         return subprocess.run([*prefix, *command], capture_output=True, text=True, check=check, timeout=60)
 
     def keep(self, state: str, name: str, told: str, *command: str) -> None:
-        """Run a command on the host that begins the name, and keep what it printed."""
+        """Run a command on the host that the name starts with, and save its output."""
         host = name.split("_", maxsplit=1)[0]
         ran = self.on(host, *command, check=False)
         place = self.directory / state

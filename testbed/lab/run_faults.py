@@ -1,4 +1,4 @@
-"""Inject faults into the lab, one after the other, and compare the named causes with those that each fault expects.
+"""Inject each fault into the lab and compare the diagnosis with the expected causes.
 
 For each: its evidence looks healthy, it is injected, its evidence looks broken, troubleshoot runs over SSH, the causes are compared,
 it is undone, and the lab looks healthy again. Before the first and after the last, troubleshoot must find no cause in the healthy lab.
@@ -45,7 +45,7 @@ HOST_SECONDS = 120
 
 @dataclass
 class Result:
-    """What came of one fault. `named` and `warned` are "check@subject"; seconds by phase."""
+    """The result of one fault run. `named` and `warned` hold "check@subject", and `seconds` is by phase."""
 
     id: str
     title: str
@@ -200,7 +200,7 @@ def _nothing(diagnosis: dict[str, Any]) -> tuple[str, str]:
 
 
 def _spoil(result: Result, error: Exception) -> None:
-    """What went wrong counts more than a verdict, and does not hide it."""
+    """Record an error. It takes precedence over the verdict, but keeps it visible."""
     said = f"{result.verdict} {result.why}".strip()
     before = f" (before that: {said})" if result.why or result.verdict in GOOD else ""
     result.verdict = "NO PROOF" if isinstance(error, NotShown) else "FAILED"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Bring the lab up and down many times, kill it in the middle, make two at once, and count what is left: nothing must be.
+"""Stress the lab with repeated starts, kills and concurrent builds, and check that nothing is left behind.
 
     stress.py [--times N] [--fleet FLEET] [--without KIND,…]
 
@@ -39,7 +39,7 @@ def lab(*words: str, **environment: str) -> subprocess.Popen[str]:
 
 
 def left() -> str:
-    """What is there of the lab, as counts; nothing is an empty text."""
+    """Counts of the lab's leftovers; "" if there are none."""
     return ", ".join(f"{len(things)} {kind}" for kind, things in traces().items() if things)
 
 
@@ -48,7 +48,7 @@ class Trial:
         self.up, self.wrong = ["up", *up], 0
 
     def step(self, name: str, do: Callable[[], str]) -> None:
-        """Do something, after which nothing may be left; it returns what else went wrong."""
+        """Run an action that must leave nothing behind. The action returns any other problem."""
         began = time.monotonic()
         problem = do() or (left() and f"LEFT: {left()}")
         self.wrong += bool(problem)
@@ -93,7 +93,7 @@ class Trial:
         return self.must("down") or ("" if won == 1 else f"{won} of two that began at once came up")
 
     def side_by_side(self) -> str:
-        """Another lab comes up beside this one, and stays when this one goes."""
+        """Check that a second lab can start and survives the removal of this one."""
         other = {"MIDONET_LAB": f"{LAB[:18]}x2"}
         try:
             first, second = lab(*self.up), lab(*self.up, **other)
@@ -111,7 +111,7 @@ class Trial:
         return problem or traces_left
 
     def killed_prepare(self, after: float) -> str:
-        """What all labs share is made in a place of its own here: nothing of it may stay, nor anything of its makers run on."""
+        """Kill a build of the shared base in a scratch directory. No files or processes may remain."""
         CACHE.mkdir(parents=True, exist_ok=True)
         place = Path(tempfile.mkdtemp(prefix="stress-", dir=CACHE))
         try:

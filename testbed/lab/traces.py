@@ -1,4 +1,4 @@
-"""What of a lab is on the machine: when it is down, nothing must be."""
+"""Find a lab's leftovers on the machine."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ from simulator.write import write, write_flows  # noqa: E402
 def fleet(
     hosts: int, generation: Generation, seed: int, wanted: tuple[str | inject.Fault, ...] = (), laid: tuple[str, ...] | None = None, oddity: str = ""
 ) -> tuple[World, inject.Expected]:
-    """A fleet with traps and faults, all consequences worked out, and what a diagnosis is expected to say of it."""
+    """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
     traps.lay(built, traps.TRAPS if laid is None else laid)
     if oddity:

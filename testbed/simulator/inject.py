@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Put faults into the model of a fleet. What a fault is stands in testbed/faults/ID.yml; the simulator reads of it:
+"""Inject faults into a fleet's model. The simulator reads these fields of testbed/faults/ID.yml:
 
     hosts       the hosts it falls on, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
     simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
@@ -31,7 +31,7 @@ _MAKES: dict[str, Any] = {"routes": Route, "denials": Denial}
 
 @dataclass(frozen=True)
 class Fault:
-    """What the simulator reads of a fault file."""
+    """The simulator's view of a fault file."""
 
     id: str
     title: str
@@ -48,7 +48,7 @@ class Fault:
 
 @dataclass
 class Expected:
-    """What a diagnosis is to say: "check@host", "check@*"; what it may say; checks that must not be named; the hosts behind the letters."""
+    """The expected diagnosis: required ("check@host", "check@*"), allowed and forbidden findings, and the host for each letter."""
 
     roots: set[str] = field(default_factory=set)
     warns: set[str] = field(default_factory=set)
@@ -180,7 +180,7 @@ def _step(owner: Any, step: str) -> Any:
 
 
 def resolved(value: Any, letters: Mapping[str, Host]) -> Any:
-    """Look up what begins with "$", also within lists, objects and "{$B.address}" in the middle of a text."""
+    """Resolve "$" references, including inside lists and objects, and "{$B.address}" within text."""
     if isinstance(value, dict):
         return {key: resolved(one, letters) for key, one in value.items()}
     if isinstance(value, list):
@@ -249,7 +249,7 @@ def _packet_filter(_fleet: Fleet, host: Host, rule: Any, _chance: random.Random)
 
 
 def _clone(fleet: Fleet, host: Host, identity_: Any, _chance: random.Random) -> None:
-    """A host comes up with another's identity. NSDB keeps what it has of the host under its own, which nobody uses any more."""
+    """Start a host with another's identity. NSDB keeps its old, now unused entry."""
     if host.agent:
         fleet.stale.append(StaleHost(host.agent.host_id, host.name, [host.management, host.address]))
         host.agent.host_id, host.agent.listed_id = identity_, host.agent.host_id
@@ -280,7 +280,7 @@ def _group_admits(fleet: Fleet, _host: Host, protocols: Any, _chance: random.Ran
 
 
 def _dhcp_mtu(fleet: Fleet, _host: Host, size: Any, _chance: random.Random) -> None:
-    """What machines are told, whatever their tunnels have room for; the underlay takes no more than usual."""
+    """Set the MTU that DHCP gives VMs, without raising the underlay's."""
     fleet.dhcp_mtu = size
     for host in fleet.hosts.values():
         host.links[host.underlay].mtu = min(host.links[host.underlay].mtu, 1500)
@@ -316,7 +316,7 @@ def _drop_tunnels(fleet: Fleet, host: Host, to: Any, _chance: random.Random, lea
 
 
 def _make_testable(fleet: Fleet, *hosts: Host) -> None:
-    """Machines there talk to others, and the flows are so few that they are summed: what gets lost cannot be seen otherwise."""
+    """Give the host VM traffic, and few enough flows to be summed. Otherwise the loss would be invisible."""
     fleet.quiet_tunnels = False
     for host in hosts:
         host.tunnel_rx.packets, host.tunnel_tx.packets = max(host.tunnel_rx.packets, 9000), max(host.tunnel_tx.packets, 9000)
@@ -325,7 +325,7 @@ def _make_testable(fleet: Fleet, *hosts: Host) -> None:
 
 
 def _mislead(fleet: Fleet, host: Host, hosts: Any, _chance: random.Random) -> None:
-    """What the host sends to the machines of one host goes to another."""
+    """Send the host's traffic for one peer to another."""
     wanted, wrong = hosts
     _make_testable(fleet, host, wanted, wrong)
     fleet.more_talks.add((host.name, wanted.name))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A healthy fleet without anything odd about it: which hosts there are, their addresses, and what runs on them."""
+"""Lay out a plain healthy fleet: its hosts, addresses and services."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def centos(host: Host) -> None:
 
 
 def ubuntu(host: Host, generation: Generation) -> None:
-    """Make it one of Ubuntu, with AppArmor, as hosts are unless something else is said."""
+    """Make the host an Ubuntu system with AppArmor, which is the default."""
     host.os_release, host.redhat_release = _OS[generation], ""
     host.kernel.release, host.kernel.version = _KERNEL[generation]
     host.security = Security(profiles=[(name, "enforce") for name in ("/sbin/dhclient", "/usr/sbin/ntpd", "/usr/sbin/tcpdump")])

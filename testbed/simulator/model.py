@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a fleet consists of. Plain data: layout makes it, traps and faults change it, simulate and the printers read it.
+"""The data model of a fleet. layout builds it, traps and faults change it, and simulate and the printers read it.
 
 Sizes are bytes, times seconds; addresses are text, those of interfaces with their prefix length ("172.16.0.11/24").
 """
@@ -40,7 +40,7 @@ def network_of(address: str) -> str:
 
 @dataclass
 class Counters:
-    """One direction of an interface: before the run, and what came between the two samples."""
+    """One direction of an interface: counts before the run, and their growth between the two samples."""
 
     packets: int = 0
     errors: int = 0
@@ -59,7 +59,7 @@ class Counters:
 
 @dataclass
 class Link:
-    """One interface. kind: loopback, ether, veth, tun, bridge, dummy. driver and what ethtool tells count for ether alone."""
+    """One interface. kind: loopback, ether, veth, tun, bridge or dummy. The driver and ethtool fields only apply to ether."""
 
     name: str
     mac: str = "00:00:00:00:00:00"
@@ -85,7 +85,7 @@ class Link:
 
 @dataclass
 class Route:
-    """One line of the main table, beside those that follow from addresses."""
+    """A route in the main table, other than a connected route."""
 
     destination: str
     via: str = ""
@@ -96,7 +96,7 @@ class Route:
 
 @dataclass
 class Rule:
-    """One rule of the chain INPUT, in the words of iptables-save; what it stops, for the simulation."""
+    """An INPUT rule in iptables-save syntax, and the traffic that it blocks in the simulation."""
 
     text: str
     packets: int = 0
@@ -153,7 +153,7 @@ class Kernel:
 
 @dataclass
 class Machine:
-    """Processors and memory. The shares of the processors' time are those between the samples."""
+    """CPUs and memory. The CPU shares apply between the two samples."""
 
     processors: int = 8
     memory_kb: int = 65_861_632
@@ -174,7 +174,7 @@ class Machine:
 
 @dataclass
 class Denial:
-    """What SELinux or AppArmor refused, or only noted (enforced False), to a process; ago in seconds. subject: a context or profile."""
+    """An SELinux or AppArmor denial, which was only logged unless `enforced`. `subject` is a context or profile."""
 
     ago_s: int
     system: str  # selinux or apparmor
@@ -261,7 +261,7 @@ class Vm:
 
 @dataclass
 class Conversation:
-    """Flows through the tunnel to or from another host (`sent`): packets before the first sample, and what came between the two."""
+    """Tunnel flows to (`sent`) or from another host: packets before the first sample, and their growth until the second."""
 
     peer: str  # tunnel address
     sent: bool
@@ -273,7 +273,7 @@ class Conversation:
 
 @dataclass
 class Peer:
-    """One BGP session as configured here, and what is true of the other end."""
+    """One BGP session: the local configuration and the peer's actual state."""
 
     address: str
     remote_as: int

@@ -59,7 +59,7 @@ def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
 
 
 def edited(item: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
-    """What a host says to an item, with its peculiarities."""
+    """Apply a host's edits to a command's output."""
     text, complaint, code = said
     for edit in edits:
         if fnmatchcase(item, edit["item"]) and edit.get("round", round) == round:

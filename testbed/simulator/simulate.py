@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What follows from the state of a fleet: which packets arrive, which servers serve, which agents have a session.
+"""Derive a fleet's behaviour: which packets arrive, which servers serve, and which agents have a session.
 
 Sources: routing, neighbour resolution and linkdown as the kernel does them; ZooKeeper's majority; the agent's behaviour
 when ZooKeeper is lost (it stops BGP after 5 seconds, ends after 30, its watchdog starts it again).
@@ -25,7 +25,7 @@ _SESSION_AFTER = 10  # seconds from the start of an agent to its session
 
 @dataclass(frozen=True)
 class Way:
-    """What becomes of a packet on its way to an address: fate is "arrives", "lost", "no_route" or "no_neighbour"."""
+    """A packet's path to an address. `fate` is "arrives", "lost", "no_route" or "no_neighbour"."""
 
     fate: str
     link: str = ""
@@ -38,7 +38,7 @@ class Way:
 
 @dataclass
 class World:
-    """A fleet with what follows from its state. Build it once, after traps and faults."""
+    """A fleet and its derived state. Build it once, after traps and faults."""
 
     fleet: Fleet
     holders: dict[str, list[tuple[Host, Link]]] = field(default_factory=dict)
@@ -51,7 +51,7 @@ class World:
     # ---- packets
 
     def way(self, host: Host, address: str) -> Way:
-        """What becomes of a packet that `host` sends to `address` in the underlay."""
+        """Follow a packet from `host` to `address` in the underlay."""
         key = (host.name, address, "")
         found = self._ways.get(key)
         if found is None:
@@ -207,7 +207,7 @@ def lookup(table: list[Route], address: str) -> Route | None:
 
 
 def world(fleet: Fleet) -> World:
-    """Work out what follows, and let it change the fleet: agents restart and log, ports are unplugged, sessions end."""
+    """Apply the consequences to the fleet: agents restart and log, ports are unplugged, and sessions end."""
     found = World(fleet)
     for host in fleet.agents:
         _without_module(host)
@@ -254,7 +254,7 @@ def _converse(found: World) -> None:
 
 
 def _talk(found: World, host: Host, other: Host) -> None:
-    """Small and large packets from one host to another; what arrives is there, too."""
+    """Send small and large packets between two hosts, and count the ones that arrive at the receiver."""
     fleet = found.fleet
     ends = [(_member(zone.members, host), _member(zone.members, other)) for zone in fleet.zones]
     source, target = next((pair for pair in ends if all(pair)), ("", ""))
@@ -331,7 +331,7 @@ def _elects(found: World, one: Host, other: Host) -> bool:
 
 
 def _twins(found: World) -> None:
-    """Of agents with one identity, the one that always had it keeps it."""
+    """When agents share an identity, its original owner keeps it."""
     seen: set[str] = set()
     for host in sorted(found.fleet.agents, key=lambda host: bool(host.agent and host.agent.listed_id)):
         if host.agent and host.agent.host_id in seen:
@@ -368,20 +368,20 @@ def _is_starting(agent: Agent) -> bool:
 
 
 def _in_ensemble(found: World, server: str) -> bool:
-    """A server that runs alone beside an ensemble has none of its data."""
+    """A standalone server does not have the ensemble's data."""
     told = found.fleet.hosts[server].zookeeper
     return bool(told and told.servers) or not found.leader
 
 
 def client_servers(fleet: Fleet, host: Host) -> list[str]:
-    """What a client's configuration says: that of its agent, or of the API server."""
+    """The ZooKeeper servers in the configuration of a host's agent or API server."""
     if host.agent:
         return host.agent.zookeeper
     return [f"{server.address}:2181" for server in fleet.of("zookeeper")]
 
 
 def _consequences(found: World, host: Host) -> None:
-    """What becomes of an agent that has no session: it logs, ends, is started again, and BGP goes down with it."""
+    """An agent without a session logs errors, exits and is restarted, and BGP goes down with it."""
     agent, age = host.agent, found.fleet.age_s
     if agent is None or not host.powered:
         return
@@ -402,7 +402,7 @@ def _consequences(found: World, host: Host) -> None:
 
 
 def _logs(found: World, host: Host) -> None:
-    """What servers and routing daemons note of others that they do not reach any more."""
+    """Add the messages that servers and routing daemons log about unreachable peers."""
     age = found.fleet.age_s
     server, node = host.zookeeper, host.cassandra
     if server and server.running and server.can_write and host.powered:
@@ -450,7 +450,7 @@ def _restart_loop(host: Host, status: int, logger: str, message: str, age: int) 
 
 
 def _unresolved(found: World, host: Host) -> None:
-    """The neighbour entries of what does not answer: FAILED once something was sent there."""
+    """Mark the neighbour entries of unresponsive addresses as FAILED."""
     for address, (link, mac, _state) in list(host.neighbours.items()):
         if link != host.underlay:
             continue
@@ -469,7 +469,7 @@ def _unresolved(found: World, host: Host) -> None:
 
 
 def probe_peers(found: World) -> dict[str, tuple[str, list[str], int]]:
-    """By host: its tunnel address, the tunnel addresses it pings, the size of full packets. From what NSDB tells, or nothing."""
+    """By host: its tunnel address, the addresses it pings, and the full packet size. Empty if the topology is unavailable."""
     if not found.topology_told:
         return {}
     fleet = found.fleet

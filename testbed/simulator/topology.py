@@ -58,7 +58,7 @@ def _registered(fleet: Fleet) -> list[Host]:
 
 
 def _interfaces(host: Host) -> Iterator[Row]:
-    """They go with the session of the agent that told them."""
+    """A host's interfaces in NSDB. They disappear with its agent's session."""
     assert host.agent is not None
     for link in host.links.values():
         yield {
@@ -78,7 +78,7 @@ def _long(address: str) -> str:
 
 
 def _hosts(world: World, links: dict[str, list[Row]]) -> Iterator[Row]:
-    """Up to 2015.06 the addresses stay when the agent ends; later they are those of its interfaces."""
+    """Up to 2015.06 a host's addresses outlive its agent; later they come from its interfaces."""
     old = world.fleet.generation == "legacy"
     for host in _registered(world.fleet):
         assert host.agent is not None
@@ -122,7 +122,7 @@ def carried(host: Host, speaker: Speaker) -> bool:
 
 
 def _status(world: World, host: Host, speaker: Speaker) -> str | None:
-    """What the agent tells of the BGP daemon, as long as it has a session."""
+    """The BGP status that the agent reports while it has a session."""
     told = speaker.bound and speaker.daemon and world.alive(host)
     return bgp.sessions(speaker, carried(host, speaker)) if told else None
 
@@ -161,7 +161,7 @@ def _taps(world: World) -> Iterator[Row]:
 
 
 def _others(world: World) -> Iterator[Row]:
-    """Ports that only a binding tells of: they share a device that is plugged."""
+    """Ports that appear only in bindings, and share a plugged device."""
     known = {vm.port for _host, vm in _vms(world.fleet)}
     alive = {host.agent.host_id for host in world.fleet.agents if host.agent and world.alive(host)}
     for identity, interface, port in _more_bindings(world.fleet):
@@ -191,7 +191,7 @@ def _chains(fleet: Fleet) -> Iterator[Row]:
 
 
 def _rules(fleet: Fleet) -> Iterator[Row]:
-    """The group's rules let in what it admits; a machine's let in answers, then what the group does, and drop the rest."""
+    """The security group's accept rules, and each VM's chain: accept replies, jump to the group, drop the rest."""
     group = _group_chain(fleet)
     for place, number in enumerate((_PROTOCOLS[one] for one in fleet.group_admits), start=1):
         yield {"id": f"{group[:9]}{number:04x}{group[13:]}", "chainId": group, "type": "accept", "position": place, "dlType": 2048, "nwProto": number}
@@ -208,7 +208,7 @@ def _rules(fleet: Fleet) -> Iterator[Row]:
 
 
 def _route(router: str, destination: str, port: str, gateway: str | None = None) -> Row:
-    """To an own address, or learnt from a gateway."""
+    """A local route, or one learnt from a gateway."""
     network, length = destination.split("/")
     return {
         "id": f"{port[:9]}{int(length):04x}{port[13:]}", "routerId": router, "type": "Normal" if gateway else "Local", "srcNetworkAddr": "0.0.0.0",
@@ -218,7 +218,7 @@ def _route(router: str, destination: str, port: str, gateway: str | None = None)
 
 
 def _routes(world: World) -> Iterator[Row]:
-    """Of the router that speaks BGP: what all its gateways learn."""
+    """The edge router's routes, learnt by all its gateways."""
     router = world.fleet.router_id
     for host, one in _speakers(world.fleet):
         yield _route(router, f"{one.address.split('/')[0]}/32", one.port)
@@ -247,7 +247,7 @@ def _bgp_of_router(fleet: Fleet) -> dict[str, list[Row]]:
 
 
 def _bgp_of_ports(world: World) -> dict[str, list[Row]]:
-    """Before: each port has its peers, and each peer the networks that it is told of."""
+    """Legacy BGP: each port has its peers, and each peer its advertised networks."""
     peers: list[Row] = [
         {"id": _peer_id(one, place), "portId": one.port, "localAS": one.asn, "peerAS": peer.listed_as or peer.remote_as, "peerAddr": peer.address,
          "status": _status(world, host, one) or "bgpd daemon is not ready"}

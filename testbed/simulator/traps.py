@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What looks broken in a healthy fleet and is not. Each trap falls on hosts that the seed chooses; a test names none of them.
+"""Harmless anomalies that look like faults. The seed chooses their hosts, and no diagnosis may report them.
 
 A trap is a function of the fleet and a source of chance; TRAPS names them all, with the place in the list of the domain
 catalogue (section f).
@@ -24,7 +24,7 @@ def _some(hosts: Iterable[Host], chance: random.Random, share: float) -> list[Ho
 
 
 def other_tunnel_type(fleet: Fleet, chance: random.Random) -> None:
-    """f1, f2: the port of the other protocol counts nothing, and so does that of a host that nobody talks to yet."""
+    """f1, f2: zero counters on the other protocol's port, and on a host without traffic."""
     for host in _some(fleet.of("compute"), chance, 0.1):
         host.tunnel_rx, host.tunnel_tx = Counters(), Counters()
 
@@ -76,14 +76,14 @@ def shut_session(fleet: Fleet, chance: random.Random) -> None:
 
 
 def either_daemon(fleet: Fleet, chance: random.Random) -> None:
-    """f9: gateways with FRR beside gateways with Quagga; FRR's table has more columns."""
+    """f9: a mix of FRR and Quagga gateways. FRR's table has more columns."""
     for host in _some(fleet.of("gateway"), chance, 0.5):
         for speaker in host.speakers:
             speaker.software = "frr"
 
 
 def ageing_neighbours(fleet: Fleet, chance: random.Random) -> None:
-    """f10: entries that were not used for a while, one that was set by hand, one that failed and that nobody needs."""
+    """f10: stale neighbour entries, a static one, and a failed one that is not needed."""
     for host in _some(fleet.hosts.values(), chance, 0.5):
         for address, (link, hardware, _state) in list(host.neighbours.items()):
             host.neighbours[address] = (link, hardware, chance.choice(("STALE", "DELAY", "PROBE", "REACHABLE")))
@@ -144,7 +144,7 @@ def shared_device(fleet: Fleet, chance: random.Random) -> None:
 
 
 def unknown_shares(fleet: Fleet, chance: random.Random) -> None:
-    """f14: a ring that cannot tell who owns what, and unlike loads."""
+    """f14: a ring with unknown ownership and uneven load."""
     for host in fleet.of("cassandra"):
         if host.cassandra:
             host.cassandra.owns = ""
@@ -166,7 +166,7 @@ def decommissioned(fleet: Fleet, chance: random.Random) -> None:
 
 
 def hardware_zone(fleet: Fleet, chance: random.Random) -> None:
-    """A zone for hardware VTEPs and one that nobody is in."""
+    """A zone for hardware VTEPs, and an empty zone."""
     fleet.zones.append(Zone(identity(chance), "racks of hardware", "vtep"))
 
 
@@ -178,7 +178,7 @@ def no_watchdog(fleet: Fleet, chance: random.Random) -> None:
 
 
 def modules(fleet: Fleet, chance: random.Random) -> None:
-    """f19: the module is built into the kernel, or loaded without those of the protocols that are not used."""
+    """f19: the module is built in, or loaded without the modules for unused protocols."""
     for host in _some(fleet.agents, chance, 0.2):
         host.kernel.ovs_built_in = True
     for host in _some(fleet.agents, chance, 0.3):
@@ -192,7 +192,7 @@ _LOOPBACK = Rule("-A INPUT -i lo -j ACCEPT", 5000)
 
 
 def firewalls(fleet: Fleet, chance: random.Random) -> None:
-    """f20: packet filters that drop what does not matter, or everything but what does; chains of other programs."""
+    """f20: firewalls that drop only irrelevant traffic or allow only the necessary ports, and other programs' chains."""
     for host in _some(fleet.hosts.values(), chance, 0.5):
         host.firewall.loaded = True
         if chance.random() < 0.5:
@@ -204,7 +204,7 @@ def firewalls(fleet: Fleet, chance: random.Random) -> None:
 
 
 def _needed(host: Host) -> list[str]:
-    """Rules that let in what the host's roles receive."""
+    """Rules that accept the traffic for the host's roles."""
     wanted = []
     if host.is_agent:
         wanted.append("-A INPUT -p udp -m udp --dport 6677 -j ACCEPT" if host.tunnel_type == "vxlan" else "-A INPUT -p gre -j ACCEPT")
@@ -235,7 +235,7 @@ def lone_lost_packet(fleet: Fleet, chance: random.Random) -> None:
 
 
 def starting_machines(fleet: Fleet, chance: random.Random) -> None:
-    """f24: machines that start: what they ask before they have an address is dropped, as are requests for IPv6 and mDNS (`--flows`)."""
+    """f24: drop flows for booting VMs' early, IPv6 and mDNS requests (`--flows`)."""
     for host in _some(fleet.of("compute"), chance, 0.2):
         host.booting = True
 
@@ -269,7 +269,7 @@ def host_daemon(fleet: Fleet, chance: random.Random) -> None:
 
 
 def virtual_hosts(fleet: Fleet, chance: random.Random) -> None:
-    """f6: hosts that are virtual machines themselves, whose cards tell no speed; an unused card that is slow and half duplex."""
+    """f6: virtual hosts whose NICs report no speed, and an unused slow, half-duplex NIC."""
     for host in _some([host for host in fleet.hosts.values() if not host.is_agent], chance, 0.4):
         for link in host.links.values():
             link.driver = "virtio_net"
@@ -279,7 +279,7 @@ def virtual_hosts(fleet: Fleet, chance: random.Random) -> None:
 
 
 def spare_taps(fleet: Fleet, chance: random.Random) -> None:
-    """f6: a tap that belongs to no machine any more: nothing is bound to it, and nobody holds its other end."""
+    """f6: a leftover tap with no binding and no VM."""
     for host in _some(fleet.of("compute"), chance, 0.1):
         name = f"tap{identity(chance)[:11]}"
         host.links[name] = Link(name, mac(9, host.number), carrier=False, kind="tun", rx=Counters(packets=40), tx=Counters(packets=900))
@@ -307,7 +307,7 @@ def security_at_work(fleet: Fleet, chance: random.Random) -> None:
 
 
 def other_namespaces(fleet: Fleet, chance: random.Random) -> None:
-    """f29: namespaces of Neutron's own agents beside MidoNet's."""
+    """f29: namespaces of Neutron's own agents."""
     for host in _some(fleet.of("gateway"), chance, 0.6):
         host.namespaces = [f"{kind}-{identity(chance)}" for kind in ("qdhcp", "qrouter", "vpn")[: chance.randint(1, 3)]]
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The record of a fleet: every item of roles/*/commands.yml that a host would be asked, answered by the printers."""
+"""Write a fleet's record, with printed output for every command in roles/*/commands.yml."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def write(world: World, path: Path, lose: float = 0.0, heavy: bool = False) -> R
 
 
 def write_flows(fleet: Fleet, directory: Path) -> None:
-    """What mm-dpctl dumps of each agent's datapath, in a file named like the host: no run over a fleet asks for that."""
+    """Write each agent's mm-dpctl flow dump to a file named after the host. Fleet runs don't collect these."""
     directory.mkdir(parents=True, exist_ok=True)
     for host in fleet.agents:
         if host.powered:
@@ -82,7 +82,7 @@ def write_flows(fleet: Fleet, directory: Path) -> None:
 
 
 def manifest(fleet: Fleet) -> dict[str, object]:
-    """What the controller would note of such a run."""
+    """The manifest of a simulated run."""
     return {
         "tool": {"name": "midonet.diagnostics", "version": "1.0.0"},
         "kind": "troubleshoot",
@@ -136,7 +136,7 @@ def answers(world: World, lose: float = 0.0, heavy: bool = False) -> Iterator[tu
 
 
 def pings(world: World, name: str, source: str, peers: list[str], size: int) -> list[Output]:
-    """What a host's tunnel pings print when somebody else has planned them; size in bytes on the wire."""
+    """A host's tunnel pings for a given plan; `size` is in bytes on the wire."""
     chance = random.Random(f"answers {world.fleet.seed} {name}")
     return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), chance), 2, world.fleet, name, 0.0)
 
@@ -174,7 +174,7 @@ def _heavy(world: World, host: Host) -> Answers:
 
 
 def _outputs(said: Answers, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
-    """What becomes of an item is drawn for it alone, so that one more changes none of the others."""
+    """Randomise each command's outcome independently, so that adding a command does not change the others."""
     outputs = []
     whose = (fleet.seed, name)
     # A record holds the time by the host's clock.
@@ -202,7 +202,7 @@ def _ok(text: str) -> Said:
 
 
 def _links(host: Host) -> list[Link]:
-    """All interfaces: those of the model, then the outer ends of the BGP namespaces and the machines' taps."""
+    """All interfaces: the model's, then the outer ends of the BGP namespaces, then the VMs' taps."""
     outer = [_outer(speaker) for speaker in host.speakers]
     taps = [
         Link(vm.tap, f"fe{vm.mac[2:]}", mtu=1500,
@@ -271,7 +271,7 @@ def _configuration(host: Host, agent: Agent) -> str:
 
 
 def _settings(world: World, host: Host) -> Said:
-    """mn-conf asks the network state database, wherever its configuration says that it is."""
+    """mn-conf reads the settings from the NSDB servers in the host's configuration."""
     servers_ = client_servers(world.fleet, host)
     if not any(world.serves(host, server) for server in servers_):
         return f"### {'local' if host.agent else 'default'}\n", mm_tools.no_zookeeper(servers_), 0
@@ -368,7 +368,7 @@ def _bgp(world: World, host: Host) -> Answers:
 
 
 def _mode(world: World, host: Host) -> str:
-    """Of a ZooKeeper server; empty for one that does not serve."""
+    """A ZooKeeper server's mode; "" if it is not serving."""
     server = host.zookeeper
     if server is None or host.name not in world.serving:
         return ""
@@ -505,7 +505,7 @@ def _is_lossy(world: World, host: Host, way: Way) -> bool:
 
 
 def _all_full(world: World, host: Host, source: str, peers: list[str], usual: int, chance: random.Random) -> str:
-    """Packets of full size to all peers; then the way to those that answered none."""
+    """Full-size pings to all peers, then tracepath to each one that did not answer."""
     ways = {peer: world.pings(host, source, peer, usual) for peer in peers}
     text = "".join(
         ping.ping(source, peer, usual - 28, 2, 2 if way.fate == "arrives" else 0, way, chance.uniform(0.1, 0.9), quiet=False)

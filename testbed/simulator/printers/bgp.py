@@ -18,7 +18,7 @@ def every(speakers: list[Speaker], say: Callable[[Speaker], str]) -> str:
 
 
 def namespaces(host: Host, speakers: list[Speaker]) -> str:
-    """`ip netns list`, then the processes in those of MidoNet. The kernel numbers a namespace when a veth leads into it."""
+    """`ip netns list`, then the processes in MidoNet's namespaces. A namespace gets an ID once a veth leads into it."""
     names = [*(one.namespace for one in speakers), *host.namespaces]
     told = [f"{name} (id: {number})\n" if host.generation == "v5" else f"{name}\n" for number, name in enumerate(names)]
     return "".join(told) + every(speakers, processes)

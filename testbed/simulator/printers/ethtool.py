@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""ethtool 3.13 (legacy) and 4.5 (v5): settings, driver and offloads of the interfaces that a device stands behind."""
+"""ethtool 3.13 (legacy) and 4.5 (v5): settings, driver and offloads of physical interfaces."""
 
 from __future__ import annotations
 

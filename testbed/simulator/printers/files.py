@@ -56,7 +56,7 @@ def _all(host: Host) -> Iterator[File]:
 
 
 def _of_agent(host: Host, traced: bool) -> Iterator[File]:
-    """Generation A keeps the identity elsewhere and has a file for Akka; mm-trace.log is empty as long as nobody traces."""
+    """Legacy agents keep their identity elsewhere and have an Akka file. mm-trace.log is empty unless a trace runs."""
     old = host.generation == "legacy"
     names = ("host_uuid.properties", "logback.xml", "midolman-akka.conf", "midolman-env.sh", "midolman.conf") if old else ("logback.xml", "midolman-env.sh", "midolman.conf")
     if not old:

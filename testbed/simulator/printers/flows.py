@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`mm-dpctl … dump` of 2015.06 (legacy) and 5.2 (v5): what machines say to each other, and what the agent drops.
+"""`mm-dpctl … dump` of 2015.06 (legacy) and 5.2 (v5): flows between VMs, and drop flows.
 
 A line at a time, because a table may have more than a million flows.
 """
@@ -53,7 +53,7 @@ def dump(host: Host) -> Iterator[str]:
 
 
 def tunnels(host: Host, round: int) -> str:
-    """What the collector's tunnel_flows makes of such a dump."""
+    """The output of the collector's tunnel_flows for such a dump."""
     if host.datapath is None or not host.datapath.exists:
         return ""
     if host.datapath.flows > 100_000:
@@ -83,7 +83,7 @@ def _numbers(host: Host) -> dict[str, int]:
 
 
 def _dropped(host: Host) -> Iterator[_Flow]:
-    """What a machine says while it starts, and what nobody answers: for some seconds it is dropped, a packet or three of each."""
+    """Short-lived drop flows of a few packets each, for a booting VM's unanswered requests."""
     ports = _numbers(host)
     for number, vm in enumerate(vm for vm in host.vms if vm.tap in ports and host.booting):
         port, used = ports[vm.tap], 4_000_000 + number

@@ -76,7 +76,7 @@ def _changes(link: Link, round: int) -> int:
 
 
 def log(host: Host, age_s: int) -> tuple[str, str, int]:
-    """What of dmesg means trouble, with the host's clock and uptime before it: text, standard error, exit code.
+    """The host's clock and uptime, then the relevant dmesg lines. Returns (stdout, stderr, exit code).
 
     age_s: seconds since cables that have no carrier any more were pulled
     """

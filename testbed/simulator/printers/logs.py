@@ -27,7 +27,7 @@ def _file(path: str, clock: Clock, records: Iterable[Record], layout: Callable[[
 
 
 def agent(host: Host) -> str:
-    """midolman.log and, of its event log, starts and what became of the network state database."""
+    """midolman.log, and the start and NSDB events in the event log."""
     told = host.agent
     assert told is not None
 
@@ -58,7 +58,7 @@ def api(host: Host) -> str:
 
 
 def zookeeper(host: Host) -> str:
-    """zookeeper.log of 3.4, and what its start script printed, which is nothing."""
+    """zookeeper.log of 3.4, and the empty output of its start script."""
     told = host.zookeeper
     assert told is not None
 

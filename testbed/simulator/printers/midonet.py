@@ -83,7 +83,7 @@ def show(host: Host, datapath: Datapath, round: int) -> tuple[str, str, int]:
 
 
 def packages(host: Host) -> tuple[str, str, int]:
-    """`dpkg-query` or rpm: what of MidoNet is installed; text, standard error, exit code. ZooKeeper and Cassandra hosts have nothing of it."""
+    """MidoNet packages from `dpkg-query` or rpm as (stdout, stderr, exit code). ZooKeeper and Cassandra hosts have none."""
     rpm = bool(host.redhat_release)
     version = VERSION[host.generation] + ("-1.0.el7 installed" if rpm else " ii ")
     lines = []
@@ -168,7 +168,7 @@ def settings(which: str, agent: Agent | None, zookeeper: Sequence[str], cassandr
 
 
 def tracers(agent: Agent) -> tuple[str, str, int]:
-    """`mm-trace list`, which asks the agent by JMX: nobody left a tracer."""
+    """`mm-trace list`, which queries the agent over JMX. No tracers are set."""
     return ("", "", 0) if agent.running else ("", mm_tools.no_agent("mm-trace"), 1)
 
 
@@ -222,7 +222,7 @@ def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
 
 
 class CommandLine:
-    """midonet-cli in front of an API: what it prints of one command, and of several on standard input."""
+    """midonet-cli's output for a single command, or for several on standard input."""
 
     def __init__(self, api: rest.Api) -> None:
         self.api = api
@@ -243,7 +243,7 @@ class CommandLine:
         return "".join(f"{line}\n" for line, _failed in self._lines(command))
 
     def each(self, listing: str, command: str) -> str:
-        """The command for each row of a listing, whose identity stands for ID in it."""
+        """Run the command for each row of a listing, substituting the row's ID for "ID"."""
         rows = (line.split()[1] for line in listing.splitlines())
         return "".join(midonet_cli.session(self._lines(command.replace("ID", identity)) for identity in rows))
 

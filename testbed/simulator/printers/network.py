@@ -14,7 +14,7 @@ _KIND_B = {"tun": "tun type tap pi off vnet_hdr on persist on ", "bridge": "brid
 
 
 def flags(link: Link) -> str:
-    """What stands between < and >."""
+    """The flags between < and >."""
     words = {"loopback": ["LOOPBACK"], "dummy": ["BROADCAST", "NOARP"]}.get(link.kind, ["BROADCAST", "MULTICAST"])
     if link.admin_up and not link.carrier:
         words.insert(0, "NO-CARRIER")
@@ -26,7 +26,7 @@ def flags(link: Link) -> str:
 
 
 def state(link: Link) -> str:
-    """Drivers of loopback and tun devices do not tell a state as long as there is a carrier."""
+    """Loopback and tun drivers report no state while they have a carrier."""
     if not link.works:
         return "DOWN"
     return "UNKNOWN" if link.kind in ("loopback", "tun", "dummy") else "UP"

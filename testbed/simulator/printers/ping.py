@@ -10,7 +10,7 @@ _HEADERS = 28
 
 
 def ping(source: str, address: str, payload: int, sent: int, received: int, way: Way, rtt_ms: float, quiet: bool = True) -> str:
-    """One section: the output of ping and its exit code. `way` tells how the packets ended when none was answered."""
+    """One section with ping's output and exit code. `way` gives the packets' fate if none was answered."""
     lines = [f"### {address}", f"PING {address} ({address}) from {source} : {payload}({payload + _HEADERS}) bytes of data."]
     if received == 0 and way.fate == "no_route":
         return "\n".join([lines[0], "connect: Network is unreachable", "rc=2"]) + "\n"
@@ -47,7 +47,7 @@ def tracepath(source: str, address: str, size: int, way: Way) -> str:
 
 
 def _told(source: str, address: str, payload: int, sent: int, received: int, way: Way, rtt_ms: float) -> list[str]:
-    """What ping says of single packets."""
+    """ping's per-packet lines."""
     numbers = range(1, sent + 1)
     if received:
         return [f"{payload + 8} bytes from {address}: icmp_seq={number} ttl=64 time={rtt_ms:.3f} ms" for number in range(1, received + 1)]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the collector gets of the REST API: its answers to the requests of roles/topology/commands.yml, as the collector keeps them."""
+"""The REST API's responses to the requests in roles/topology/commands.yml, as the collector saves them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _INTERFACES = re.compile(r'"hostInterfaces":\[(?:\{[^{}]*\},?)*\],')
 
 
 class Client:
-    """Asks the API as the collector's shell functions rest_get and rest_each do; `text` is what they have printed."""
+    """Queries the API like the collector's rest_get and rest_each, and collects their output in `text`."""
 
     def __init__(self, api: rest.Api) -> None:
         self.api = api
@@ -43,7 +43,7 @@ class Client:
         return found if isinstance(found, list) else [found]
 
     def each(self, path: str, identities: Iterable[object], *types: str) -> list[dict[str, object]]:
-        """The same for each identity, which stands for ID in the path."""
+        """Call get() for each identity, substituting it for "ID" in the path."""
         return [row for identity in identities for row in self.get(path.replace("ID", str(identity)), *types)]
 
 
@@ -56,7 +56,7 @@ def _kept(path: str, status: int, media: str, body: str, lean: bool = False) -> 
 
 
 def _ids(rows: Iterable[dict[str, object]], *fields: str) -> list[object]:
-    """The identities of those that have something in each field."""
+    """The IDs of the rows in which all these fields are set."""
     return [row["id"] for row in rows if all(row.get(field) for field in fields)]
 
 
@@ -84,7 +84,7 @@ def lists(api: rest.Api) -> str:
 
 
 def host_bindings(api: rest.Api) -> str:
-    """topology.host_bindings: up to 2015.06, what each host has of its bindings."""
+    """topology.host_bindings: each host's own list of bindings, up to 2015.06."""
     if api.generation != "legacy":
         return ""
     client = Client(api)
@@ -113,7 +113,7 @@ def machines(api: rest.Api) -> str:
 
 
 def details(api: rest.Api) -> str:
-    """topology.rest_details: of everything in the lists what belongs to it, a hundred of each kind at most."""
+    """topology.rest_details: the children of each listed object, for up to a hundred objects of each kind."""
     client, unseen = Client(api), Client(api)
     client.get("/", "Application-v5")
     hosts = _ids(client.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_AT_MOST]

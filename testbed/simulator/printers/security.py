@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""SELinux and AppArmor as the kernel's files show them, and what audit.log or the kernel's own log has of refusals."""
+"""SELinux and AppArmor status files, and denials in audit.log or the kernel log."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from simulator.printers.system import date_line
 
 
 def security(host: Host) -> str:
-    """The clock, then one section for each. Hosts with SELinux run auditd, those with AppArmor do not: see the kernel's log there."""
+    """The clock, then one section for each. SELinux hosts run auditd; AppArmor denials go to the kernel log."""
     told = host.security
     mode = {"enforcing": "1\n", "permissive": "0\n"}.get(told.selinux, "Disabled\n")
     profiles = "".join(f"{name} ({mode_})\n" for name, mode_ in told.profiles)

@@ -59,7 +59,7 @@ def srvr(server: ZooKeeper, mode: str, connections: int, round: int) -> Said:
 
 
 def mntr(server: ZooKeeper, mode: str, connections: int, followers: tuple[int, int]) -> Said:
-    """`mntr`; followers: all learners of a leader, and those of them that vote."""
+    """`mntr`. `followers` holds the leader's number of learners and the number that vote."""
     if not server.running:
         return REFUSED
     if not mode:

@@ -66,7 +66,7 @@ def kernel_modules(kernel: Kernel) -> tuple[str, str, int]:
 
 
 def local_time(clock: Clock, late_s: float = 0) -> datetime:
-    """What the host's clock shows."""
+    """The host's local time."""
     return datetime.fromtimestamp(STARTED + late_s + round(clock.skew_s), timezone(timedelta(seconds=clock.zone_offset_s)))
 
 
@@ -149,7 +149,7 @@ def _peers(clock: Clock) -> str:
 
 
 def firewall(filter_: Firewall) -> str:
-    """`iptables-save -c -t filter`, or the word that the table is not there; nobody uses nftables yet."""
+    """`iptables-save -c -t filter`, or a note that the table is not loaded. Simulated hosts don't use nftables."""
     nftables = "### nft\n# nf_tables is not loaded\n"
     if not filter_.loaded:
         return f"# table filter is not loaded\n{nftables}"

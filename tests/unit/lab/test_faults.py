@@ -298,7 +298,7 @@ def test_what_a_dead_runner_left_is_mended_by_the_steps_of_its_time(fault: fault
     fault.path.unlink()
     monkeypatch.setattr(faults, "fleet_up", lambda: FLEET)
     monkeypatch.setattr(faults, "recover", lambda _fleet, some: taken.extend(f"{one.id}: {one.evidence[0]}" for one in some))
-    faults.undo_for_people([])
+    faults.cmd_undo([])
     assert taken == ["break", "mend", f"{fault.id}: compute1: look"]
     assert faults.injected() == []
 

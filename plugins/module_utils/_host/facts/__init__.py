@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts: what one host's evidence means, typed, in one shape for every generation of every tool.
+"""Typed facts about one host, with the same structure for every version of every tool.
 
 `build` runs one builder per subsystem. `facts[subsystem]` is the builder's data or None when it could not be learnt;
 `facts["about"][subsystem]` tells the state (known, partial, unknown, not_applicable), the reason, the items of evidence
@@ -63,7 +63,7 @@ from .zookeeper import Zookeeper
 
 
 class About(TypedDict):
-    """How well this subsystem is known, and what that rests on."""
+    """How complete this subsystem's facts are, and where they came from."""
 
     state: Annotated[
         Literal["known", "partial", "unknown", "not_applicable"],
@@ -81,7 +81,7 @@ class About(TypedDict):
 
 
 class HostFacts(TypedDict):
-    """Facts of one host. A subsystem is null when nothing of it was learnt; `about` says why."""
+    """Facts of one host. A subsystem is null if it is unknown; `about` says why."""
 
     about: Annotated[dict[str, About], "By subsystem: how well it is known."]
     host: Host | None
@@ -172,7 +172,7 @@ def _about(evidence: Evidence, state: str, reason: str, crash: Any = None) -> Di
 
 
 def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:
-    """Whether the host is in none of the groups that have the subsystem, and indeed was not asked."""
+    """Whether the subsystem was skipped because the host is in none of its groups."""
     wanted = getattr(module, "GROUPS", ())
     has_a_group = evidence.groups or evidence.host.get("without_agent")
     if not wanted or not has_a_group or set(wanted) & set(evidence.groups):

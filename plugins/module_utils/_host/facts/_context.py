@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a builder of facts is given: one host's evidence, and the words to say that something is missing."""
+"""Access to one host's collected output, with helpers for missing data."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d
 
 
 class Missing(Exception):
-    """Raised by a builder: the subsystem could not be learnt. The text is the reason, in a few words, for people."""
+    """Raised by a builder when the subsystem's facts are unavailable. The message is a short reason for the operator."""
 
 
 class NotApplicable(Exception):
@@ -42,7 +42,7 @@ class NotApplicable(Exception):
 
 
 class Evidence:
-    """One host's outputs as one builder reads them; remembers what was asked for, and what was left unread.
+    """One builder's view of a host's outputs. Tracks the commands it read and the lines that could not be parsed.
 
     Every subsystem gets an instance of its own, so that `about` can tell which items its facts came from.
     """
@@ -64,7 +64,7 @@ class Evidence:
         return self._outputs.get((item, number))
 
     def text(self, item: str, number: int = 1, accept: Optional[Collection[int]] = (0,)) -> str:
-        """What the item printed, which may be the empty string.
+        """The command's output, which may be empty.
 
         accept   exit codes that are no news; None when the code says nothing (the last of several commands)
 
@@ -87,7 +87,7 @@ class Evidence:
         return text
 
     def take(self, item: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
-        """The data of a parsed text, after noting what was left unread. Raises Missing when nothing could be read.
+        """Return the parsed data and record any unparsed lines. Raises Missing if nothing was parsed.
 
         empty_is_known   an empty answer means "there are none"; when it is False, an empty answer tells nothing
         """
@@ -125,7 +125,7 @@ class Evidence:
         accept: Optional[Collection[int]] = (0,),
         empty_is_known: bool = True,
     ) -> Optional[T]:
-        """read(), but what is missing becomes a gap and None: for the lesser of the items that a subsystem is made of."""
+        """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
         try:
             return self.read(item, parse, number, accept, empty_is_known)
         except Missing as missing:
@@ -133,7 +133,7 @@ class Evidence:
             return None
 
     def try_take(self, item: str, parsed: Parsed[T], empty_is_known: bool = True) -> Optional[T]:
-        """take(), but what is missing becomes a gap and None."""
+        """Like take(), but notes a gap and returns None instead of raising."""
         try:
             return self.take(item, parsed, empty_is_known)
         except Missing as missing:
@@ -161,7 +161,7 @@ class Evidence:
         return round(end - start, 6)
 
     def ended_early(self, item: str) -> bool:
-        """Whether the first output of an item is only the beginning of what there was to say."""
+        """Whether the command's first output is incomplete."""
         output = self._outputs.get((item, 1))
         return output is not None and bool(output.truncated or output.state in _STATES)
 
@@ -171,7 +171,7 @@ class Evidence:
             self.gaps.append(reason)
 
     def mark_truncated(self, item: str) -> None:
-        """Note that lists of an item may lack entries: that something is not in them says nothing."""
+        """Note that the command's lists may be incomplete, so a missing entry proves nothing."""
         if item not in self.cut:
             self.cut.append(item)
 
@@ -181,7 +181,7 @@ class Evidence:
 
     @property
     def generation(self) -> Optional[str]:
-        """ "legacy" (up to 2015.06), "v5" (5.x) or None, from what the host shows."""
+        """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
         return generation(self._outputs, self.host)
 
     def _asked(self, item: str) -> None:
@@ -190,7 +190,7 @@ class Evidence:
 
 
 def not_collected(item: str) -> str:
-    """The reason why something is not known when nobody asked for its item."""
+    """The reason to give when a command was not run."""
     return f"{item} was not collected"
 
 
@@ -236,7 +236,7 @@ def ratio(bad: Optional[float], good: Optional[float]) -> Optional[float]:
 
 
 def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[str]:
-    """ "legacy" (up to 2015.06), "v5" (5.x) or None: from the packages, else the form of mm-dpctl's answer, else what the collector saw."""
+    """"legacy" (up to 2015.06), "v5" or None. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
     versions = _VERSION.findall(_stdout(outputs, "agent.packages"))
     if versions:
         # MidoNet was numbered by year (2014.11 … 2015.06) before it was numbered 5.

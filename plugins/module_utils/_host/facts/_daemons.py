@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What several subsystems ask of a host's processes and of its answers over TCP."""
+"""Helpers for subsystems that inspect a host's processes and TCP services."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def running(evidence: Evidence, pattern: Pattern[str]) -> Optional[bool]:
 
 
 def silence(evidence: Evidence, item: str) -> Optional[str]:
-    """What became of an exchange over TCP that brought no answer: refused, timeout, silent (connected, and not a word came back).
+    """Why a TCP exchange got no answer: refused, timeout, or silent (connected, but no reply).
 
     None when there was an answer, or when it is not known (nothing was collected, or the host has no tool for TCP).
     """
@@ -94,7 +94,7 @@ def silence(evidence: Evidence, item: str) -> Optional[str]:
 
 
 def takes_connections(evidence: Evidence, item: str, runs: Optional[bool], port: Optional[int], usual: Tuple[int, ...]) -> Optional[bool]:
-    """What a refused connection says of a service: False when it takes none, None when it may take them where the item did not ask.
+    """Interpret a refused connection: False if the service is not listening, None if it may be listening on another address.
 
     port    where its configuration says that it listens; None when that is not known
     usual   where services of its kind listen
@@ -130,7 +130,7 @@ def _listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
 
 
 def optional(evidence: Evidence, item: str, parse: Callable[[str], Parsed[T]]) -> Optional[T]:
-    """The data of an item that adds to a subsystem: None, and no gap, when it was not asked or nothing answered."""
+    """Data from a supplementary command. Returns None, without noting a gap, if it was not run or got no answer."""
     output = evidence.output(item)
     if output is None:
         evidence.items.remove(item)
@@ -141,7 +141,7 @@ def optional(evidence: Evidence, item: str, parse: Callable[[str], Parsed[T]]) -
 
 
 def attempts(evidence: Evidence, item: str) -> Optional[List[Dict[str, Any]]]:
-    """What connecting to each server came to, or None without a second round."""
+    """The result of connecting to each server, or None without a second round."""
     if evidence.output(item, _SECOND_ROUND) is None:
         evidence.items.remove(item)
         return None

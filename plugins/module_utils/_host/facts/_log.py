@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the logs of one service say, in one shape for all services."""
+"""Log summaries, with the same structure for every service."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class Message(TypedDict):
 
 
 class Log(TypedDict):
-    """What the logs of a service say."""
+    """A summary of a service's logs."""
 
     files: Annotated[list[str], "The logs that were read; empty when the record does not show their names."]
     reaches_back_s: Annotated[
@@ -66,7 +66,7 @@ _ERRORS = ("error", "fatal")
 
 
 def read(evidence: Evidence, item: str) -> Optional[logs.Log]:
-    """The records of an item; None, with a gap, when no log could be read. A log that could not be read beside others is a gap too."""
+    """A command's log records, or None if no log was readable. Any unreadable log is noted as a gap."""
     log = evidence.read_optional(item, _shared.parse_logs, accept=None)
     output = evidence.output(item)
     complaint = first_line(output.stderr) if output is not None else ""
@@ -79,14 +79,14 @@ def read(evidence: Evidence, item: str) -> Optional[logs.Log]:
 
 
 def saw_all(evidence: Evidence, item: str) -> bool:
-    """Whether a log that is not among those of the item does not exist: nothing kept the item from looking, and nothing was cut off."""
+    """Whether the command saw every log, so that an unlisted one does not exist."""
     output = evidence.output(item)
     complaint = first_line(output.stderr) if output is not None else ""
     return output is not None and (not complaint or complaint.startswith(NONE_THERE)) and not cut(evidence, item)
 
 
 def reaches_back_s(log: logs.Log) -> Optional[float]:
-    """For how long all of its files are complete; None: from their beginnings. Where a file does not tell, its oldest record does."""
+    """The period that all log files cover, or None if they were read from the start. Falls back to a file's oldest record."""
     now = log["now_s"]
     if now is None or not log["since_s"]:
         return None
@@ -96,14 +96,14 @@ def reaches_back_s(log: logs.Log) -> Optional[float]:
 
 
 def cut(evidence: Evidence, item: str) -> bool:
-    """Whether the end of a log is missing, which tells of the last hour: the command did not come to its end, or the last line has none."""
+    """Whether the newest records are missing, because the command or its last line was cut short."""
     output = evidence.output(item)
     said = (output.stdout or "") if output is not None else ""
     return evidence.ended_early(item) or not said.endswith("\n")
 
 
 def asked(evidence: Evidence, item: str) -> bool:
-    """Whether the item was asked at all; that it was not is no gap of a record from before it came."""
+    """Whether the command was run. Older records lack newer commands, and that is not a gap."""
     if evidence.output(item) is not None:
         return True
     evidence.items.remove(item)
@@ -157,7 +157,7 @@ def signatures(records: List[logs.Record], now: Optional[int]) -> List[Dict[str,
 
 
 def _once(records: List[logs.Record]) -> List[logs.Record]:
-    """Without what another file has already told: Tomcat's catalina.out repeats the log of the API."""
+    """Drop records that another file already has: Tomcat's catalina.out repeats the API's log."""
     told: Dict[Any, Optional[str]] = {}
     return [one for one in records if told.setdefault((one["time_s"], one["level"], one["message"]), one["file"]) == one["file"]]
 

@@ -21,12 +21,12 @@ _WITHOUT_PATH = re.compile(r"\n(?!/)[^\S\n]*\S.*\n")
 
 
 def parts(evidence: Evidence, item: str) -> Dict[str, Section]:
-    """The parts by name; "" is what stands before the first. Any exit code: it is that of the last command alone."""
+    """Sections by name, with "" for the text before the first. Ignores the exit code, which only reflects the last command."""
     return {part.name: part for part in sections(evidence.text(item, accept=None))}
 
 
 def read(evidence: Evidence, item: str, part: Optional[Section], parse: Callable[[str], Parsed[T]]) -> Optional[T]:
-    """The data of one part, or None with a gap when it says nothing that is understood; None without one when there is no such part."""
+    """Parse one section. Returns None if it is absent or unparsable, and notes a gap in the latter case."""
     return evidence.try_take(item, placed(parse(part.text), part)) if part is not None and part.text.strip() else None
 
 
@@ -40,7 +40,7 @@ def resources(evidence: Evidence) -> Dict[str, str]:
 
 
 def _files(evidence: Evidence, item: str, text: str) -> Dict[str, str]:
-    """The lines by path; those without one are told, because what they held may be missed."""
+    """Group lines by path. Lines without a path are reported, because they may hold missing data."""
     if _WITHOUT_PATH.search("\n" + text):
         evidence.note_missing(f"{item}: a line has no file name")
     return files(text)

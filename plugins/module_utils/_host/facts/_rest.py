@@ -47,7 +47,7 @@ class _Answer(NamedTuple):
 
 
 class Answers:
-    """By path. An item that was not asked is no gap, and one that could not get in is one."""
+    """API responses by path. A failed login is a gap, but a command that was not run is not."""
 
     def __init__(self, evidence: Evidence) -> None:
         self._evidence = evidence
@@ -79,7 +79,7 @@ class Answers:
             self._evidence.note_missing(f"{item}: API login failed ({login.status or 'no answer'})")
 
     def login(self) -> Optional[Dict[str, Any]]:
-        """Whether the API let its client in, and if not, who is to blame; None when nobody tried."""
+        """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
         answer = self._answers.get("login")
         if answer is None:
             return None
@@ -104,7 +104,7 @@ class Answers:
         }
 
     def _timed_out(self, item: str) -> bool:
-        """Whether the API took the request and did not answer: curl says so, and bash, where there is no curl, says nothing."""
+        """Whether the API accepted the request but never answered. curl reports that; the bash fallback prints nothing."""
         output = self._evidence.output(item)
         if output is None:
             return False
@@ -113,14 +113,14 @@ class Answers:
         return "(28) Operation timed out" in complaint if complaint else not self._evidence.ended_early(item)
 
     def reads_database(self) -> Optional[bool]:
-        """Whether the API, which has let its client in, can list what it has in its database; None when it was not asked."""
+        """Whether the API can list objects from its database after a login. None if it was not queried."""
         login, hosts = self._answers.get("login"), self._answers.get("/hosts")
         if login is None or hosts is None or login.status != _OK:
             return None
         return False if hosts.status is None or hosts.status >= _SERVER_ERROR else True if hosts.status == _OK else None
 
     def rows(self, pattern: str, parse: Callable[[str], Parsed[List[Any]]]) -> Optional[List[Dict[str, Any]]]:
-        """What all answers tell whose path fits; None when there was no such answer.
+        """The rows of all responses whose path matches, or None if there are no such responses.
 
         A named group of the pattern is a field of each row: what a thing belongs to stands in the path, and often nowhere else.
         """
@@ -142,7 +142,7 @@ class Answers:
         return found
 
     def one(self, path: str, parse: Callable[[str], Parsed[Any]]) -> Optional[Any]:
-        """What one answer tells; None when there was none."""
+        """The data of one response, or None if it is missing."""
         answer = self._answers.get(path)
         return None if answer is None else self._take(answer, parse)
 

@@ -61,7 +61,7 @@ def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[
 
 
 def names_subsystems(gather_subset: Union[str, Iterable[str]]) -> bool:
-    """Whether the subsystems are chosen by their names, and not by "all" or by what is left out."""
+    """Whether subsystems are selected by name rather than by "all" or by exclusion."""
     positive = [word for word in _words(gather_subset) if not word.startswith("!")]
     return bool(positive) and "all" not in positive
 

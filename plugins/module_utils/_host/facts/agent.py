@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MidoNet agent on a host: its process, identity, version, configuration, and what its logs say."""
+"""The MidoNet agent on a host: its process, identity, version, configuration and logs."""
 
 from __future__ import annotations
 
@@ -281,7 +281,7 @@ def _size(text: Optional[str]) -> Optional[int]:
 
 
 def _settings(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """What mn-conf says is in force; None, and no gap, when it was not asked or there is no such tool (before 2015.03)."""
+    """The effective settings from mn-conf. None, without a gap, if it was not run or does not exist (before 2015.03)."""
     if not _log.asked(evidence, _SETTINGS):
         return None
     output = evidence.output(_SETTINGS)
@@ -367,7 +367,7 @@ def _in_last_hour(event: watchdog_log.Event, now: int) -> bool:
 
 
 def _logs(evidence: Evidence) -> Dict[str, Any]:
-    """What the agent's log says, and how often its event log tells of a start."""
+    """Summarise the agent's log, and count the starts in its event log."""
     log = _log.read(evidence, "agent.log")
     started: Optional[int] = None
     is_cut = _log.cut(evidence, "agent.log")
@@ -411,7 +411,7 @@ def _session_lost(log: Optional[Dict[str, Any]], is_cut: bool) -> Optional[bool]
 
 
 def _hosts(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """All hosts by mm-ctl; None where it cannot list them (2015.06 and newer) or was not asked."""
+    """The hosts that mm-ctl lists. None if it was not run or cannot list them (2015.06 and newer)."""
     if not _log.asked(evidence, _HOSTS):
         return None
     output = evidence.output(_HOSTS)
@@ -422,7 +422,7 @@ def _hosts(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
 
 
 def _listed(evidence: Evidence, item: str, parse: Callable[[str], Parsed[List[T]]]) -> Optional[List[T]]:
-    """Tracers or meters; only one host at a time is asked for them. Beside a complaint, nothing means that it was not learnt."""
+    """Tracers or meters, which only modules collect. Empty output with an error message means unknown."""
     if not _log.asked(evidence, item):
         return None
     found = evidence.read_optional(item, parse)
@@ -441,7 +441,7 @@ def _unless_unreadable(
     is_empty: Callable[[T], bool],
     accept: Tuple[int, ...] = (0,),
 ) -> Optional[T]:
-    """maybe(), but nothing found beside a complaint on the other stream means: not known, instead of: there is none."""
+    """Like read_optional(), but an empty result with a message on standard error means unknown rather than absent."""
     found = evidence.read_optional(item, parse, accept=accept)
     output = evidence.output(item)
     complaint = first_line(output.stderr) if output is not None else ""

@@ -144,7 +144,7 @@ _MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 
 
 def _trouble(data: Dict[str, Any], quiet: Optional[str], log: Optional[logs.Log], said: str) -> Optional[str]:
-    """What is wrong with the API, as the end of a sentence about it; None when nothing is, or it is not known."""
+    """The API's problem, worded to end a sentence about it. None if it is healthy or unknown."""
     status = data["http_status"]
     if quiet is not None:
         return None if data["answers"] is None else "does not answer" if quiet == "refused" else "accepts requests but does not answer them"
@@ -170,7 +170,7 @@ def _waits_for_zookeeper(log: Optional[logs.Log]) -> bool:
 
 
 def _why_not_started(log: Optional[logs.Log]) -> Optional[str]:
-    """What Tomcat said when it could not start the web application."""
+    """Tomcat's reason for failing to start the web application."""
     found = [one for one in (log["records"] if log is not None else ()) if one["signature"] == "application_not_started" and one["stack"]]
     if not found:
         return None
@@ -180,14 +180,14 @@ def _why_not_started(log: Optional[logs.Log]) -> Optional[str]:
 
 
 def _is_json(response: Optional[Dict[str, Any]], cut: bool) -> Optional[bool]:
-    """Whether the body is JSON; of one that was cut too early to tell, and without one, None."""
+    """Whether the body is JSON; None if it is missing or too short to tell."""
     if response is None or response["body"] is None or (cut and response["body"] != "json"):
         return None
     return bool(response["body"] == "json")
 
 
 def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """What the files say by which the server and its client are configured; None when none of them is there or none was asked for."""
+    """Settings from the server's and client's configuration files; None if none was collected."""
     if not _log.asked(evidence, _CONFIG):
         return None
     try:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The BGP routers that the agent runs, each in a network namespace of its own; or those of the host's own FRR or Quagga, one per VRF."""
+"""BGP routers: the agent's, one per network namespace, or the host's own FRR or Quagga, one per VRF."""
 
 from __future__ import annotations
 
@@ -285,7 +285,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _namespaces(evidence: Evidence) -> Optional[List[str]]:
-    """All network namespaces of the host, also those of others; None in a record from before they were listed."""
+    """All of the host's network namespaces, not only MidoNet's. None in older records."""
     output = evidence.output(_LISTED)
     text = output.stdout or "" if output is not None else ""
     listed = next((part.text for part in sections(text, is_name=_is_namespace) if not part.name), "")
@@ -296,7 +296,7 @@ def _namespaces(evidence: Evidence) -> Optional[List[str]]:
 
 
 def _files(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """What the files say that the routing daemons are started with; only when this one host was asked for them."""
+    """The routing daemons' start-up configuration, which only modules collect."""
     if not _log.asked(evidence, "bgp.files"):
         return None
     parts = {part.name: part for part in _parts_of(evidence, "bgp.files").values() if part.name}
@@ -405,7 +405,7 @@ def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str,
 
 
 def _zebra(evidence: Evidence, part: Optional[Section]) -> Optional[Dict[str, Any]]:
-    """What the daemons of one namespace tell of themselves and of all routes; None when this one host was not asked for it."""
+    """The daemon version and routes of one namespace; None if not collected."""
     if part is None:
         return None
     inner = {one.name: one for one in sections(part.text, is_name=lambda name: name.startswith("routes of "))}

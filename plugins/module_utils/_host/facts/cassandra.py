@@ -110,7 +110,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _config(evidence: Evidence) -> Tuple[Optional[Any], Optional[int]]:
-    """(what cassandra.yaml says, the heap that cassandra-env.sh gives the server in bytes)."""
+    """Return the settings in cassandra.yaml, and the heap size in bytes from cassandra-env.sh."""
     try:
         text = evidence.text("cassandra.config")
     except Missing as missing:
@@ -136,7 +136,7 @@ def _compactions(evidence: Evidence) -> Optional[Any]:
 
 
 def _details(evidence: Evidence) -> Dict[str, Any]:
-    """What the node says of itself, its pools, and the cluster's schema; all None when it was not asked."""
+    """Node information, thread pools and schema versions; all None if not collected."""
     parts = {}
     output = evidence.output(_DETAILS)
     if output is None:

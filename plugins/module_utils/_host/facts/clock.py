@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The wall clock: its zone, what disciplines it, and how far it is from its source and from the controller."""
+"""The system clock: its time zone, its time daemon, and its offsets from its source and from the controller."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ def _nothing(synced: Optional[bool]) -> Dict[str, Any]:
 
 
 def _discipline(evidence: Evidence) -> Dict[str, Any]:
-    """What the first daemon that answers says: any of the three may run, and the tools of the others be installed."""
+    """The status of the first time daemon that answers. A host may have the clients of all three installed."""
     # The exit code is that of the last "command -v": it tells only which tool is not there.
     parts = {part.name: part for part in sections(evidence.text(_ITEM, accept=None))}
     refused = False
@@ -154,7 +154,7 @@ def _discipline(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _chrony(evidence: Evidence, part: Section, parts: Mapping[str, Section]) -> Tuple[Optional[Dict[str, Any]], bool]:
-    """(facts or None, whether the tool says that its daemon does not run)."""
+    """Return the facts or None, and whether chronyc reports that the daemon is not running."""
     parsed = placed(chronyc.parse_tracking(part.text), part)
     tracking = evidence.try_take(_ITEM, parsed)
     if tracking is None:

@@ -138,7 +138,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _other_switches(evidence: Evidence) -> Dict[str, Any]:
-    """What the programs of Open vSwitch and brctl tell; None, and no gap, when this one host was not asked or does not have them."""
+    """Open vSwitch and Linux bridges. None, without a gap, if the tools were not run or are not installed."""
     nothing: Dict[str, Any] = {"open_vswitch": None, "linux_bridges": None}
     if not _log.asked(evidence, _OPEN_VSWITCH):
         return nothing
@@ -181,7 +181,7 @@ def _bridge(one: ovs_vsctl.Bridge) -> Dict[str, Any]:
 
 
 def _parse(text: str) -> Parsed[mm_dpctl.Datapath]:
-    """What stands before the sums of flows, which tunnels.py reads."""
+    """Parse the text before the flow totals, which tunnels.py reads."""
     return mm_dpctl.parse_show(text.partition("### tunnels\n")[0])
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Configuration files and logs of MidoNet and of what it stands on: which there are, and when they were last written."""
+"""Which configuration files and logs of MidoNet and its dependencies exist, and when they were last modified."""
 
 from __future__ import annotations
 
@@ -96,7 +96,7 @@ def _first(table: Tuple[Tuple[str, str], ...], path: str) -> Optional[str]:
 
 
 def _needed(files: List[Dict[str, Any]], groups: Tuple[str, ...], unsure: bool) -> List[Dict[str, Any]]:
-    """What a host of these groups must have, and whether it is there; what was not found behind a closed door may be there."""
+    """The files that these groups require, and whether each exists. That is unknown inside an unreadable directory."""
     absent = None if unsure else False
     names = {(one["service"], one["path"].rsplit("/", 1)[-1]) for one in files if one["kind"] == "config"}
     wanted = [(service, name) for service, name, of in _NEEDED if set(of) & set(groups)]

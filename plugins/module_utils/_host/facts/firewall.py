@@ -67,7 +67,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _firewalld(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """What firewalld was told; None, and no gap, when this one host was not asked for it or does not have it."""
+    """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
     if not _log.asked(evidence, _FIREWALLD):
         return None
     # It ends with 252 when the daemon does not run, and says so on either stream.
@@ -91,7 +91,7 @@ def _has_parts(evidence: Evidence) -> bool:
 
 
 def _nftables(evidence: Evidence, part: Optional[Section], told: bool) -> Optional[Dict[str, Any]]:
-    """The rules of nftables for IPv4; None when nobody could ask for them.
+    """The IPv4 nftables rules; None if they could not be listed.
 
     told   iptables has printed its own tables itself, whose rules are plainer in its own words
     """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the host's own name and those of the servers that it is configured with resolve to."""
+"""Name resolution for the host itself and for the servers in its configuration."""
 
 from __future__ import annotations
 

@@ -19,5 +19,5 @@ GROUPS: Tuple[str, ...] = ()
 
 
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per neighbour. An empty table is known: the host has talked to nobody."""
+    """One object per neighbour. An empty table is a valid result."""
     return [dict(neighbour) for neighbour in evidence.read("underlay.ip_neigh", ip_neigh.parse)]

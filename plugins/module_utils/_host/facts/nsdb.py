@@ -103,7 +103,7 @@ def _ports(evidence: Evidence) -> Set[int]:
 
 
 def _events(evidence: Evidence) -> Dict[str, Any]:
-    """What the event logs of the agent and of the API tell of their sessions; None without an event log."""
+    """Session events from the agent's and the API's event logs; None without an event log."""
     records: List[logs.Record] = []
     now: Optional[int] = None
     anything = is_cut = False

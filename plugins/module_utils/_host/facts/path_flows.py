@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flows of the datapath between two virtual machines, and what came between two samples. Only the playbook trace asks for them."""
+"""Datapath flows between two VMs, and their growth between two samples. Only the trace playbook collects them."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _summed(part: Section) -> Dict[_Key, Dict[str, Any]]:
-    """The flows of one sample, those that differ in ports of TCP or UDP only as one."""
+    """One sample's flows, merging any that differ only in TCP or UDP ports."""
     found: Dict[_Key, Dict[str, Any]] = {}
     for flow in full_reader.flows(part.text.partition("\n")[2]):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
@@ -112,7 +112,7 @@ def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
 
 
 def _keys(keys: List[Dict[str, Any]]) -> Dict[str, Dict[str, Any]]:
-    """By name, those within a VLAN tag, too."""
+    """A flow's keys by name, including the keys inside a VLAN tag."""
     found: Dict[str, Dict[str, Any]] = {}
     for key in keys:
         found.update(_keys(key["keys"]) if key["key"] == "Encap" else {key["key"]: key})
@@ -136,7 +136,7 @@ def _addresses(address: Optional[str], mask: Optional[Dict[str, Any]], field: st
 
 
 def _grown(before: Optional[Dict[str, Any]], flow: Dict[str, Any], begin_ms: int) -> Dict[str, Any]:
-    """With what came since the first sample. A flow that was made anew counts from nothing; the packet that makes one is not counted."""
+    """Add the growth since the first sample. A recreated flow restarts at zero, and the packet that creates a flow is not counted."""
     old = before if before and before["packets"] <= flow["packets"] else {"packets": 0, "bytes": 0}
     more, size = (flow[name] - old[name] for name in ("packets", "bytes"))
     active = bool(more) or before is None or flow["used_ms"] > begin_ms

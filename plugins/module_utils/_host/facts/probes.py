@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What packets to the tunnel peers became of: round 2 only."""
+"""Results of probing the tunnel peers in round 2."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _others(evidence: Evidence, item: str, program: str, parse: Callable[[str], Parsed[T]]) -> List[Tuple[str, T]]:
-    """What another program said of peers that did not answer: (peer, data)."""
+    """(peer, data) from a follow-up probe of the peers that did not answer."""
     output = evidence.output(item, _ROUND)
     found = []
     for part in sections(output.stdout) if output is not None and program in (output.stdout or "") else ():

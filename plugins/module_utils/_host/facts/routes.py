@@ -35,12 +35,12 @@ _NETSTAT = re.compile(r"^(?:Kernel IP routing table|Destination +Gateway)", re.M
 
 
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per next hop. An empty table is known: the host reaches nobody."""
+    """One object per next hop. An empty table is a valid result."""
     return usable(route for route in evidence.take(_ITEM, table(evidence)) if route["table"] in (None, "main"))
 
 
 def usable(found: Iterable[ip_route.Route]) -> List[Dict[str, Any]]:
-    """Routes without the dead next hops of those that have others."""
+    """Drop dead next hops from routes that have alternatives."""
     routes = list(found)
     alive = {(route["destination"], route["metric"]) for route in routes if not route["dead"]}
     return [
@@ -49,7 +49,7 @@ def usable(found: Iterable[ip_route.Route]) -> List[Dict[str, Any]]:
 
 
 def table(evidence: Evidence) -> Parsed[List[ip_route.Route]]:
-    """What the first part of the item says, be it from ip or from netstat."""
+    """Parse the first section, which comes from either ip or netstat."""
     text = evidence.text(_ITEM, accept=None if _RULES.search(_said(evidence)) else (0,))
     part = next((one for one in sections(text) if not one.name), Section("", 1, ""))
     parse = netstat_routes.parse if _NETSTAT.search(part.text[:2000]) else ip_route.parse

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which IPv4 routing table is asked for which packets. With more than the usual rules the main table is not the whole truth."""
+"""IPv4 policy routing rules. With non-default rules, the main table alone does not determine the route."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""SELinux and AppArmor: whether they hold processes to their rules, and what they refused."""
+"""SELinux and AppArmor: their modes and recent denials."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _note_complaints(evidence: Evidence) -> None:
-    """A log that may not be read could hold refusals that nobody sees."""
+    """Note unreadable logs, because they may contain denials."""
     for item in ITEMS:
         output = evidence.output(item)
         complaint = first_line(output.stderr) if output is not None else ""

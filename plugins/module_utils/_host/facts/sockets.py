@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What waits for connections and packets, on the host and in the namespaces of BGP."""
+"""Listening sockets on the host and in the BGP namespaces."""
 
 from __future__ import annotations
 

@@ -257,7 +257,7 @@ _Parse = Callable[[str], Parsed[List[Dict[str, Any]]]]
 
 
 def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object. What the REST API did not tell may be in the listings of midonet-cli."""
+    """Build the topology from the REST API, falling back to midonet-cli's listings."""
     answers = Answers(evidence)
     all_ports = _all_ports(answers.rows(r"/ports", rest_ports.parse))
     data: Dict[str, Any] = {
@@ -293,7 +293,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _bindings(ports: Rows, answers: Answers) -> Rows:
-    """What ports are bound to by their own word; where the ports were not listed, by that of the hosts."""
+    """Bindings according to the ports, or according to the hosts if the ports were not listed."""
     if ports is None:
         return _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING)
     return [{"host_id": port["host_id"], "interface": port["interface"], "port": port["id"]} for port in ports if port["host_id"]]
@@ -304,7 +304,7 @@ def _of_routers(ports: Rows) -> Rows:
 
 
 def _listed(evidence: Evidence, data: Dict[str, Any]) -> None:
-    """Put in the listings of midonet-cli, where there are any: it is asked only where the REST API cannot be.
+    """Add midonet-cli's listings, which are only collected when the REST API cannot be queried directly.
 
     Older records have both; there a listing that is not whole gives way to what the API answered.
     """
@@ -367,7 +367,7 @@ def _neutron_rows(name: str, text: str) -> Rows:
 
 
 def _all_ports(rows: Rows) -> Rows:
-    """With what the BGP daemon of a port said of its sessions (5.x)."""
+    """All ports, with the BGP session status of each (5.x)."""
     ports = _renamed(rows, _PORT)
     for port, row in zip(ports or (), rows or ()):
         said = row["bgp_status"]
@@ -377,7 +377,7 @@ def _all_ports(rows: Rows) -> Rows:
 
 
 def _renamed(rows: Rows, names: Tuple[str, ...], **absent: Any) -> Rows:
-    """Of each row the named fields ("theirs:ours"), with what an absent one means."""
+    """Select and rename each row's fields ("theirs:ours"), with defaults for absent ones."""
     if rows is None:
         return None
     pairs = [(name.partition(":")[0], name.partition(":")[2] or name) for name in names]

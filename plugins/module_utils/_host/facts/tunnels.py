@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the datapath's flows carry to and from each tunnel peer, and what of it came between the two samples."""
+"""Traffic to and from each tunnel peer according to the datapath's flows, and its growth between the two samples."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Growth(TypedDict):
 
 
 class Peer(TypedDict):
-    """What the flows to or from one tunnel address carry."""
+    """Flow totals to or from one tunnel address."""
 
     address: Annotated[str, "Tunnel address of the peer."]
     direction: Annotated[Literal["to", "from"], "to: sent to the peer; from: received from it."]
@@ -125,7 +125,7 @@ def _peers(first: tunnel_flows.TunnelFlows, second: Optional[tunnel_flows.Tunnel
 
 
 def _grown(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> Dict[str, Any]:
-    """What came between the samples, at least: a flow that was removed takes its packets with it."""
+    """Growth between the samples. This is a lower bound, because expired flows take their counters with them."""
     if after is None:
         # It may have carried something before it was removed.
         return {"active": None, "packets": 0, "large_packets": 0, "dropped_packets": 0}

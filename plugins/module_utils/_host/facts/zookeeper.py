@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A ZooKeeper server: its configuration, and what it says of itself."""
+"""A ZooKeeper server's configuration and status."""
 
 from __future__ import annotations
 
@@ -178,7 +178,7 @@ def _port(config: Optional[Dict[str, Any]]) -> Optional[int]:
 
 
 def _tree(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """Nodes where MidoNet may keep its own; None, and no gap, when this one server was not asked."""
+    """The nodes under which MidoNet may store its data. None, without a gap, if not collected."""
     if not _log.asked(evidence, "zookeeper.tree"):
         return None
     nodes = evidence.read_optional("zookeeper.tree", zookeeper_tree.parse)
@@ -189,7 +189,7 @@ def _tree(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
 
 
 def _again(evidence: Evidence) -> Optional[int]:
-    """The requests that waited when the server was asked a second time."""
+    """Outstanding requests in the second sample."""
     later = evidence.read_second_sample("zookeeper.srvr", zookeeper.parse_srvr, accept=(0, 1))
     return later["outstanding"] if later else None
 
@@ -218,7 +218,7 @@ def _serving(mode: Optional[str], answers: Tuple[Dict[str, Any], ...], silences:
 
 
 def _clients(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """Connections by the address that they come from, those of questions like this one left out."""
+    """Connections by client address, excluding four-letter-word queries such as ours."""
     answer = optional(evidence, "zookeeper.cons", zookeeper_cons.parse)
     if answer is None or answer["serving"] is not True:
         return None

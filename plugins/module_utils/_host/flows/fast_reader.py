@@ -1,11 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flows of mm-dpctl in full, like typed.py, several times as fast for flows that are printed as mm-dpctl prints nearly all.
+"""Flows of mm-dpctl in full, like full_reader.py, several times as fast for flows that are printed as mm-dpctl prints nearly all.
 
 One pattern reads a whole flow. What differs from flow to flow (addresses, ports of TCP and UDP, keys of tunnels, counters) has a
 group in it for each value; what comes again and again (masks, ports of the datapath, EtherTypes, actions that only output) has one
 for its text, which is looked up among the texts read before. So values are shared between flows: to be read, not to be changed. A
-flow with anything unusual in it is left to typed.py.
+flow with anything unusual in it is left to full_reader.py.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -24,7 +24,7 @@ _REMEMBERED = 4096
 _LONGEST_REMEMBERED = 100
 _LONGEST_MASK = 2000
 
-# Narrower than what typed.py accepts, so that the text is the value, or its int() is.
+# Narrower than what full_reader.py accepts, so that the text is the value, or its int() is.
 _IPV4 = v.IPV4_TEXT
 _MAC = v.MAC_TEXT
 _PORT = r"([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3})"
@@ -33,7 +33,7 @@ _NUMBER = r"([0-9]{1,18})"
 
 
 class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has none
-    """What texts mean; those that are not there are read. ValueError when one is not understood."""
+    """A cache of parsed texts that parses on a miss. Raises ValueError for an unparsable text."""
 
     def __init__(self, read, longest):
         dict.__init__(self)
@@ -106,7 +106,7 @@ _CHANGING = {
 
 
 def _key(text):
-    """KeyIPv4{src=10.0.13.69, ...}; what is usual of it is read here."""
+    """Parse the common forms of a key such as KeyIPv4{src=10.0.13.69, ...}."""
     changing = _CHANGING.get(text[: text.find("{")])
     if changing is not None:
         match, make = changing
@@ -365,12 +365,12 @@ def _actions(sent_id, near, far, flag, tos, ttl, more):
 
 
 def flows(data):
-    """The flows in these bytes, all of them taken as whole, one after the other; what typed.flows() returns."""
+    """Parse complete flows from bytes, with the same result as full_reader.flows()."""
     return itertools.chain.from_iterable(_runs(data.decode("utf-8", "replace")))
 
 
 def _runs(text):
-    """The same flows, in lists of one or of those between two usual ones."""
+    """Yield lists of flows: a single common flow, or all uncommon flows between two common ones."""
     line, read = ("\n  Flow:\n", _old) if "  Flow:\n" in text else ("\n  Flow\n", _new)
     start = 0
     usual = "\x1b" not in text and "\r" not in text

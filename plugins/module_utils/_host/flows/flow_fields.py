@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a flow in full says of who talks to whom, the same for every layout."""
+"""The endpoints of a parsed flow, independent of the dump's layout."""
 
 from __future__ import absolute_import, division, print_function
 
@@ -11,7 +11,7 @@ _PROTOCOLS_WITH_PORTS = (6, 17, 132)
 
 
 class View:
-    """The ends of a flow's packets as they arrive, without what its actions turn them into.
+    """The endpoints of a flow's packets on arrival, before its actions rewrite them.
 
     Sets of values: source, destination (inner addresses; of ARP sender and target), source_mac, destination_mac (of Ethernet),
     source_port, destination_port (TCP, UDP, SCTP), tunnel_keys (that it arrives with or is sent with), peers, outputs.

@@ -34,7 +34,7 @@ _LONGEST_REMEMBERED = 2000
 
 
 def _inside(text, name, brackets="{}"):
-    """What stands between the brackets of name{...}."""
+    """The text between the braces of name{...}."""
     start = name + brackets[0]
     if not text.startswith(start) or not text.endswith(brackets[1]):
         raise ValueError("not " + name)
@@ -169,7 +169,7 @@ def _fields(text, form):
 
 
 def _remembering(read):
-    """The function, remembering what it made of the last few thousand texts. A text's value is one object wherever it occurs."""
+    """Cache the function's results for the last few thousand texts. Equal texts share one result object."""
     known = {}
 
     def remembered(text):
@@ -267,7 +267,7 @@ def flows(text):
 
 
 def _read_usual(flow, section, line):
-    """Read a key, a mask or an action that stands where mm-dpctl puts it: most lines. False when it is anything else."""
+    """Fast path for a key, mask or action at its usual indentation. Returns False for any other line."""
     try:
         if line.startswith("      ") and not line.startswith("       "):
             if section == "actions":
@@ -303,7 +303,7 @@ def _new_flow():
 
 @_remembering
 def _label(line):
-    """The label of a line, if it has one, and what follows it."""
+    """Split a line into its label, if any, and the rest."""
     text = _ANSI.sub("", line).rstrip("\r") if "\x1b" in line or "\r" in line else line
     label = _LABEL.match(text)
     if not label:

@@ -3,7 +3,7 @@
 """Read a dump of mm-dpctl line by line, as far as a summary needs it: any layout, any order, any damage.
 
 This is what the patterns of layouts.py are a fast form of. Of a line that is understood only its class and what is summed are
-read; the full types are in typed.py.
+read; the full types are in full_reader.py.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -113,7 +113,7 @@ class Reader:
             self.sink(flow.row(), b"".join(flow.lines) if flow.length <= _LONGEST_RECORD else None)
 
     def end(self, rest, before):
-        """The dump ends; rest is what follows its last line end, before the number of flows that others read.
+        """Finish the dump. `rest` is the text after its last newline, and `before` the number of flows that other readers handled.
 
         True when it ends between flows. A flow of which the end is missing is not counted. 2014.11 leaves lines out, so
         there only the number of flows in the first line tells that the last one is whole.
@@ -140,7 +140,7 @@ def _plain(line):
 
 
 class _Flow:
-    """What the lines of one flow told so far."""
+    """The flow that is currently being read."""
 
     def __init__(self):
         self.lines = []

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which flows are asked for.
+"""Flow filters.
 
 The rarest thing that is asked for is searched as bytes; a flow that holds it is read in full, and only then it is decided. So
 the bytes may be found in a mask, in a tunnel's end or in what an action sets: that costs time, not truth.
@@ -101,7 +101,7 @@ def _as_printed(value):
 
 
 class Matching:
-    """Flows that have all that is asked for. ValueError (one line) for a value that makes no sense."""
+    """Matches flows that meet all criteria. Raises ValueError, with a one-line message, for an invalid value."""
 
     def __init__(self, **wanted):
         self.wanted = []
@@ -122,7 +122,7 @@ class Matching:
     __nonzero__ = __bool__  # Python 2
 
     def accepts(self, view):
-        """Whether the flow of this View is asked for."""
+        """Whether this View's flow meets the criteria."""
         return all(has(view, value) for _name, value, has in self.wanted)
 
     def _searched(self, layout):
@@ -136,7 +136,7 @@ class Matching:
         return self._patterns[layout]
 
     def places(self, data, line, start, end, layout):
-        """Where flows (start, end) that may be asked for stand in data, which has flows from start to end; line begins each."""
+        """The (start, end) offsets of candidate flows in data[start:end]. Each flow begins with `line`."""
         text, pattern = self._searched(layout)
         at = data.find(text, start, end)
         while at >= 0:

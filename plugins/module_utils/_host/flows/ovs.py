@@ -135,7 +135,7 @@ def _unusual_parts(text):
 
 
 class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has no annotations
-    """What the texts before were read as. It is shared between flows: to be read, not to be changed."""
+    """A cache of parsed texts. Flows share its values, so do not modify them."""
 
     def __init__(self, read):
         dict.__init__(self)
@@ -196,7 +196,7 @@ def _usual_flow(
     packets, size, used, flags, actions,
     pton=socket.inet_pton, inet=socket.AF_INET,
 ):  # fmt: skip
-    """A flow in full out of the groups of _USUAL; those that do not take part are None."""
+    """Build a flow from the groups of _USUAL; unmatched groups are None."""
     unread = []
     keys, masks = _known_rows[head] if head else ([], [])
     if tun_id is not None:
@@ -405,7 +405,7 @@ def _tci(text):
 
 
 def _action(text):
-    """One action; what MidoNet does not have keeps its text."""
+    """Parse one action. Actions that MidoNet lacks are kept as text."""
     name, bracket, inside = text.partition("(")
     if name == "set" and inside.endswith("))"):
         return {"action": "SetKey", "key": _key(inside[:-2])[0]}
@@ -417,7 +417,7 @@ def _action(text):
 
 
 def _actions(text):
-    """The actions, and the texts of those that could not be read."""
+    """Return the parsed actions and the texts that could not be parsed."""
     done, unread = [], []
     found = _SENT.match(text)
     if found is not None:
@@ -547,5 +547,5 @@ class Reader:
                 self.sink(row(one, view), line)
 
     def end(self, rest):
-        """What follows the last line end; True when it is nothing."""
+        """Handle the text after the last newline; returns True if there is none."""
         return not rest.strip()

@@ -46,7 +46,7 @@ _MOST_SHOWN = 1 << 20
 
 
 class SourceError(Exception):
-    """There is no dump; one line says why."""
+    """Raised with a one-line reason when no flow dump can be obtained."""
 
 
 def commands(tool, datapath, timeout, no_sort=False):
@@ -130,7 +130,7 @@ class Command:
         return self.code
 
     def errors(self):
-        """The last line of what the command said on its standard error."""
+        """The last line of the command's standard error."""
         self._errors.seek(0, os.SEEK_END)
         self._errors.seek(max(0, self._errors.tell() - _MOST_ERRORS))
         return last_line(self._errors.read())
@@ -142,14 +142,14 @@ def _now():
 
 
 def last_line(data):
-    """The last line that says something, without colours, "" when there is none."""
+    """The last non-blank line without ANSI codes, or ""."""
     lines = [line.strip() for line in _ANSI.sub("", data.decode("utf-8", "replace")).splitlines()]
     lines = [line for line in lines if line and not line.startswith("at ")]
     return lines[-1][:300] if lines else ""
 
 
 def show(argv, seconds):
-    """What a command says and its exit code; what it says wrong when the code is not 0. For small answers."""
+    """Run a command with short output. Returns its output, or its error message if it failed, and its exit code."""
     command = Command(argv, seconds)
     try:
         said = command.read(_MOST_SHOWN)
@@ -159,7 +159,7 @@ def show(argv, seconds):
 
 
 def number_of_flows(said):
-    """The number of flows in what `show` said, None when it is not there."""
+    """The flow count in the output of `show`, or None."""
     found = _FLOWS.search(said)
     return int(found.group(1)) if found else None
 
@@ -180,7 +180,7 @@ class File:
         self._packed = _Unpacked(self._file) if packed else None
 
     def read(self, size):
-        """At most `size` bytes; a damaged file ends early, but what was read before is there."""
+        """Read at most `size` bytes. A damaged file ends early, without losing the data before the damage."""
         if self.reason:
             return b""
         try:
@@ -195,7 +195,7 @@ class File:
 
 
 class _Unpacked:
-    """What a gzip file holds. Not gzip.open(), which of a cut file loses what it had unpacked last."""
+    """Decompresses a gzip file. gzip.open() would lose the last block of a truncated file."""
 
     def __init__(self, packed):
         self._packed = packed

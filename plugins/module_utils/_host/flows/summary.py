@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reduce the dump of a datapath's flows, which may have a million of them, to what one wants to know of it.
+"""Summarise a datapath's flow dump, which may hold a million flows.
 
 Reads mm-dpctl's dumps of all releases and those of ovs-dpctl and ovs-appctl. Memory does not grow with the number of flows.
 Runs on managed hosts, on Python 2.7 and 3.6 and newer.
@@ -49,7 +49,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
                       tables of {port | address, direction | ethertype, flows, packets, bytes}, the largest first. A flow counts once
                       for each port and peer that it goes to. EtherType is the one inside the VLAN tags. Drops are by input port.
     others            by table, the sum of the entries that are left out
-    top               the flows with most bytes, in full (see flows/typed.py)
+    top               the flows with most bytes, in full (see flows/full_reader.py)
     matched, matches  with match: how many flows it accepts, and the first of them in full; None and [] without
     unknown_lines, unknown_flows, unknown
                       lines that were not understood, flows that have such lines, and the first few of the lines;
@@ -227,7 +227,7 @@ class _Run:
         self.summed = 0
 
     def _search(self, data, start, end):
-        """Read in full only the flows of a region that hold what is looked for."""
+        """Fully parse only the flows in a chunk that contain the search text."""
         line = layouts.FLOW_LINES[self.layout]
         # What stands before the first "Flow" line belongs to what the reader of lines has before it.
         first = start if data.startswith(line[1:], start) else (data.find(line, start, end) + 1 or end)
@@ -244,7 +244,7 @@ class _Run:
             self._judge(data[begin:stop])
 
     def result(self, keep):
-        """What reduce() returns."""
+        """The result of reduce()."""
         self._remember_no_more()
         reader = self.ovs if self.layout == layouts.OVS else self.reader
         seen = self.fast + reader.flows
@@ -272,7 +272,7 @@ class _Run:
 
 
 def _completeness(announced, seen, whole, layout):
-    """Whether all flows came, and what there is to say about it."""
+    """Return whether the dump is complete, and an explanatory note."""
     if not whole and announced is not None and seen >= announced:
         return False, "something follows the last flow: %d flows, %d were announced" % (seen, announced)
     if not whole:

@@ -33,7 +33,7 @@ class Sums:
         entry[2] += size
 
     def largest(self, keep, name):
-        """The entries with most bytes as dictionaries, and the sum of those that are left out (None when none is)."""
+        """Return the entries with the most bytes as dictionaries, and the sum of the rest (None if there are no others)."""
         ranked = sorted(self.entries.items(), key=_rank)
         rest = list(self.others)
         for _key, entry in ranked[keep:]:

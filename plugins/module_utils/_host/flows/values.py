@@ -100,7 +100,7 @@ def ipv4(text):
 
 
 def quick_ipv4(text):
-    """The same, in half the time for what is one."""
+    """The same, but twice as fast for a valid address."""
     try:
         socket.inet_pton(socket.AF_INET, text)
     except (socket.error, ValueError, UnicodeError):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a tool, the shell, the kernel or a virtual machine says instead of the tool's output.
+"""Recognise error messages that a tool, the shell, the kernel or a JVM prints in place of normal output.
 
 Only asked about a text in which a parser found nothing of the tool's own.
 """
@@ -86,7 +86,7 @@ TRACEBACK = "Traceback (most recent call last):"
 
 
 def complaint(text: str, prefixes: Sequence[str] = ()) -> Optional[str]:
-    """The line that tells what went wrong, when the first line that says something is a complaint and not output; else None.
+    """The error message if the text starts with one, otherwise None.
 
     Of Python's traceback this is the last line, of Java's stack the first. At most 300 characters.
 

@@ -19,7 +19,7 @@ _LINE = re.compile(r"(/[^:\n]{1,300}):(.*)")
 
 @memoised
 def files(text: str) -> Dict[str, str]:
-    """Path → its lines. What follows the last line end may be cut, and is left out."""
+    """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
     found: Dict[str, List[str]] = {}
     for line in without_codes(text).split("\n")[:-1]:
         match = _LINE.match(line)

@@ -55,7 +55,7 @@ class Member(NamedTuple):
 
 
 class Part(NamedTuple):
-    """A list or object as far as it was read. A member that is a Part itself was open at the cut, or has in it what makes no sense."""
+    """An incomplete list or object. A member that is itself a Part was truncated or malformed."""
 
     is_list: bool
     members: List[Member]
@@ -77,7 +77,7 @@ class Document(NamedTuple):
 
 
 class Text(NamedTuple):
-    """A text without colours, its documents in order, and the places of what belongs to none: the cut, warnings, garbage."""
+    """A text without ANSI codes, its JSON documents, and the positions of everything else: truncation, warnings, garbage."""
 
     text: str
     documents: List[Document]
@@ -85,7 +85,7 @@ class Text(NamedTuple):
 
     @property
     def whole(self) -> bool:
-        """Whether nothing is missing of what was begun."""
+        """Whether everything that was opened was also closed."""
         return all(document.whole for document in self.documents)
 
 
@@ -97,7 +97,7 @@ class _Repeated(dict):  # type: ignore[type-arg]
 
 
 def _integer(digits: str) -> Optional[int]:
-    """Python takes quadratic time for the digits of a number: nobody counts that far."""
+    """Parse an integer of limited length, because Python needs quadratic time for long ones."""
     return int(digits) if len(digits) <= _LONGEST_NUMBER else None
 
 
@@ -156,7 +156,7 @@ def read(text: str) -> Text:
 
 
 def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
-    """Every complete object of the lists in a text, in order, and the places of what could not be read.
+    """Return every complete object in the text's lists, in order, and the positions that could not be parsed.
 
     iproute2 prints an empty object for what its filters left out; those are dropped.
     """
@@ -183,7 +183,7 @@ def cut_records(found: Text) -> List[Part]:
 
 
 def items(value: Any) -> Iterator[Tuple[str, Any]]:
-    """The members of an object, complete or not, in order; also those whose name comes again. Nothing for anything else."""
+    """The members of a complete or partial object, in order and including duplicate names. Empty for other values."""
     if isinstance(value, _Repeated):
         return iter(value.pairs)
     if isinstance(value, dict):
@@ -213,13 +213,13 @@ def get(value: Any, name: str) -> Any:
 
 
 class Places:
-    """Line and column of places that are asked for in the order of the text: each line is counted once."""
+    """Converts ascending offsets to lines and columns in a single pass."""
 
     def __init__(self, text: str) -> None:
         self._text, self._line, self._start, self._seen = text, 1, 0, 0
 
     def at(self, place: int) -> Unread:
-        """A place in the text, which may be its end."""
+        """The position of an offset, which may be the end of the text."""
         place = max(min(place, len(self._text) - 1), 0)
         self._line += self._text.count("\n", self._seen, place)
         self._start = max(self._start, self._text.rfind("\n", self._seen, place) + 1)
@@ -228,7 +228,7 @@ class Places:
 
 
 def place(text: str, at: int) -> Unread:
-    """One place in a text, which may be its end."""
+    """The position of an offset, which may be the end of the text."""
     return Places(text).at(at)
 
 
@@ -294,7 +294,7 @@ def _resume(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int, int]
 
 
 def _by_brackets(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int, int]]:
-    """The next member of an open object or object of an open list, told by the brackets; None when a bracket or quote is at fault."""
+    """Find the next member or list entry by counting brackets; None if brackets or quotes are unbalanced."""
     level = lowest = len(holders) - 1
     at = _blank(text, at, _NAMED)
     if text[at : at + 1] in '[]{}":':
@@ -346,8 +346,9 @@ def _start(text: str, holder: Part) -> Optional[str]:
 
 
 def _fill(text: str, at: int, holder: Part) -> Tuple[int, Optional[str]]:
-    """Take the complete members that stand there. Minus the place after the closing bracket; or the place from which no member could
-    be read, and the name that was before it."""
+    """Read complete members. Returns the negated offset after the closing bracket, or the offset where reading failed and the preceding
+    name.
+    """
     closer = "]" if holder.is_list else "}"
     while True:
         at = _blank(text, at, _BETWEEN if holder.members else _BLANK)
@@ -382,7 +383,7 @@ def _value(text: str, at: int) -> Optional[Tuple[Any, int]]:
 
 
 def _prune(value: Union[Dict[str, Any], List[Any]]) -> None:
-    """Empty what nests deeper than anything that is meant: those who walk through it have a stack."""
+    """Empty values that are nested too deeply, so that recursive callers don't overflow the stack."""
     level: List[Any] = [value]
     for _depth in range(_DEEPEST):
         level = [one for outer in level for one in (outer.values() if isinstance(outer, dict) else outer) if isinstance(one, (dict, list))]

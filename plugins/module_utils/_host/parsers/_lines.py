@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines of a tool's text, cleaned of what terminals add."""
+"""Split a tool's output into lines, without terminal control codes."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def unread(line: Line, column: Optional[int] = None) -> Unread:
 
 
 def outcome(text: str, data: T, anything: bool, not_read: List[Unread], error: Optional[str] = None, cut: bool = False) -> Parsed[T]:
-    """The state of a text from what was found in it.
+    """Build a parser's result and determine its state.
 
     anything  something was understood besides errors
     error     the tool's own message; looked for in a text of which nothing was understood, whose lines are then not unread

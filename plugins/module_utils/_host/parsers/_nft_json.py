@@ -16,7 +16,7 @@ _ONE_FIELD = ("payload", "meta", "ct", "fib", "rt", "socket")
 
 
 def as_text(text: str) -> Tuple[str, List[Unread]]:
-    """The rule set as text, and what could not be read."""
+    """Return the rule set in nft's text form, and the parts that could not be parsed."""
     found = _json.read(text)
     listed = [_json.get(document.part, "nftables") for document in found.documents]
     records = [record for rules in listed for record in _json.elements(rules) if isinstance(record, dict)]

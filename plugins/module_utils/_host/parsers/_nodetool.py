@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What nodetool prints around its answers, whatever it was asked."""
+"""Warnings and errors that any nodetool command may print."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What all answers of MidoNet's REST API have in common.
+"""Shared code for parsing responses of MidoNet's REST API.
 
 A body is one object or a list of objects in JSON; an error is an object too: {"code": 404, "message": "…", "violations": []}.
 Both generations name fields alike; what only one of them has is None in the other. Media types tell which version of a type
@@ -21,7 +21,7 @@ Record = Dict[str, Any]
 
 
 def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:
-    """Every object of a body that `convert` understands (it gives None for another one), in order; of a cut list, those before the cut."""
+    """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
     records, not_read = _records(text)
     said = _error(records)
     if said is not None:
@@ -49,7 +49,7 @@ def read_one(text: str, convert: Callable[[Record], Optional[T]], nothing: T) ->
 
 
 def _records(text: str) -> Tuple[List[Tuple[Any, Unread]], List[Unread]]:
-    """What the body holds, with places; and what could not be read."""
+    """Return the body's objects with their positions, and the parts that could not be parsed."""
     found = _json.read(text)
     records: List[Tuple[Any, Unread]] = []
     places = _json.Places(found.text)
@@ -63,7 +63,7 @@ def _records(text: str) -> Tuple[List[Tuple[Any, Unread]], List[Unread]]:
 
 
 def _error(records: List[Tuple[Record, Unread]]) -> Optional[str]:
-    """What the API says instead of an answer."""
+    """The API's error message."""
     if len(records) != 1 or not isinstance(records[0][0], dict):
         return None
     record = records[0][0]
@@ -74,13 +74,13 @@ def _error(records: List[Tuple[Record, Unread]]) -> Optional[str]:
 
 
 def positive(record: Record, name: str) -> Optional[int]:
-    """A number of a record; None for the 0 and -1 by which the API says that there is none."""
+    """A numeric field; None for 0 and -1, which the API uses for "not set"."""
     value = number(record, name)
     return None if value is None or value < 1 else value
 
 
 def addresses(record: Record, name: str) -> List[str]:
-    """The addresses of a list; up to 2015.06 those of hosts have a slash before them."""
+    """A list of addresses. Up to 2015.06, host addresses have a leading slash."""
     return [address.lstrip("/") for address in ids(record, name) or []]
 
 
@@ -97,6 +97,6 @@ def ids(record: Record, name: str) -> Optional[List[str]]:
 
 
 def prefix(record: Record, address: str, length: str) -> Optional[str]:
-    """A network from its address and the length of its prefix, which stand apart."""
+    """Combine separate address and prefix length fields into a network."""
     network, bits = word(record, address), number(record, length)
     return None if network is None or bits is None else f"{network}/{bits}"

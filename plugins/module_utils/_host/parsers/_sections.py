@@ -51,7 +51,7 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
 
 
 def without_codes(text: str) -> str:
-    """A text without colours and carriage returns, for those that do not read it by lines."""
+    """Strip ANSI codes and carriage returns."""
     return "\n".join(line.text for line in lines(text)) + ("\n" if text.endswith("\n") else "") if "\x1b" in text else text
 
 

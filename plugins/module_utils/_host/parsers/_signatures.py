@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Known messages of logs, as data: what each program says when something is wrong."""
+"""Known error messages in each program's logs."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import NamedTuple, Optional, Tuple
 
 
 class Signature(NamedTuple):
-    """A known message: its id, and the words that all stand in it."""
+    """A known message: its ID and the words it must contain."""
 
     id: str
     words: Tuple[str, ...]
@@ -148,7 +148,7 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
 
 
 def find(message: str, table: Tuple[Signature, ...]) -> Optional[str]:
-    """The id of the first signature whose words all stand in the message."""
+    """The ID of the first signature whose words all occur in the message."""
     for known in table:
         if known.words[0] in message and all(words in message for words in known.words):
             return known.id

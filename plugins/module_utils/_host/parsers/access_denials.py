@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What SELinux and AppArmor refused, from audit.log, the kernel's log or ausearch.
+"""SELinux and AppArmor denials from audit.log, the kernel log or ausearch.
 
 type=AVC msg=audit(1437613933.123:456): avc:  denied  { read } for  pid=1440 comm="java" name="x" scontext=… tclass=file permissive=0
 audit: type=1400 audit(1437613933.123:456): apparmor="DENIED" operation="open" profile="libvirt-…" name="/x" pid=9 comm="qemu"
@@ -17,7 +17,7 @@ from ._parsed import Parsed
 
 
 class Denial(TypedDict):
-    """One event. None is what the line did not tell."""
+    """One event. Missing fields are None."""
 
     system: str  # selinux or apparmor
     enforced: Optional[bool]  # False: only noted, because permissive or in complain mode; None: an old kernel does not tell

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`aa-status --json`, `aa-status`, and /sys/kernel/security/apparmor/profiles: the profiles and what they do.
+"""AppArmor profiles and their modes, from `aa-status --json`, `aa-status` or /sys/kernel/security/apparmor/profiles.
 
 /usr/sbin/ntpd (enforce)
 """
@@ -32,7 +32,7 @@ class Confined(TypedDict):
 
 
 class Status(TypedDict):
-    """enabled is None when nothing told."""
+    """`enabled` is None if unknown."""
 
     enabled: Optional[bool]
     profiles: List[Profile]

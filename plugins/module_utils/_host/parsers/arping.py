@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`arping -c N -I IF ADDRESS`: who answers for an address, and with -D whether somebody else has it. Of iputils and busybox; Habets' too.
+"""`arping -c N -I IF ADDRESS`, also with -D for duplicate detection. Supports the iputils, busybox and Habets versions.
 
 ARPING 10.20.0.12 from 10.20.0.17 eth1
 Unicast reply from 10.20.0.12 [02:21:00:00:00:0D]  0.620ms
@@ -27,7 +27,7 @@ class Reply(TypedDict):
 
 
 class Probe(TypedDict):
-    """What one run of arping saw. A second MAC among the replies means that two hosts have the address."""
+    """One run of arping. Replies from two MAC addresses mean that two hosts have the address."""
 
     address: Optional[str]
     source: Optional[str]  # 0.0.0.0: it asked whether the address is free (-D)

@@ -23,7 +23,7 @@ from ._parsed import Parsed, blank
 
 
 class Member(TypedDict):
-    """One interface of a bond. None is what was not printed."""
+    """One interface of a bond. Missing fields are None."""
 
     name: Annotated[str, "The interface."]
     up: Annotated[Optional[bool], "Link monitoring reports it as up."]
@@ -58,7 +58,7 @@ _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
 
 
 def parse(text: str) -> Parsed[List[Bond]]:
-    """The bonds in the order of the text; the files do not tell their names."""
+    """The bonds in order. Their names are not in the files."""
     bonds: List[Bond] = []
     not_read = []
     part = ""

@@ -30,7 +30,7 @@ _BRIDGE = re.compile(r"(\S{1,64})\s+[0-9a-f]{4}\.[0-9a-f]{12}\s+(yes|no)(?:\s+(\
 
 
 def parse(text: str) -> Parsed[List[Bridge]]:
-    """The bridges in the tool's order. Of a last line without its end nothing is believed."""
+    """The bridges in order. An unterminated last line is rejected."""
     found: List[Bridge] = []
     not_read = []
     heading = False

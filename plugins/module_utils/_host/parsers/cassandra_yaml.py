@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read what is needed of cassandra.yaml.
+"""Read the relevant settings from cassandra.yaml.
 
 A managed host has no YAML library, and nothing here needs one: all settings but the seeds are ``name: value`` at the start of
 a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.0.0.2"``.
@@ -40,7 +40,7 @@ _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False,
 
 def parse_config(text: str) -> Parsed[Config]:
     """Data: cluster_name, seeds (without ports), listen_address, listen_interface, broadcast_address, rpc_address, rpc_interface,
-    broadcast_rpc_address, native_transport_port, start_native_transport, endpoint_snitch. What the file does not say is None:
+    broadcast_rpc_address, native_transport_port, start_native_transport, endpoint_snitch. Absent settings are None:
     the defaults differ between versions.
     """
     settings: Dict[str, str] = {}

@@ -19,7 +19,7 @@ from ._parsed import Parsed
 
 
 class Tracking(TypedDict):
-    """What chronyd follows. None is what was not printed."""
+    """chronyd's current source and offset. Missing fields are None."""
 
     reference_id: Optional[str]  # eight hexadecimal digits
     source: Optional[str]  # address or name of the selected source

@@ -18,7 +18,7 @@ from ._parsed import Parsed
 
 
 class Source(TypedDict):
-    """One source. None is what was not printed."""
+    """One source. Missing fields are None."""
 
     kind: str  # server, peer, refclock
     state: str  # selected, combined, not_combined, falseticker, variable, unreachable

@@ -20,7 +20,7 @@ from ._parsed import Parsed, blank
 
 
 class Table(TypedDict):
-    """None is what was not printed. The last four are counters since the host was started, over all processors."""
+    """Missing fields are None. The last four are counters since the host was started, over all processors."""
 
     count: Optional[int]
     limit: Optional[int]

@@ -75,7 +75,7 @@ def _by_name(said: str) -> Optional[Clock]:
 
 
 def _moment(said: str, form: str, zone: str) -> Optional[Clock]:
-    """What the words of a date mean; which moment it is only where the zone is a number, or surely UTC."""
+    """Interpret a date's fields. The epoch time is only known if the zone is numeric or clearly UTC."""
     try:
         moment = datetime.strptime(f"{said} +0000", f"{form} %z")
     except ValueError:

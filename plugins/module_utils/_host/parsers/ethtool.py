@@ -34,7 +34,7 @@ class Feature(TypedDict):
 
 
 class Device(TypedDict):
-    """One interface. None is what was not printed, or what the tool calls unknown."""
+    """One interface. Missing and unknown values are None."""
 
     name: Optional[str]  # None: only -i or -S were asked, which do not tell
     speed_mbps: Optional[int]  # megabits per second; a constant of the driver on virtual interfaces

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``firewall-cmd --list-all`` and ``--list-all-zones``: what firewalld was told.
+"""Read firewalld's configuration from ``firewall-cmd --list-all`` and ``--list-all-zones``.
 
 public (active)
   target: default
@@ -26,7 +26,7 @@ from ._parsed import Parsed
 
 
 class Zone(TypedDict):
-    """One zone; interfaces and sources say what comes into it."""
+    """One zone. Its interfaces and sources select the traffic it applies to."""
 
     name: Annotated[str, "Name."]
     active: Annotated[bool, "It is the best path."]
@@ -40,7 +40,7 @@ class Zone(TypedDict):
 
 
 class Firewalld(TypedDict):
-    """running is None when nothing told."""
+    """`running` is None if unknown."""
 
     running: Annotated[Optional[bool], "The daemon is running."]
     zones: Annotated[List[Zone], "Active zones."]
@@ -58,7 +58,7 @@ _RULE = re.compile(r"\s+((?:rule |port=)\S.*)")
 
 
 def parse(text: str) -> Parsed[Firewalld]:
-    """The zones in the tool's order. Of a last line without its end nothing is believed, but for the state alone."""
+    """The zones in order. An unterminated last line is rejected unless it is the state."""
     data = Firewalld(running=None, zones=[])
     not_read = []
     field = ""

@@ -18,7 +18,7 @@ _UUID = re.compile(r"host_uuid\s*[=:]\s*([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0
 
 
 def parse(text: str) -> Parsed[Optional[str]]:
-    """The UUID in small letters; the last one counts, as in any properties file."""
+    """The UUID in lower case; the last one counts, as in any properties file."""
     found: Optional[str] = None
     not_read = []
     for line in lines(text):

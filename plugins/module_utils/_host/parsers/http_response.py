@@ -70,7 +70,7 @@ def split(text: str) -> Tuple[Optional[int], str, int]:
 
 
 def _body(rest: List[Line], headers: Dict[str, str]) -> Tuple[str, Optional[_json.Text]]:
-    """What the body is; and when it is JSON, what could be read of it."""
+    """Return the body's type and, for JSON, as much of it as could be parsed."""
     if headers.get("transfer-encoding", "").lower() == "chunked" and rest and _CHUNK.fullmatch(rest[0].text.strip()):
         rest = rest[1:]
     text = "\n".join(line.text for line in rest).strip()

@@ -27,7 +27,7 @@ from ._parsed import Parsed, blank
 
 
 class Link(TypedDict):
-    """One interface. None is what the tool did not tell."""
+    """One interface. Missing fields are None."""
 
     name: Annotated[str, "The interface's name."]
     index: Annotated[Optional[int], "The interface index."]
@@ -249,7 +249,7 @@ def _detail(link: Link, line: str) -> bool:
 
 
 def is_detail(line: str) -> bool:
-    """Whether a line is one of those that `ip link` prints about an interface (`ip -d addr` prints them too)."""
+    """Whether this is an interface detail line from `ip link` or `ip -d addr`."""
     return bool(line.split()) and _detail(_link("", None, []), line)
 
 

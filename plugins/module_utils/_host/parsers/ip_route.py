@@ -105,7 +105,7 @@ def _destination(word: str) -> Optional[str]:
 
 
 def _words(route: Route, words: List[str]) -> Tuple[Optional[Route], Optional[str]]:
-    """What "via 10.0.0.1 dev eth0 metric 100" says, filled in; None when it does not read like a route. And the first unknown word."""
+    """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100". Returns it, or None if invalid, and the first unknown word."""
     values: Dict[str, str] = {}
     strange: Optional[str] = None
     at = 0

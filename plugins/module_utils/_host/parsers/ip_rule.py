@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip rule show`: which routing table is asked, in order of preference; also with -j.
+"""Policy routing rules from `ip rule show`, with or without -j.
 
 0:      from all lookup local
 1000:   from 10.20.0.15 fwmark 0x10/0xff iif eth1 lookup 100
@@ -112,7 +112,7 @@ def _from_json(record: Dict[str, Any]) -> Rule:
 
 
 def _others(record: Dict[str, Any]) -> List[str]:
-    """What has no field of its own, in the words of the plain text."""
+    """The remaining attributes, worded as in the plain output."""
     found = [f"{name} {value}" for name, value in record.items() if name not in _KNOWN and value is not None]
     for name, first, last in (
         ("uidrange", "uid_start", "uid_end"),

@@ -22,7 +22,7 @@ from ._parsed import Parsed
 
 
 class PacketFilter(TypedDict):
-    """loaded is False when the host said that the table is not there; hidden quotes the tool when there are rules that it cannot show."""
+    """`loaded` is False if the table is not loaded. `hidden` quotes the tool's warning about rules that it cannot show."""
 
     loaded: bool
     hidden: Optional[str]
@@ -147,7 +147,7 @@ def named(table: str, name: str) -> str:
 
 
 def _counters(words: List[str]) -> Tuple[Optional[int], Optional[int], List[str]]:
-    """The counters that may stand before a rule ("[8:576]", iptables-save -c) or in it ("-c 8 576", iptables -vS), and the other words."""
+    """Split a rule into its counters ("[8:576]" from iptables-save -c, "-c 8 576" from iptables -vS) and the other words."""
     found = _COUNTERS.fullmatch(words[0]) if words else None
     if found is not None:
         return maybe_integer(found.group(1)), maybe_integer(found.group(2)), words[1:]

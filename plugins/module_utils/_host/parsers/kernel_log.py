@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kernel's log: `dmesg`, with -T, -x or -r, `journalctl -k`, or kern.log; the host's clock and uptime may stand before it.
+"""The kernel log from `dmesg` (also -T, -x, -r), `journalctl -k` or kern.log, optionally preceded by the host's clock and uptime.
 
 1795353042 2026-11-22 22:10:42 +0900
 350735.47 234388.90
@@ -33,7 +33,7 @@ class Event(TypedDict):
 
 
 class Log(TypedDict):
-    """What was read. now_s is the host's clock, None when it was not printed."""
+    """The parsed log. `now_s` is the host's clock, if it was printed."""
 
     now_s: Optional[float]
     lines: int  # messages in the text, of whatever meaning
@@ -105,7 +105,7 @@ _MOST_EVENTS = 2000
 
 
 class _Clock(NamedTuple):
-    """What the host's clock and its uptime were when the log was read."""
+    """The host's clock and uptime when the log was read."""
 
     now: Optional[_logtime.Now]
     uptime_s: Optional[float]
@@ -203,7 +203,7 @@ def _classify(data: Log, message: str, uptime_s: Optional[float], epoch_s: Optio
 
 @memoised
 def _signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
-    """What a message means, and its subject."""
+    """Return a message's signature and subject."""
     for name, pattern in _SIGNATURES:
         match = pattern.search(message)
         if match:

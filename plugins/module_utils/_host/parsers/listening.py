@@ -25,7 +25,7 @@ class Owner(TypedDict):
 
 
 class Socket(TypedDict):
-    """One socket. Owners are empty for a socket of the kernel (VXLAN), and when the tool did not tell: it tells root only."""
+    """One socket. `owners` is empty for kernel sockets (VXLAN), and when the tool was not run as root."""
 
     protocol: Annotated[str, "tcp or udp."]
     family: Annotated[Optional[str], "inet or inet6; null for both."]

@@ -34,7 +34,7 @@ _DEPTH = 200
 
 
 def parse(text: str) -> Parsed[Logback]:
-    """Everything but what is commented out. The file is cut when </configuration> is not there."""
+    """Parse the file, skipping comments. It counts as truncated without </configuration>."""
     data = Logback(root_level=None, loggers={}, files=[])
     anything = complete = False
     inside: List[str] = []

@@ -40,7 +40,7 @@ class Record(TypedDict):
 
 
 class Log(TypedDict):
-    """now_s: the host's clock when the log was read; files: those that were named before their lines.
+    """`now_s` is the host's clock when the log was read, and `files` lists the file headers.
 
     since_s: of files that were not read from their beginning, since when the records are complete (None: not told).
     """
@@ -221,7 +221,7 @@ def _belongs(record: Record, line: str) -> None:
 
 
 def _classify(record: Record) -> None:
-    """What the message means, or else the first lines of its stack: a full disk is often named only there."""
+    """Classify a record by its message, or else by the top of its stack trace, which is often the only mention of a full disk."""
     name = (record["file"] or "").lower()
     table, benign = next((table, benign) for word, table, benign in _TABLES if word in name)
     said = "\n".join([record["message"], *record["stack"]])

@@ -16,7 +16,7 @@ from ._parsed import Parsed, blank
 
 
 class Memory(TypedDict):
-    """Bytes. None is what the kernel does not print (MemAvailable came with Linux 3.14)."""
+    """Sizes in bytes. Missing fields are None (MemAvailable was added in Linux 3.14)."""
 
     total_bytes: Optional[int]
     free_bytes: Optional[int]

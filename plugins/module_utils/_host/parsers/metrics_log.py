@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""midolman.metrics.log (5.x): what the agent measured, as the library Metrics writes it into a log; after the host's clock.
+"""The agent's midolman.metrics.log (5.x), as the Metrics library writes it, preceded by the host's clock.
 
     1795353042 2026-11-22 22:10:42 +0900
     2026.11.22 22:10:00.123 compute1 - type=COUNTER, name=org.midonet.…PacketPipelineCounter.worker-0.packetsOnHold, count=0

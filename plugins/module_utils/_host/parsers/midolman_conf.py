@@ -29,7 +29,7 @@ _DEEPEST = 32
 
 
 def parse(text: str) -> Parsed[Dict[str, str]]:
-    """Values by dotted name ("zookeeper.root_key"); the last one counts. A last line without its end is a whole line of a file."""
+    """Values by dotted name ("zookeeper.root_key"); the last one wins. The last line does not need a newline."""
     values: Dict[str, str] = {}
     not_read = []
     section = ""

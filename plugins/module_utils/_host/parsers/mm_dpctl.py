@@ -1,7 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read mm-dpctl: one datapath with its ports. Dumps of flows: see flows/. It reads the layouts of 2014.11, 2015.01 to 2015.06 and 5.x, and
-mixtures of them as the printed guide shows, without being told which it is::
+"""Read one datapath and its ports from mm-dpctl; flows/ reads flow dumps. Detects the layouts of 2014.11, 2015.01 to 2015.06 and 5.x,
+and the mixed ones in the printed guide::
 
     Datapath name   : midonet                     Name: midonet
     Datapath index : 5                            Index: 5

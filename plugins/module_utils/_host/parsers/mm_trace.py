@@ -19,7 +19,7 @@ from ._parsed import Parsed, Unread
 
 
 class Tracer(TypedDict):
-    """What is not matched on is None; numbers that Java prints signed are unsigned."""
+    """Unset criteria are None. Numbers that Java prints signed are converted to unsigned."""
 
     level: Annotated[str, "debug or trace."]
     limit: Annotated[Optional[int], "Maximum packets to trace (count)."]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read what mn-conf prints (2015.03 and newer): HOCON as it renders it.
+"""Read the HOCON output of mn-conf (2015.03 and newer).
 
     agent {                                        agent.loggers.root = "INFO"
         loggers {
@@ -52,7 +52,9 @@ class _Broken(ValueError):
 
 
 def parse(text: str) -> Parsed[Dict[str, Any]]:
-    """Values by dotted name ("agent.loggers.root"); a list stays one, an empty object is {}. Of a cut text, what stands before the cut."""
+    """Values by dotted name ("agent.loggers.root"). Lists stay lists, an empty object is {}, and truncated input gives its complete
+    values.
+    """
     text = plain(text)
     error = complaint(text, ("[mn-conf]",))
     if error:
@@ -77,7 +79,7 @@ class _Reader:
         self.empty = self.closed = False
 
     def next(self) -> Token:
-        """(kind, text, place) of the next token that says something; kind "end" at the end."""
+        """The next significant token as (kind, text, offset). The last one has the kind "end"."""
         while self.at < len(self.text):
             match = _TOKEN.match(self.text, self.at)
             if match is None:
@@ -124,7 +126,7 @@ class _Reader:
             self.closed = False
 
     def _names(self, kind: str, said: str) -> List[str]:
-        """The parts of a name: "a"."b" is rendered for those with dots in them."""
+        """Split a name into its parts, which are quoted if they contain dots."""
         names: List[str] = []
         while kind in ("plain", "string"):
             names += [_unquoted(said)] if kind == "string" else [part for part in said.split(".") if part]
@@ -134,7 +136,7 @@ class _Reader:
         return names
 
     def _opens_object(self) -> bool:
-        """Whether what stands after a name opens an object; else it is an assignment, and its sign has been read."""
+        """Whether an object follows the name. If not, consumes the assignment sign."""
         _kind, sign, start = self.next()
         if sign in ("=", ":"):
             return self._peek_object()

@@ -19,7 +19,7 @@ from ._parsed import Parsed
 
 
 class ModuleFile(TypedDict):
-    """What is known of a module's file; None for what was not printed."""
+    """A kernel module's file. Missing fields are None."""
 
     filename: Optional[str]
     built_in: Optional[bool]  # the kernel has it without a file
@@ -34,7 +34,7 @@ _FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
 
 
 def parse(text: str) -> Parsed[ModuleFile]:
-    """The first value of each field; "parm" and signatures are passed over."""
+    """The first value of each field; "parm" and signatures are skipped."""
     fields: Dict[str, str] = {}
     not_read = []
     for line, _stripped in nonblank(text):

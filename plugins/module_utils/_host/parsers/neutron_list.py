@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron's clients list with `-f json`: networks, routers, ports, security groups, agents.
+"""Neutron client listings with `-f json`: networks, routers, ports, security groups and agents.
 
 openstack port list -f json
 [{"ID": "67318462-…", "Name": "", "MAC Address": "fa:16:3e:00:00:01", "Fixed IP Addresses": [{"subnet_id": "…", "ip_address": "10.0.0.3"}],
@@ -32,7 +32,7 @@ from ._parsed import Parsed
 
 
 class Entry(TypedDict):
-    """One thing of Neutron's; None is what the list does not tell of its kind."""
+    """One Neutron object. Fields that its listing lacks are None."""
 
     id: str
     name: Optional[str]
@@ -49,7 +49,7 @@ class Entry(TypedDict):
 
 
 class Rule(TypedDict):
-    """One rule of a security group. None of protocol, ports and remote: any; of direction: this release of the client does not tell."""
+    """One security group rule. None means "any" for protocol, ports and remote, and "not shown by this client" for direction."""
 
     id: Annotated[str, "UUID."]
     group: Annotated[Optional[str], "UUID of its group, or the name if the client prints names."]
@@ -62,7 +62,7 @@ class Rule(TypedDict):
 
 
 class FloatingAddress(TypedDict):
-    """An address of the outside, and to what it leads; None: to nothing."""
+    """A floating address and its target, which is None if it is unassigned."""
 
     id: Annotated[str, "UUID."]
     address: Annotated[Optional[str], "The external address."]
@@ -113,7 +113,7 @@ def _listed(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]) ->
 
 
 def _complaint(text: str) -> Optional[str]:
-    """What the client says instead of a list."""
+    """The client's error message."""
     said = next((line for line in text.split("\n") if line.strip()), "").strip()
     return said[:300] if _ERROR.fullmatch(said) else None
 

@@ -48,7 +48,7 @@ _ELEMENTS = re.compile(r'elements = \{((?:"[^"]*"|[^}"])*)\}')
 _TOKEN = re.compile(r'"[^"]*"|[{},:()|&]|[^\s{},":()|&]+(?::[^\s{},":()|&]+)*')
 _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
-# How nft prints what iptables made and it does not know: a match in small letters, a target in capitals.
+# How nft prints what iptables made and it does not know: a match in lower case, a target in capitals.
 _UNKNOWN_TO_NFT = re.compile(r"# xt_(\w+)")
 
 # What is compared, in the terms of _packet_filter; what is not here leaves a rule open.
@@ -237,7 +237,7 @@ class _Reader:
         return token
 
     def rules(self) -> Iterator[Rule]:
-        """The rule; before it what it changes in the packet, and one rule for each entry of a verdict map."""
+        """The rule, preceded by its packet rewrites, with one rule for each entry of a verdict map."""
         changed = False
         while self._at < len(self._tokens):
             token = self._next()
@@ -275,7 +275,7 @@ class _Reader:
             yield self._rule(None)
 
     def _extension(self) -> str:
-        """What nft does not know of iptables' rules: a target, or a match, which may hold or not."""
+        """An iptables target or match that nft cannot translate. Such a match is undecidable."""
         name = self._next()
         name = (self._next() if name in ("match", "target") else name).strip('"')
         if not name.isupper() and name != "comment":
@@ -283,7 +283,7 @@ class _Reader:
         return name
 
     def _pass_over(self, token: str) -> None:
-        """A statement that neither compares nor decides, or that compares with what is not in the rules."""
+        """Skip a statement that is neither a match nor a verdict, or that matches on state outside the rules."""
         if token == "counter":
             self._count()
             return
@@ -312,7 +312,7 @@ class _Reader:
             self._at += 2
 
     def _skip(self) -> None:
-        """Go on to the next word that decides or counts, past what stands in braces."""
+        """Skip to the next verdict or counter, ignoring anything in braces."""
         depth = 0
         while self._at < len(self._tokens):
             token = self._peek()
@@ -322,7 +322,7 @@ class _Reader:
             self._at += 1
 
     def _key(self) -> Optional[str]:
-        """What is compared: one field, or several with dots between them; None when it is not known."""
+        """The field to match, or several joined by dots; None if unknown."""
         fields = [self._field()]
         while self._peek() == ".":
             self._at += 1
@@ -353,7 +353,7 @@ class _Reader:
         return _FIELDS.get(f"{word} {second}")
 
     def _compare(self, key: Optional[str]) -> None:
-        """What follows a field: an operator and values."""
+        """Parse the operator and values after a field."""
         mask = ""
         if self._peek() in ("&", "and"):
             self._at += 1

@@ -51,7 +51,7 @@ _LABELS = re.compile(
 
 
 def parse(text: str) -> Parsed[Compactions]:
-    """What waits, and what is under way."""
+    """Pending and active compactions."""
     data = Compactions(pending=None, running=[])
     not_read: List[Unread] = []
     error: Optional[str] = None

@@ -26,7 +26,7 @@ from ._parsed import Parsed, Unread
 
 
 class SchemaVersion(TypedDict):
-    """The nodes that have one version of the schema; version None: those that did not tell."""
+    """The nodes that share a schema version. The version is None for unreachable nodes."""
 
     version: Annotated[Optional[str], "Its UUID; null for nodes that did not answer."]
     nodes: Annotated[List[str], "Addresses of the nodes that have it."]

@@ -22,7 +22,7 @@ from ._parsed import Parsed, Unread
 
 
 class Info(TypedDict):
-    """What a version does not print is None."""
+    """Fields that this version does not print are None."""
 
     id: Optional[str]
     gossip: Optional[bool]
@@ -43,7 +43,7 @@ _MEGABYTE = 1024**2
 
 
 def parse(text: str) -> Parsed[Info]:
-    """A last line without its end may be half of itself, and is left out."""
+    """An unterminated last line may be truncated, so it is dropped."""
     said: Dict[str, str] = {}
     not_read: List[Unread] = []
     error: Optional[str] = None

@@ -66,7 +66,7 @@ _OTHER = re.compile(
 
 
 def parse(text: str) -> Parsed[List[Datapath]]:
-    """The datapaths in their order. A last line without its end is not believed."""
+    """The datapaths in order. An unterminated last line is dropped."""
     found: List[Datapath] = []
     not_read = []
     cut = False

@@ -71,7 +71,7 @@ _LEVELS = {"Manager": 4, "Bridge": 4, "Controller": 8, "Port": 8, "Interface": 1
 
 
 def parse(text: str) -> Parsed[Show]:
-    """A text that ends inside a bridge is partial: of a last line without its end nothing is believed."""
+    """The result is partial if the text ends inside a bridge. An unterminated last line is dropped."""
     reader = _Reader()
     cut = False
     for line, _stripped in nonblank(text):
@@ -83,7 +83,7 @@ def parse(text: str) -> Parsed[Show]:
 
 
 class _Reader:
-    """What was read so far, and to what the next line belongs."""
+    """Parser state: the data so far and the current parent object."""
 
     def __init__(self) -> None:
         self.data = Show(version=None, managers=[], bridges=[])
@@ -92,7 +92,7 @@ class _Reader:
         self._inside: Dict[int, Any] = {}  # by the indentation of its heading: what the lines below it belong to
 
     def is_last(self, text: str) -> bool:
-        """The version stands at the end, and a version that lost its end lost its quote."""
+        """Whether this is the final version line, complete with its closing quote."""
         return text.startswith("    ovs_version: ") and text.endswith('"')
 
     def take(self, line: Line) -> bool:

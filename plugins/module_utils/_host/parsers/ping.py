@@ -22,7 +22,7 @@ from ._sections import placed, sections
 
 
 class Ping(TypedDict):
-    """One run of ping. None is what it did not tell."""
+    """One run of ping. Missing fields are None."""
 
     peer: Optional[str]
     payload_bytes: Optional[int]  # of the ICMP message, without its and IP's header
@@ -74,7 +74,7 @@ _USUAL = re.compile(
 def parse(text: str) -> Parsed[List[Ping]]:
     """Every section of an item's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
 
-    A section whose name has a second word is what another program said of that peer, and is passed over.
+    A section whose name has a second word is what another program said of that peer, and is skipped.
     """
     found: List[Ping] = []
     not_read: List[Unread] = []
@@ -101,7 +101,7 @@ def parse(text: str) -> Parsed[List[Ping]]:
 
 
 def parse_one(text: str) -> Parsed[Ping]:
-    """One run of ping, as it printed it; peer is what it called its target."""
+    """Parse one run of ping. `peer` is the target as ping printed it."""
     ping = blank(Ping)
     usual = _USUAL.fullmatch(text)
     if usual:

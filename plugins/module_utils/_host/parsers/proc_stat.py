@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""/proc/stat: what the processors did since the host was started, in ticks of (mostly) 10 ms.
+"""/proc/stat: CPU time since boot, in ticks (usually 10 ms).
 
 cpu  426223 76 85118 464734 5592 0 1367 793 0 0
 btime 1795358555
@@ -17,7 +17,7 @@ from ._parsed import Parsed
 
 
 class Ticks(TypedDict):
-    """Ticks of all processors together; None for what an old kernel does not count. Guests are counted in user and nice too."""
+    """Ticks of all CPUs together; None if an old kernel lacks the counter. Guest time is also included in user and nice."""
 
     user: Optional[int]
     nice: Optional[int]
@@ -32,7 +32,7 @@ class Ticks(TypedDict):
 
 
 class Stat(TypedDict):
-    """None is what was not printed."""
+    """Missing fields are None."""
 
     ticks: Ticks
     processors: Optional[int]

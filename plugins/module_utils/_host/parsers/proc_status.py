@@ -19,7 +19,7 @@ from ._parsed import Parsed, blank
 
 
 class Process(TypedDict):
-    """One process. None is what was not printed; threads of the kernel have no memory."""
+    """One process. Missing fields are None, such as the memory of kernel threads."""
 
     pid: Optional[int]
     name: Optional[str]  # cut to 15 characters by the kernel

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The root of MidoNet's REST API (Application-v5 and before): which release answers, and what it has.
+"""The root of MidoNet's REST API (Application-v5 and earlier): its version and resources.
 
 {"uri": "http://127.0.0.1:8181/midonet-api/", "version": "v5.2", "hosts": "http://127.0.0.1:8181/midonet-api/hosts", …,
  "portTemplate": "http://127.0.0.1:8181/midonet-api/ports/{id}"}
@@ -17,7 +17,7 @@ from ._parsed import Parsed
 
 
 class Application(TypedDict):
-    """What the root tells."""
+    """The API's root document."""
 
     version: Annotated[Optional[str], "Version."]
     uri: Annotated[Optional[str], "Its permanent MAC address."]

@@ -23,7 +23,7 @@ from ._parsed import Parsed
 
 
 class Peer(TypedDict):
-    """A BGP peer. router is told by 5.x; port, local_as and status by 2015.06."""
+    """A BGP peer. 5.x provides `router`; 2015.06 provides `port`, `local_as` and `status`."""
 
     id: Annotated[Optional[str], "UUID."]
     router: Annotated[Optional[str], "UUID of the router (5.x)."]

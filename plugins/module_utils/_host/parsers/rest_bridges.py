@@ -36,7 +36,7 @@ class Bridge(TypedDict):
 
 
 class Subnet(TypedDict):
-    """What DHCP announces on a bridge."""
+    """A bridge's DHCP subnet."""
 
     bridge: Annotated[Optional[str], "UUID of the bridge."]
     network: Annotated[Optional[str], "The network in CIDR notation."]

@@ -21,7 +21,7 @@ from ._parsed import Parsed
 
 
 class Host(TypedDict):
-    """A host that the network state database knows. The weights and the limit are those of 5.x; -1 is no limit and read as None."""
+    """A host in NSDB. Only 5.x has the weights and the limit; a limit of -1 becomes None."""
 
     id: str
     name: Optional[str]
@@ -33,7 +33,7 @@ class Host(TypedDict):
 
 
 class Interface(TypedDict):
-    """An interface as its host's agent last told it."""
+    """An interface as last reported by its host's agent."""
 
     host: Annotated[Optional[str], "UUID of the host."]
     name: Annotated[str, "Name."]

@@ -18,7 +18,7 @@ from ._parsed import Parsed
 
 
 class Port(TypedDict):
-    """A port of a router or bridge. kind: router, bridge, vxlan or the API's own word in small letters."""
+    """A port of a router or bridge. kind: router, bridge, vxlan or the API's own word in lower case."""
 
     id: str
     kind: Optional[str]

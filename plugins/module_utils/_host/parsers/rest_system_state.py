@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""/system_state of MidoNet's REST API (SystemState-v2). 5.x always says the same.
+"""/system_state of MidoNet's REST API (SystemState-v2). It is constant in 5.x.
 
 {"state": "ACTIVE", "availability": "READWRITE", "writeVersion": "1.10", "uri": "http://…/system_state"}
 {"state": "ACTIVE", "availability": "READWRITE", "version": "5.2", "information": null}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Trace requests of MidoNet's REST API (TraceRequest-v1, 5.x): what the agents were told to trace.
+"""Trace requests in MidoNet's REST API (TraceRequest-v1, 5.x).
 
 /traces
 [{"id": "7b01…", "name": "ping", "deviceType": "PORT", "deviceId": "0df2…", "condition": {…}, "creationTimestampMs": 1451606400000,

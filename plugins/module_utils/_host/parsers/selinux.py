@@ -16,7 +16,7 @@ from ._parsed import Parsed, blank
 
 
 class Status(TypedDict):
-    """None is what was not printed."""
+    """Missing fields are None."""
 
     mode: Optional[str]  # enforcing, permissive, disabled
     configured_mode: Optional[str]  # what the next boot brings
@@ -31,7 +31,7 @@ _SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
 
 
 def parse(text: str) -> Parsed[Status]:
-    """The status, from whichever of the three was asked."""
+    """The status, from any of the three sources."""
     data = blank(Status)
     anything = False
     not_read = []

@@ -28,7 +28,7 @@ _LONGEST = 4096
 
 
 def parse(text: str) -> Parsed[Dict[str, str]]:
-    """Values by name. Lines that assign nothing are passed over. A value that goes on in the next line is its first line."""
+    """Values by name, skipping other lines. Only the first line of a multi-line value is kept."""
     values: Dict[str, str] = {}
     anything = cut = False
     for line, stripped in nonblank(text):
@@ -48,7 +48,7 @@ def parse(text: str) -> Parsed[Dict[str, str]]:
 
 
 def _value(raw: str, known: Dict[str, str]) -> str:
-    """The first word, without quotes, with what is known put in the place of variables."""
+    """The first word, unquoted and with known variables expanded."""
     quote = raw[:1]
     if quote == "'":
         end = raw.find("'", 1)

@@ -35,7 +35,7 @@ _STATES = {"ESTAB": "established", "LISTEN": "listen", "SYN-SENT": "syn_sent", "
 
 def parse(text: str) -> Parsed[List[Connection]]:
     """Data: [{local_address, local_port, peer_address, peer_port (None: any), state (established, listen, …), owners
-    [{name, pid}]}]. Owners are empty when the tool did not tell: it tells root only.
+    [{name, pid}]}]. Owners are empty unless the tool was run as root.
     """
     found: List[Connection] = []
     not_read: List[Unread] = []
@@ -57,7 +57,7 @@ def parse(text: str) -> Parsed[List[Connection]]:
 
 
 def _may_be_cut(line: Line) -> bool:
-    """Of a line without its end, only one that ends in an owner's closing bracket is whole."""
+    """An unterminated line is only complete if it ends with an owner's closing bracket."""
     return not line.text.rstrip().endswith("))")
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What kind of system a host is: `uname -a`, `hostname`, /proc/uptime, os-release and redhat-release, one after another.
+"""System information: `uname -a`, `hostname`, /proc/uptime, os-release and redhat-release, concatenated.
 
     Linux cmp1 3.13.0-24-generic #46-Ubuntu SMP Thu Apr 10 19:11:08 UTC 2014 x86_64 x86_64 x86_64 GNU/Linux
     cmp1
@@ -22,7 +22,7 @@ from ._parsed import Parsed, blank
 
 
 class System(TypedDict):
-    """None is what was not printed."""
+    """Missing fields are None."""
 
     hostname: Optional[str]
     kernel: Optional[str]  # the release: uname -r
@@ -42,7 +42,7 @@ _REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("sc
 
 
 def parse(text: str) -> Parsed[System]:
-    """What the parts say, whichever of them are there."""
+    """Parse whichever parts are present."""
     data = blank(System)
     node: Optional[str] = None
     release: Dict[str, str] = {}

@@ -17,7 +17,7 @@ from ._parsed import Parsed
 
 
 class TimeStatus(TypedDict):
-    """What systemd knows. None is what was not printed."""
+    """systemd's view of the clock. Missing fields are None."""
 
     timezone: Optional[str]  # Asia/Tokyo
     synchronized: Optional[bool]  # the kernel says that some daemon disciplines the clock
@@ -36,7 +36,7 @@ _YES = {"yes": True, "active": True, "no": False, "inactive": False}
 
 
 def parse(text: str) -> Parsed[TimeStatus]:
-    """The fields that matter; the rest is passed over."""
+    """The fields that matter; the rest is skipped."""
     found: Dict[str, str] = {}
     not_read = []
     last = ""

@@ -47,7 +47,7 @@ _ERRORS = {"!H": "host_unreachable", "!N": "network_unreachable", "!A": "prohibi
 
 
 def parse(text: str) -> Parsed[Path]:
-    """The hops in the tool's order, and what it says at the end."""
+    """The hops in order, and the final summary."""
     data = Path(hops=[], path_mtu=None, hop_count=None, back_count=None, reached=False, too_many_hops=False)
     not_read = []
     anything = False

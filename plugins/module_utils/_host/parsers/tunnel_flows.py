@@ -18,7 +18,7 @@ from ._parsed import Parsed
 
 
 class Peer(TypedDict):
-    """What the flows to or from one tunnel address carried since each was made."""
+    """Totals of the flows to or from one tunnel address, since each was created."""
 
     address: str
     direction: str  # to or from
@@ -55,7 +55,7 @@ _PEER = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3}) (to|from)" + r" (-?[0-9]{1,
 
 
 def parse(text: str) -> Parsed[TunnelFlows]:
-    """The sums, as they stand there."""
+    """Parse the totals."""
     data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": []}
     not_read = []
     for line in lines(text):

@@ -119,7 +119,7 @@ def _parse_text(text: str) -> Parsed[Summary]:
 
 
 class _TableReader:
-    """What was read so far, and where in the output the next line is."""
+    """Parser state: the data so far and the current part of the output."""
 
     def __init__(self) -> None:
         self.data = _empty()
@@ -295,7 +295,7 @@ def _parse_json(text: str) -> Parsed[Summary]:
 
 
 def _no_neighbour(tree: Any) -> bool:
-    """Whether all that FRR says is that no neighbour is configured: {"error": {"message": …}} (5.0), {"ipv4Unicast": {"warning": …}}, …"""
+    """Whether FRR only reports that no neighbour is configured: {"error": {"message": …}} (5.0), {"ipv4Unicast": {"warning": …}}, …"""
     said = tree
     for _depth in range(_DEEPEST):
         inner = [value for _name, value in _json.items(said)]
@@ -306,7 +306,7 @@ def _no_neighbour(tree: Any) -> bool:
 
 
 def _take(data: Summary, family: Optional[str], table: Any) -> None:
-    """What one family's object says, complete or not."""
+    """Read one address family's object, which may be incomplete."""
     head = {name: _json.get(table, name) for name in ("routerId", "as")}
     data["router_id"] = data["router_id"] or _text(head, "routerId")
     data["local_as"] = data["local_as"] or as_number_of_json(head["as"])

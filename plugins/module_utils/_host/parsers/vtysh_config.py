@@ -182,7 +182,7 @@ def _neighbour(name: str, words: List[str], router: Router) -> Dict[str, Any]:
 
 
 def _inherit(router: Router) -> None:
-    """What a peer group says holds for its members; the groups themselves are no neighbours."""
+    """Apply each peer group's settings to its members. The groups themselves are not neighbours."""
     named, ipv4 = router.pop("_named"), router.pop("_ipv4")
     router.pop("_family")
     for neighbour in named.values():

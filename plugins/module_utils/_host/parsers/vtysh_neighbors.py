@@ -260,7 +260,7 @@ def _unquoted(text: str) -> Any:
 
 
 def _with_message(reason: Any, message: Any) -> Optional[str]:
-    """Why a session ended, with the words of the peer's operator as they stand in the daemon's log."""
+    """The reset reason with the peer's shutdown message, worded as in the daemon's log."""
     if not isinstance(reason, str):
         return None
     return (f'{reason} "{message}"' if message and isinstance(message, str) else reason)[:300]

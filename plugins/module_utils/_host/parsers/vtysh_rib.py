@@ -209,7 +209,7 @@ class Reader:
         self.rows: Optional[Rows] = None
 
     def take(self, line: Line) -> None:
-        """One line with its end."""
+        """Read one complete line."""
         text = line.text.rstrip()
         if not text:
             return
@@ -283,7 +283,7 @@ _COUNTERS = ("totalPrefixCounter", "totalRoutes")
 
 
 def _parse_json(text: str) -> Parsed[Table]:
-    """One network after the other, so that what stands before a cut is not lost."""
+    """Read one network at a time, so that truncated input keeps its complete networks."""
     table = empty()
     table["software"] = "frr"
     found = _json.read(text)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What matters of a BGP table, whatever its size: the default route, one's own networks, and how many there are.
+"""Summarise a BGP table of any size: the default route, locally originated networks, and counts.
 
 A gateway with the whole Internet in its table has 900,000 rows. `parse` reads small tables row by row (vtysh_rib), and
 counts the rows of large ones without looking at them: only those of interest are read. `summarise` does so over the
@@ -19,7 +19,7 @@ from .vtysh_rib import OWN_WEIGHT, Reader, Route
 
 
 class Summary(TypedDict):
-    """networks and paths are the daemon's own count where it gives one, else what was seen."""
+    """`networks` and `paths` are the daemon's own totals if it prints them, otherwise our counts."""
 
     software: Optional[str]
     router_id: Optional[str]
@@ -47,7 +47,7 @@ _FOOT = re.compile(r"\n[ \r]*\n *(?:Displayed|Total number) [^\n]*\n[\s]*\Z")
 
 
 def parse(text: str) -> Parsed[Summary]:
-    """``show ip bgp`` and what looks like it, as text or JSON."""
+    """``show ip bgp`` and similar tables, as text or JSON."""
     if len(text) > _SMALL and text.lstrip()[:1] != "{":
         return summarise([text])
     parsed = vtysh_rib.parse(text)
@@ -71,7 +71,7 @@ def parse(text: str) -> Parsed[Summary]:
 
 
 class _Counter:
-    """Takes rows by the block: whole lines, of which only those of one's own networks are looked at."""
+    """Counts blocks of complete lines, and only parses the rows of locally originated networks."""
 
     def __init__(self) -> None:
         self.rows = self.best = 0

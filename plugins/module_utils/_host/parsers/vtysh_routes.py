@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR, as text and as FRR's JSON: what the daemons told the kernel.
+"""Read ``show ip route`` and ``show ipv6 route`` of Quagga and FRR, as text or FRR's JSON.
 
 Codes: K - kernel route, C - connected, S - static, R - RIP,
        > - selected route, * - FIB route, q - queued, r - rejected, b - backup
@@ -34,7 +34,7 @@ class NextHop(TypedDict):
 
 
 class Route(TypedDict):
-    """What one protocol says of one network. Several may; the selected one counts."""
+    """One protocol's route to a network. If there are several, the selected one is used."""
 
     network: str
     vrf: Optional[str]  # None: not printed
@@ -75,7 +75,7 @@ _BESIDE = re.compile(
 
 
 def parse(text: str) -> Parsed[List[Route]]:
-    """The routes in their order. Between the networks of a VRF that is named in the text stands nothing else."""
+    """The routes in order. Each VRF's routes are contiguous."""
     text = plain(text)
     return _parse_json(text) if _json.is_json(text) else _parse_text(text)
 
@@ -160,7 +160,7 @@ def _way(text: str, status: str) -> Optional[NextHop]:
 
 
 def _parse_json(text: str) -> Parsed[List[Route]]:
-    """Lists by network, maybe one level down by VRF. Of a network that was cut, what is complete."""
+    """Parse lists by network, optionally nested by VRF. A truncated network keeps its complete routes."""
     found = _json.read(text)
     routes: List[Route] = []
     strange: List[Unread] = []

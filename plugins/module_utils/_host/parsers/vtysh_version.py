@@ -30,7 +30,7 @@ _OTHER = re.compile(r"Copyright .*|This is (?:free|a git build).*|configured wit
 
 
 def parse(text: str) -> Parsed[Version]:
-    """The first line tells; the others are passed over, if they are of this answer."""
+    """Read the version from the first line, and skip the other expected lines."""
     data = blank(Version)
     not_read = []
     cut = False

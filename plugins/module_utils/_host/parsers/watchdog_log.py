@@ -1,12 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The end of upstart-stderr.log, where the agent's watchdog tells what became of its child, after the host's clock.
+"""The tail of upstart-stderr.log, where the watchdog logs the agent's starts and exits, preceded by the host's clock.
 
     1795353042 2026-11-22 22:10:42 +0900
     [wdog] 2026-11-22 22:01:07 Child died with status 29
     [wdog] 2026-11-22 22:05:40 Child is unresponsive
 
-Everything else in that log is what the agent's shell and its virtual machine printed: it is passed over.
+Everything else in that log is what the agent's shell and its virtual machine printed: it is skipped.
 """
 
 from __future__ import annotations

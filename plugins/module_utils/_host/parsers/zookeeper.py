@@ -257,7 +257,7 @@ def parse_config(text: str) -> Parsed[Answer]:
 
 
 def _ours(settings: Dict[str, str], not_read: List[Unread], every: List[Line]) -> Tuple[Dict[str, str], List[Unread]]:
-    """Settings and unread lines, unless nothing tells that they are ZooKeeper's: any two words look like a setting."""
+    """Keep the settings only if they are recognisably ZooKeeper's, because any two words look like a setting."""
     if any(name in _WANTED or _SERVER.fullmatch(name) for name in settings):
         return settings, not_read
     return {}, [unread(line) for line in every if line.text.strip()][:20]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ZooKeeper's answer to cons: its clients, with what each asked.
+"""Read ZooKeeper's answer to cons: its clients and their request statistics.
 
 /172.16.1.31:39684[1](queued=0,recved=88,sent=88,sid=0x100003eacc30000,lop=PING,est=1795362663500,to=30000,…,lresp=4875416,llat=4,minlat=0,avglat=6,maxlat=306)
 /127.0.0.1:36124[0](queued=0,recved=1,sent=0)

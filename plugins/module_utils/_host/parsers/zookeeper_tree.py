@@ -19,7 +19,7 @@ from ._parsed import Parsed, Unread
 
 
 class Node(TypedDict):
-    """exists and children are None where the server did not say, error is its code then."""
+    """If the server returned an error, `exists` and `children` are None and `error` holds the code."""
 
     path: str
     exists: Optional[bool]
@@ -34,7 +34,7 @@ _OK, _NO_NODE = 0, -101
 
 
 def parse(text: str) -> Parsed[List[Node]]:
-    """The nodes that were asked for and of which there is a reply. A session that was not granted has none."""
+    """The requested nodes that got a reply. There are none if the session was refused."""
     paths: Optional[List[str]] = None
     digits: List[str] = []
     not_read: List[Unread] = []

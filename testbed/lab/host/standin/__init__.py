@@ -1,1 +1,1 @@
-"""What the stand-ins share. Their printers are held to genuine text by tests/unit/lab."""
+"""Shared code of the stand-ins. tests/unit/lab compares their output with real recordings."""

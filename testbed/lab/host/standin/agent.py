@@ -1,4 +1,4 @@
-"""What every stand-in knows: the host's description, and whether its agent runs."""
+"""The host's description and the state of its agent."""
 
 import json
 from pathlib import Path

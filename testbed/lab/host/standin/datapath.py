@@ -52,7 +52,7 @@ def _output(*command):
 
 
 def ports(lab):
-    """(number, name, type, interface or None) of the datapath's ports: those that the agent makes, and those that are plugged."""
+    """The datapath's built-in and bound ports as (number, name, type, interface or None)."""
     version = tuple(int(part) for part in lab["version"].split(".")[:2])
     vxlan = lab["zone"]["type"] == "vxlan"
     fixed = [("midonet", "Internal", None), ("tngre-overlay", "Gre", None if vxlan else TUNNEL), ("tnvxlan-overlay", "VXLan", TUNNEL if vxlan else None),
@@ -66,7 +66,7 @@ def ports(lab):
 
 
 def _counters(lab, interface):
-    """Of a port, as the kernel counts for its interface, or Open vSwitch for its tunnel; the agent's own ports have none."""
+    """A port's counters, from the kernel or Open vSwitch. The agent's own ports have none."""
     if interface == TUNNEL and lab["tunnels"] == "openvswitch":
         told = openvswitch.statistics(TUNNEL)
         return {name: told.get(f"{name[:2]}_{name[2:].lower()}", 0) for name in COUNTERS}
@@ -81,7 +81,7 @@ def _counters(lab, interface):
 
 
 def account(lab, known=frozenset()):
-    """Have the kernel count the flows of all interfaces from now on but of those that it counts already; Open vSwitch counts its own.
+    """Start counting flows on interfaces that the kernel does not count yet. Open vSwitch counts its own.
 
     All that are counted now.
     """
@@ -148,7 +148,7 @@ def _tunnel(lab, source, destination, ttl):
 
 
 def _actions(lab, numbers, place, came_by_tunnel=False):
-    """To a device of this host, through the tunnel, or nowhere: a drop, of what came by a tunnel and is for another host, too."""
+    """Output to a local device or a tunnel, or drop. Tunnel packets for another host are dropped too."""
     if place is None or place[0] not in numbers or (came_by_tunnel and place[1]):
         return []
     interface, remote = place
@@ -159,7 +159,7 @@ def _actions(lab, numbers, place, came_by_tunnel=False):
 
 
 def flows(lab):
-    """The flows that were seen lately, least recently used first, with what the bridge does with their packets."""
+    """Recent flows and their actions, least recently used first."""
     counted, _, _ = _counted(lab)
     places, numbers = _where(lab), {interface: number for number, _, _, interface in ports(lab) if interface}
     now, found = int(time.monotonic() * 1000), []

@@ -1,4 +1,4 @@
-"""The host's interfaces as the agent tells them to the network state database: the REST API's Interface, of what the kernel has."""
+"""The kernel's interfaces as the agent reports them to NSDB, in the REST API's Interface format."""
 
 import ipaddress
 import json
@@ -12,7 +12,7 @@ IFF_UP = 1
 
 
 def _links():
-    """What `ip` says of interfaces and addresses; none when it fails, which the agent survives."""
+    """Interfaces and addresses from `ip`; empty if it fails."""
     try:
         return json.loads(subprocess.run(["ip", "-j", "addr", "show"], stdout=subprocess.PIPE, check=True).stdout)
     except (subprocess.CalledProcessError, OSError, ValueError):
@@ -52,7 +52,7 @@ def described(host_id):
 
 
 def members(lab):
-    """{interface: its number} of what is plugged into the datapath, as the kernel or Open vSwitch numbers it from 1; not of its tunnel."""
+    """{interface: port number} of the datapath's ports, numbered from 1 and excluding the tunnel."""
     numbers = {path.name: int((path / "port_no").read_text(), 16) for path in Path("/sys/class/net").glob("br-overlay/brif/*")}
     if lab["tunnels"] == "openvswitch":
         numbers = {name: number + 1 for name, number in openvswitch.numbers().items()}

@@ -1,4 +1,4 @@
-"""The network state database: a real ZooKeeper. What MidoNet keeps there in its own format, the lab keeps there as JSON.
+"""NSDB on a real ZooKeeper. The lab stores JSON instead of MidoNet's own format.
 
 Under the root key (/midonet/v1 or /midonet): `topology`, what is configured; `hosts/ID/alive`, `hosts/ID/interfaces`,
 `hosts/ID/active/PORT`, `hosts/ID/bgp/PORT` and `hosts/ID/learned/PORT`, which each agent's session carries and which go with it.

@@ -1,4 +1,4 @@
-"""What Open vSwitch says of the overlay where it carries the tunnels: counters, flows, and where packets go."""
+"""Counters, flows and forwarding from Open vSwitch, in labs where it carries the tunnels."""
 
 import ipaddress
 import re
@@ -17,7 +17,7 @@ RULE_LOCAL = re.compile(r"dl_dst=(?P<mac>[0-9a-f:]{17}) .*output:\"?(?P<port>[^\
 
 
 def _output(*command):
-    """What a tool prints; nothing when Open vSwitch does not answer."""
+    """A tool's output; empty if Open vSwitch does not answer."""
     try:
         return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=True, text=True, timeout=5).stdout
     except (subprocess.SubprocessError, OSError):

@@ -1,4 +1,4 @@
-"""What the lab's network state database holds, as formats.rest.Api takes it."""
+"""The lab's NSDB content, in the form that formats.rest.Api takes."""
 
 import ipaddress
 
@@ -108,7 +108,7 @@ def _ports(topology, nsdb, network):
 
 
 def _routes(topology, nsdb, network):
-    """To each uplink's own address, and what its gateway has learnt."""
+    """Routes to each uplink's address, and the routes that its gateway has learnt."""
     rows = []
     for uplink in topology["uplinks"]:
         found = [(f"{uplink['address']}/32", None), *nsdb.learned(uplink["host_id"], uplink["port"])]

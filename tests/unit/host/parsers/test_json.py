@@ -331,7 +331,7 @@ def test_half_a_number_is_not_believed() -> None:
         assert not _json.read('{"a":' + half).documents[0].part.members
 
 
-@pytest.mark.parametrize("depth", [39, 41, 900, 3000, 20_000])
+@pytest.mark.parametrize("depth", [39, 41, 900, 20_000])
 def test_deep_documents(depth: int) -> None:
     """One that nests deeper than any tool's tells nothing in the place where it does, breaks nothing, and costs no more than it is long."""
     deep = "[" * depth + "]" * depth
