@@ -1,4 +1,4 @@
-"""What MidoNet's own classes printed, read back: every field of every flow, port and datapath against the JSON truth, both ways.
+"""Parse the output of MidoNet's own classes, and compare every field of every flow, port and datapath with the expected JSON.
 
 GOLDEN_DIR names another directory of the same layout; directories and cases may have any names:
 

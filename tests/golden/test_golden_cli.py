@@ -1,4 +1,4 @@
-"""What midonet-cli printed, against the REST bodies that it was given (GOLDEN_DIR/cli; see test_golden.py), every field both ways.
+"""Compare every field of midonet-cli's output with the REST bodies that it was given (GOLDEN_DIR/cli; see test_golden.py).
 
 `NAME.cmd` tells which listing `NAME.txt` is; `rest/` holds the API's answers, each file named after its path. Other commands than
 those of LISTINGS are not read here.

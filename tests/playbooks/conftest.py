@@ -37,7 +37,7 @@ class Ended:
 
     @property
     def lines(self) -> list[str]:
-        """What was printed, without empty lines and Ansible's own warnings."""
+        """The output, without blank lines and Ansible's own warnings."""
         return [line for line in self.output.splitlines() if line.strip() and not line.startswith("[WARNING]")]
 
 

@@ -37,7 +37,7 @@ def play(shop: Shop, plays: list[dict], *arguments: str, **more) -> Ended:
 
 
 def test_examples(shop: Shop) -> None:
-    """Every example of every module, on the hosts that it is for; afterwards a file per host says that it was the last task."""
+    """Run every module's examples on suitable hosts, and check that each play reaches its last task."""
     plays = []
     for name in MODULES:
         done = {"name": "Done", "ansible.builtin.debug": {"msg": f"done {name} {{{{ result.changed }}}} {{{{ result.about is defined }}}}"}}

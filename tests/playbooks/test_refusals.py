@@ -1,4 +1,4 @@
-"""What the user got wrong is said in one line, before any host is asked, and never with the exit code of a finding."""
+"""A user error gives a one-line message before any host is contacted, and never the exit code for faults."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def test_own_rules(record: Path) -> None:
 
 
 def steps(name: str) -> list[str]:
-    """What a pipeline lets its shell do, in order."""
+    """A pipeline's shell commands, in order."""
     text = (CI / name).read_text()
     if name == "Jenkinsfile":
         return re.findall(r"\bsh '(.*)'", text)

@@ -1,4 +1,4 @@
-"""What a run gives when nothing goes wrong: records, exit codes, the same diagnosis again."""
+"""Normal runs: their records, exit codes and repeatability."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ def test_two_records(shop, judged):
 
 
 def test_recheck(shop):
-    """After a fix of one of two faults, then of the other: what is fixed, what is left, and nobody asked without need."""
+    """Fix two faults in turn. Each recheck reports the progress and only queries the affected hosts."""
     record = shop.path / "records" / "1"
     shutil.copytree(ROOT / "inventories" / "demo-record", record)
     recheck = ("ansible-playbook", "midonet.diagnostics.recheck", "-i", str(ROOT / "inventories" / "demo"))

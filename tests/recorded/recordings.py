@@ -84,7 +84,7 @@ Parse = Callable[[str], Parsed[Any]]
 
 
 def parse_flows(text: str) -> Parsed[Any]:
-    """What the flow reducer says of a dump, in the form of a parser."""
+    """The flow reducer, wrapped as a parser."""
     found = summary.reduce(io.BytesIO(text.encode("utf-8", "surrogateescape")))
     state = EMPTY if not text.strip() else PARTIAL if found["unknown_lines"] or found["complete"] is False else OK
     return Parsed(state, found, [Unread(1, 1, line) for line in found["unknown"]])
@@ -223,7 +223,7 @@ _MARKED = re.compile(r"\$ (.*)\n((?:(?!\[rc=-?[0-9]+\]\n).*\n)*)(?:\[rc=-?[0-9]+
 
 
 class Piece(NamedTuple):
-    """What one command said: the key of its truth, the command, the text and its reader."""
+    """One command's output, with its key in truth.json and its parser."""
 
     path: Path
     key: str
@@ -241,7 +241,7 @@ def kind(command: str) -> Kind:
 
 
 def command_of(path: Path) -> str:
-    """The command beside a text, or what its name says: gw1_show_ip_bgp is "show ip bgp"."""
+    """The command from the .meta file, or else from the file name: gw1_show_ip_bgp is "show ip bgp"."""
     meta = path.with_suffix(".meta")
     found = _META.match(meta.read_text(encoding="utf-8")) if meta.is_file() else None
     if found:
@@ -266,7 +266,7 @@ def pieces(path: Path) -> Iterator[Piece]:
 
 
 def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:
-    """(command, what it said) up to the last that said something."""
+    """Yield (command, output), up to the last command that printed anything."""
     if len(commands) == 1 or not text:
         yield commands[0], text
         return

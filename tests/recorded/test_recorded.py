@@ -1,4 +1,4 @@
-"""What real components printed in known states, read back (README.md tells the layout and the form of a truth)."""
+"""Parse the output of real components in known states. README.md describes the layout and truth.json."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_every_state_of_the_repository_has_a_truth() -> None:
 
 @pytest.mark.parametrize("piece", PIECES, ids=str)
 def test_a_cut_recording_keeps_what_stands_before_the_cut(piece: Piece) -> None:
-    """At eight places: nothing raises, and what is a list of records loses some at its end and gains none."""
+    """Truncation at eight offsets never raises, and only removes records from the end of a list."""
     whole = piece.parse(piece.text).data
     for eighth in range(1, 8):
         cut = piece.text[: len(piece.text) * eighth // 8]

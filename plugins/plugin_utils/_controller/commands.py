@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load the commands that hosts run from roles/<role>/commands.yml, and select those for a host.
+"""Load the commands in roles/<role>/commands.yml, and select the ones that a host runs.
 
 Unknown keys in a file are errors, so that a misspelt key cannot become a silent default on a thousand hosts.
 """
@@ -113,7 +113,7 @@ def select(
     params: Params | None = None,
     changes: bool = False,
 ) -> list[Command]:
-    """The items that a host in these groups is asked in a round of the fleet: those that cost much are left out.
+    """The commands that a host in these groups runs in one round of a fleet run. Heavy commands are excluded.
 
     roles    only items of these roles; None for all
     params   what the controller can supply; an item that needs something empty or absent is left out

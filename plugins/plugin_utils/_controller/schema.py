@@ -19,7 +19,7 @@ Schema = Mapping[str, Any]
 
 
 class FileError(ValueError):
-    """What a file holds cannot be used. The text is one line for whoever can put it right: file, place, what."""
+    """A file's content is invalid. The message is one line with the file, the position and the problem."""
 
 
 # What problem() understands; the second line says nothing about validity.
@@ -74,7 +74,7 @@ def types_of(schema: Schema) -> set[str]:
 
 
 def follow(reference: str, document: Schema) -> Schema:
-    """What a reference within the document points at."""
+    """Resolve a reference within the document."""
     node: Any = document
     for part in reference.removeprefix("#").strip("/").split("/"):
         if part:

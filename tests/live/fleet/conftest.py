@@ -21,7 +21,7 @@ PYTHON = str(Path(sys.executable).resolve())
 
 
 def ansibles() -> list[Path]:
-    """The directories of Ansible's programs: of the Python that runs this, and of other environments beside the repository."""
+    """Ansible's bin directories, in this environment and in the repository's other virtual environments."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
     places += sorted(path / "bin" for path in ROOT.glob(".venv-*"))
     return [place for place in dict.fromkeys(places) if (place / "ansible-playbook").exists()]
@@ -80,7 +80,7 @@ class Shop:
         return sorted((self.path / "records").glob("*"))
 
     def leaks(self) -> list[str]:
-        """Where below this directory a planted secret stands."""
+        """The files under this directory that contain a planted secret."""
         found = []
         for file in sorted(self.path.rglob("*")):
             if file.is_file():

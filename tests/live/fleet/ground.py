@@ -79,7 +79,7 @@ class Host:
 
 
 class Ground:
-    """Where the hosts stand, and the network namespace from which they are reached."""
+    """The test hosts, and the network namespace from which they are reached."""
 
     def __init__(self, hosts: list[Host]) -> None:
         self.hosts = {host.name: host for host in hosts}
@@ -201,7 +201,7 @@ class Ground:
         return found
 
     def processes_of(self, name: str) -> dict[int, str]:
-        """What runs on a host, but for the connections that ssh keeps open and zombies: id -> command line."""
+        """A host's processes as {PID: command line}, excluding zombies and persistent SSH connections."""
         found: dict[int, str] = {}
         for pid in self._pids(self.hosts[name]):
             with contextlib.suppress(OSError):

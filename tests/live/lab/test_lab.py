@@ -62,7 +62,7 @@ def files() -> dict[Path, tuple[int, int]]:
 
 @pytest.fixture(scope="module")
 def prepared() -> None:
-    """The root of all hosts is there; where it cannot be made, nothing of this is run, and the reason is told."""
+    """Build the hosts' shared root, or skip these tests with the reason."""
     made = lab("prepare", *FLEET)
     if made.returncode:
         pytest.skip(f"NOT RUN: {made.stderr.strip()}")

@@ -66,7 +66,7 @@ class ActionModule(ActionBase):
 
 
 def _ansibles() -> list[str]:
-    """ansible-playbook of the Python that runs this, and of other environments beside the repository."""
+    """ansible-playbook in this environment and in the repository's other virtual environments."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
     places += [path / "bin" for path in sorted(ROOT.glob(".venv-*"))]
     return [str(place / "ansible-playbook") for place in places if (place / "ansible-playbook").exists()]

@@ -25,7 +25,7 @@ HEALTHY = Record.open(ROOT / "inventories" / "demo-healthy")
 
 
 class Database:
-    """What things.of asks, for the lab's fleet that was recorded."""
+    """A fake NSDB for things.of, matching the recorded lab fleet."""
 
     def __init__(self, generation: Generation) -> None:
         self.fleet = load("demo", generation)
@@ -46,7 +46,7 @@ class Database:
         return [{"hostId": host_id, "name": name, "addresses": [address], "status": 3} for name, address in addresses.items()]
 
     def bgp_status(self, host_id: str, _port: str) -> str:
-        """What the gateway's own daemon said."""
+        """The recorded output of the gateway's BGP daemon."""
         return HEALTHY.outputs(self.names[host_id])["bgp.sessions", 1].stdout.partition("\n")[2]
 
     def learned(self, _host_id: str, _port: str) -> list[list[str]]:
@@ -54,7 +54,7 @@ class Database:
 
 
 def answers(generation: Generation) -> dict[str, str]:
-    """By item, what an API host of this generation says of the fleet."""
+    """An API host's output for this generation, by command."""
     api = Api(generation, things.of(Database(generation)))
     asked = {
         "topology.rest": rest.lists(api),

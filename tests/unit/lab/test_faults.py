@@ -220,7 +220,7 @@ def test_it_is_told_where_a_pattern_matches() -> None:
 
 
 class Lab:
-    """A lab that says what the steps taken so far make it say."""
+    """A fake lab whose output depends on the steps run so far."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, says: dict[str, str]) -> None:
         self.says, self.taken = says, []
@@ -328,7 +328,7 @@ def test_the_health_of_the_lab_can_be_read_and_names_items_that_exist() -> None:
 
 
 class Tried:
-    """A lab in which a diagnosis names what it is told to."""
+    """A fake lab with a preset diagnosis."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, told: Any, says: dict[str, str]) -> None:
         self.lab = Lab(monkeypatch, says)

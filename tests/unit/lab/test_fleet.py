@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fleet files of the lab: what they make, and what their authors are told; the lab itself is not needed here."""
+"""The lab's fleet files and their error messages. No running lab is needed."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ GOOD: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": 
 
 
 def told(directory: Path, **changed: Any) -> str:
-    """What the author of a file is told, without the path of it; nothing when the file is good."""
+    """The error message for a file, without its path; empty if the file is valid."""
     path = directory / "fleet.yml"
     path.write_text(yaml.safe_dump({**GOOD, **changed}), "utf-8")
     try:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is told of a machine that cannot have a lab; the lab itself is not needed here."""
+"""Error messages on a machine that cannot run a lab."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lab's stand-ins print what MidoNet's own programs print: the genuine text, byte for byte, from the truth beside it."""
+"""The lab's stand-ins reproduce the output of MidoNet's own programs byte for byte."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def fetch_old(path: str) -> Any:
 
 
 def answered(command: str, generation: str) -> str:
-    """What the tool prints, to the error in which it may end."""
+    """The tool's output, including a final error."""
     return "".join(f"{line}\n" for line, _failed in midonet_cli.lines(command, generation, fetch if generation == "v5" else fetch_old))
 
 
@@ -96,7 +96,7 @@ def test_mm_trace_and_mn_conf_print_what_the_parsers_read() -> None:
 
 
 class Database:
-    """What things.of asks, for a fleet in which every agent is alive."""
+    """A fake NSDB for things.of, in which every agent is alive."""
 
     def __init__(self, topology: dict[str, Any]) -> None:
         self.topology = lambda: topology
@@ -219,7 +219,7 @@ actions=output:"tapedc185e2-34",load:0xac10011f->NXM_NX_TUN_IPV4_DST[],output:tn
 
 @pytest.fixture
 def vswitch(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
-    """What Open vSwitch's tools print, by the tool; nothing else is printed."""
+    """Fake the output of each Open vSwitch tool."""
     told: dict[str, str] = {}
     monkeypatch.setattr(openvswitch, "_output", lambda *command: told.get(command[0], ""))
     return told

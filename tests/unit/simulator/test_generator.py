@@ -140,7 +140,7 @@ print(digest.hexdigest())
 
 
 def _digest(python: str, **environment: str) -> str:
-    """Of what a process of its own generates; PyYAML is this interpreter's."""
+    """The digest of fleets generated in a separate process, using this interpreter's PyYAML."""
     paths = [str(ROOT / "testbed"), str(ROOT / ".build")]
     told = subprocess.run(
         [python, "-c", _DIGEST, *paths], capture_output=True, text=True, check=True,

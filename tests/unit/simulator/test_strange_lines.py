@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A line that nobody understands is told wherever it changes what is known: what stood there may have been the fault."""
+"""An unparsed line that changes the facts must be reported, because it may have shown the fault."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def _changes(text: str) -> Iterator[str]:
 
 
 def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
-    """Whether any part of the facts says that it knows less, or no value differs."""
+    """Whether the facts report a gap or are unchanged."""
     if any(after["about"][name] != about for name, about in before["about"].items()):
         return True
     return all(after[name] == value for name, value in before.items())

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What looks broken in a healthy cloud and is not: each trap of the list in testbed/simulator/README.md is in the evidence.
+"""Every harmless anomaly listed in testbed/simulator/README.md appears in the evidence.
 
 One predicate for each number of the list, over the text that the hosts' tools print. Nothing here knows how a trap is laid.
 """
@@ -29,7 +29,7 @@ INHERENT = {1, 17}
 
 @dataclass(frozen=True)
 class Said:
-    """What the tools of a fleet said: text, standard error and exit code by host, item and round; dumps of flows by host."""
+    """A fleet's (stdout, stderr, exit code) by host, command and round, and its flow dumps by host."""
 
     old: bool
     outputs: dict[tuple[str, str, int], tuple[str, str, int | None]]
@@ -49,7 +49,7 @@ class Said:
         )
 
     def twice(self, item: str) -> Iterator[tuple[str, str]]:
-        """What each host said in both rounds."""
+        """Each host's output in both rounds."""
         return ((text, self.outputs[host, name, 2][0]) for (host, name, number), (text, *_rest) in self.outputs.items()
                 if name == item and number == 1 and (host, name, 2) in self.outputs)  # fmt: skip
 

@@ -12,7 +12,7 @@ cpu=0   found=12 invalid=3 insert=0 insert_failed=0 drop=0 early_drop=0 error=0 
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import List, Optional, TypedDict
 
 from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
@@ -20,22 +20,16 @@ from ._parsed import Parsed, blank
 
 
 class Table(TypedDict):
-    """Missing fields are None. The last four are counters since the host was started, over all processors."""
+    """Missing fields are None."""
 
     count: Optional[int]
     limit: Optional[int]
-    buckets: Optional[int]
-    invalid: Optional[int]
-    insert_failed: Optional[int]
-    dropped: Optional[int]
-    dropped_early: Optional[int]
 
 
 _SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_([a-z0-9_]{1,40})(?: ?= ?|:)\s*([0-9]{1,18})")
 _OTHER_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_[a-z0-9_]{1,40}(?: ?= ?|:).*")
-_SETTINGS = {"count": "count", "max": "limit", "buckets": "buckets"}
+_SETTINGS = {"count": "count", "max": "limit"}
 _HEX = re.compile(r"[0-9a-f]{8,16}")
-_COUNTERS = {"invalid": "invalid", "insert_failed": "insert_failed", "drop": "dropped", "early_drop": "dropped_early"}
 _PER_CPU = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
 
 
@@ -47,31 +41,22 @@ def parse(text: str) -> Parsed[Table]:
     heading: List[str] = []
     for line, stripped in nonblank(text):
         words = stripped.split()
-        setting, per_cpu = _SETTING.fullmatch(stripped), _PER_CPU.fullmatch(stripped)
+        setting = _SETTING.fullmatch(stripped)
         understood = line.terminated
         if not line.terminated:
             pass
         elif setting:
             if setting.group(1) in _SETTINGS:
                 data[_SETTINGS[setting.group(1)]] = int(setting.group(2))  # type: ignore[literal-required]
-        elif per_cpu:
-            _add(data, {name: int(value) for name, value in (pair.split("=") for pair in per_cpu.group(1).split())})
         elif words[0] == "entries" and "insert_failed" in words:
             heading = words
         elif heading and len(words) == len(heading) and all(_HEX.fullmatch(word) for word in words):
             data["count"] = int(words[0], 16)  # every processor's line has the same number
-            _add(data, {name: int(word, 16) for name, word in zip(heading, words)})
         elif len(words) == 1 and maybe_integer(stripped) is not None and not stripped.startswith("-"):
             data["count"] = int(stripped)
         else:
-            understood = _OTHER_SETTING.fullmatch(stripped) is not None
+            understood = bool(_OTHER_SETTING.fullmatch(stripped) or _PER_CPU.fullmatch(stripped))
         anything = anything or understood
         if not understood:
             not_read.append(unread(line))
     return outcome(text, data, anything, not_read)
-
-
-def _add(data: Table, counters: Dict[str, int]) -> None:
-    for name, field in _COUNTERS.items():
-        if name in counters:
-            data[field] = (data[field] or 0) + counters[name]  # type: ignore[literal-required]

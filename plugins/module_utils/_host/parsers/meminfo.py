@@ -25,10 +25,6 @@ class Memory(TypedDict):
     cached_bytes: Optional[int]
     swap_total_bytes: Optional[int]
     swap_free_bytes: Optional[int]
-    locked_bytes: Optional[int]
-    huge_pages: Optional[int]  # number of them
-    huge_pages_free: Optional[int]
-    huge_page_bytes: Optional[int]
 
 
 _LINE = re.compile(r"([A-Za-z0-9_()]{1,40}):\s+([0-9]{1,20})( kB)?")
@@ -40,10 +36,6 @@ _FIELDS = {
     "Cached": "cached_bytes",
     "SwapTotal": "swap_total_bytes",
     "SwapFree": "swap_free_bytes",
-    "Mlocked": "locked_bytes",
-    "HugePages_Total": "huge_pages",
-    "HugePages_Free": "huge_pages_free",
-    "Hugepagesize": "huge_page_bytes",
 }
 _KIBIBYTE = 1024
 

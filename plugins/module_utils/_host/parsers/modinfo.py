@@ -11,7 +11,7 @@ vermagic:       3.13.0-24-generic SMP mod_unload modversions
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import Dict, Optional, TypedDict
 
 from ._errors import complaint
 from ._lines import lines, nonblank, outcome, unread
@@ -23,10 +23,7 @@ class ModuleFile(TypedDict):
 
     filename: Optional[str]
     built_in: Optional[bool]  # the kernel has it without a file
-    version: Optional[str]
     vermagic: Optional[str]
-    depends: Optional[List[str]]
-    in_tree: Optional[bool]
 
 
 _KNOWN = frozenset(("filename", "name", "license", "description", "author", "version", "srcversion", "depends", "vermagic"))
@@ -47,13 +44,9 @@ def parse(text: str) -> Parsed[ModuleFile]:
     if not _KNOWN.intersection(fields):
         fields, not_read = {}, [unread(line) for line in lines(text) if line.text.strip()][:20]
     name = fields.get("filename")
-    depends = fields.get("depends")
     data = ModuleFile(
         filename=name,
         built_in=None if name is None else name == "(builtin)",
-        version=fields.get("version"),
         vermagic=fields.get("vermagic"),
-        depends=None if depends is None else [word for word in depends.split(",") if word],
-        in_tree=None if "intree" not in fields else fields["intree"] == "Y",
     )
     return outcome(text, data, bool(fields), not_read)

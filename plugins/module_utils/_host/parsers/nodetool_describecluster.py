@@ -32,23 +32,10 @@ class SchemaVersion(TypedDict):
     nodes: Annotated[List[str], "Addresses of the nodes that have it."]
 
 
-class Keyspace(TypedDict):
-    """replication_factor None: the strategy has none, or one per datacenter."""
-
-    name: str
-    strategy: str
-    replication_factor: Optional[int]
-
-
 class Cluster(TypedDict):
-    """versions and keyspaces: None where the tool does not print them (before 4.0)."""
+    """The nodes, grouped by schema version."""
 
-    name: Optional[str]
-    snitch: Optional[str]
-    partitioner: Optional[str]
     schema_versions: List[SchemaVersion]
-    versions: Optional[List[str]]  # of Cassandra, that run
-    keyspaces: Optional[List[Keyspace]]
 
 
 _PART = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
@@ -56,13 +43,12 @@ _SETTING = re.compile(r"(Name|Snitch|DynamicEndPointSnitch|Partitioner): ?(.*)")
 _SCHEMA = re.compile(r"([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|UNREACHABLE): \[([^\]]{0,100000})\]")
 _DATABASE = re.compile(r"([0-9][\w.+~-]{0,40}): \[[^\]]{0,100000}\]")
 _KEYSPACE = re.compile(r"(\S{1,100}) -> Replication class: (\w{1,200}) \{([^}]{0,2000})\}")
-_FACTOR = re.compile(r"replication_factor=([0-9]{1,6})")
 _OTHER = re.compile(r"(?:Live|Joining|Moving|Leaving|Unreachable): [0-9]+|\S+ #Nodes: [0-9]+ #Down: [0-9]+")
 
 
 def parse(text: str) -> Parsed[Cluster]:
     """Without a version of the schema the answer is partial."""
-    data = Cluster(name=None, snitch=None, partitioner=None, schema_versions=[], versions=None, keyspaces=None)
+    data = Cluster(schema_versions=[])
     not_read: List[Unread] = []
     error: Optional[str] = None
     part = ""
@@ -81,27 +67,10 @@ def parse(text: str) -> Parsed[Cluster]:
 
 
 def _take(text: str, part: str, data: Cluster) -> bool:
-    setting = _SETTING.fullmatch(text) if part == "Cluster Information" else None
     schema = _SCHEMA.fullmatch(text) if part == "Schema versions" else None
-    database = _DATABASE.fullmatch(text) if part == "Database versions" else None
-    keyspace = _KEYSPACE.fullmatch(text) if part == "Keyspaces" else None
-    if setting:
-        if setting.group(1) == "Name":
-            data["name"] = setting.group(2)
-        elif setting.group(1) == "Snitch":
-            data["snitch"] = setting.group(2).rsplit(".", 1)[-1]
-        elif setting.group(1) == "Partitioner":
-            data["partitioner"] = setting.group(2).rsplit(".", 1)[-1]
-    elif schema:
-        nodes = [node.strip() for node in schema.group(2).split(",") if node.strip()]
-        version = None if schema.group(1) == "UNREACHABLE" else schema.group(1).lower()
-        data["schema_versions"].append(SchemaVersion(version=version, nodes=nodes))
-    elif database:
-        data["versions"] = [*(data["versions"] or []), database.group(1)]
-    elif keyspace:
-        factor = _FACTOR.search(keyspace.group(3))
-        found = Keyspace(name=keyspace.group(1), strategy=keyspace.group(2), replication_factor=int(factor.group(1)) if factor else None)
-        data["keyspaces"] = [*(data["keyspaces"] or []), found]
-    else:
-        return _OTHER.fullmatch(text) is not None
+    if schema is None:
+        return any(pattern.fullmatch(text) for pattern in (_SETTING, _DATABASE, _KEYSPACE, _OTHER))
+    nodes = [node.strip() for node in schema.group(2).split(",") if node.strip()]
+    version = None if schema.group(1) == "UNREACHABLE" else schema.group(1).lower()
+    data["schema_versions"].append(SchemaVersion(version=version, nodes=nodes))
     return True

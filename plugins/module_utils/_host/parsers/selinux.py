@@ -19,8 +19,6 @@ class Status(TypedDict):
     """Missing fields are None."""
 
     mode: Optional[str]  # enforcing, permissive, disabled
-    configured_mode: Optional[str]  # what the next boot brings
-    policy: Optional[str]  # targeted, mls, …
 
 
 _MODES = ("enforcing", "permissive", "disabled")
@@ -56,7 +54,3 @@ def _field(data: Status, name: str, value: str) -> None:
         data["mode"] = "disabled"
     elif name == "Current mode" and value in _MODES:
         data["mode"] = value
-    elif name == "Mode from config file" and value in _MODES:
-        data["configured_mode"] = value
-    elif name in ("Loaded policy name", "Policy from config file"):
-        data["policy"] = value

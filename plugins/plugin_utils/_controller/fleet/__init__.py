@@ -131,7 +131,7 @@ def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
 
 
 def round_two(fleet: Mapping[str, Any], host: str) -> dict[str, Any]:
-    """What the collector asks a host in the second round, by the names of the items' parameters.
+    """A host's command parameters for the second round.
 
     RoundTwo describes them. A parameter that is not known is left out, and with it the items that need it.
     """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts and agents as the fleet sees them: who answered, who is known to NSDB, who shares an identity or a configuration. PRIVATE."""
+"""Hosts and agents as the fleet sees them: who answered, who is known to NSDB, who shares an identity or a configuration."""
 
 from __future__ import annotations
 
@@ -166,7 +166,7 @@ def tunnel_udp_port(host: Host) -> int:
 
 
 def _setting(host: Host, name: str) -> int | None:
-    """A setting of the agent: what is in force, as mn-conf told for this host; else what its configuration file says."""
+    """An agent setting: the effective value from mn-conf, or else the one in its configuration file."""
     agent = host.section("agent")
     settings: Facts = agent.get("settings") or {}
     value = settings.get(name) if settings.get("of_host") else None
@@ -252,7 +252,7 @@ def _config(host: Host) -> Entry:
 
 
 def _same_servers(fleet: Fleet, host: Host, servers: list[str] | None, common: Any) -> bool | None:
-    """Whether a host's servers are among those that most agents have, by whatever names; None where no evidence resolves a name."""
+    """Whether most agents use this host's servers, under any name. None if a name cannot be resolved."""
     if servers is None or common is None:
         return None
     own = {(fleet.whose(host_of(one), host.name) or host_of(one), one.rpartition(":")[2]) for one in servers}
@@ -293,7 +293,7 @@ def _answers(host: Host, server: str) -> bool:
 
 
 def _ensemble_addresses(fleet: Fleet) -> set[str] | None:
-    """What the ZooKeeper servers call each other; None when none told its configuration."""
+    """The addresses in the ZooKeeper servers' own server lists; None if no configuration was read."""
     found: set[str] = set()
     for host in fleet.hosts:
         found.update(

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Bindings of virtual ports as one table of the whole cloud: what is bound twice, and which ports NSDB has for plugged. PRIVATE."""
+"""Bindings of virtual ports as one table of the whole cloud: what is bound twice, and which ports NSDB has for plugged."""
 
 from __future__ import annotations
 
@@ -113,7 +113,7 @@ def _bound_ports(fleet: Fleet) -> list[BoundPort] | None:
 
 
 def _by_host_side(fleet: Fleet) -> dict[str, set[str]] | None:
-    """By port the hosts that have it bound in their own lists, up to 2015.06; None where nobody listed them."""
+    """By port, the hosts that list it among their bindings (up to 2015.06); None if not collected."""
     listed = fleet.topology["host_bindings"]
     if listed is None:
         return None
@@ -134,7 +134,7 @@ def _rows(listed: Iterable[Binding]) -> list[Row]:
 
 
 def _found(whole: bool, names: Iterable[str]) -> list[str] | None:
-    """What was found; nothing, of a list that was cut, is not known."""
+    """The matches, or None if there are none and the list was truncated."""
     return sorted(names) or ([] if whole else None)
 
 
@@ -153,7 +153,7 @@ def _is_up(host: Host, interface: str) -> bool | None:
 
 
 def _active(fleet: Fleet) -> tuple[dict[str, bool], bool | None]:
-    """(port → whether an agent has it plugged; whether this release of the API tells that of every port, None when it was not asked)."""
+    """Return each port's active state, and whether this API version reports it for every port (None if not queried)."""
     every = fleet.topology["all_ports"]
     found = {row["id"]: row["plugged"] for row in fleet.topology["ports"] or () if row["plugged"] is not None}
     found |= {row["id"]: row["active"] for row in every or () if row["active"] is not None}

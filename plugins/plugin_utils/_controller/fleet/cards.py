@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The network cards below the interfaces in use, and netmasks, each compared with the rest of the fleet. PRIVATE."""
+"""The network cards below the interfaces in use, and netmasks, each compared with the rest of the fleet."""
 
 from __future__ import annotations
 

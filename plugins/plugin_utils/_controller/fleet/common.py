@@ -1,7 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Addresses that several hosts hold, clocks and time zones that disagree, what access control refuses and kernels complain of, and disks
-in use. PRIVATE."""
+in use."""
 
 from __future__ import annotations
 
@@ -252,7 +252,7 @@ def _in_words(denial: Facts) -> str:
 
 
 def _own_values(host: Host) -> dict[str, object]:
-    """What no other host may have, apart from addresses. Names only matter where Nova and Neutron look them up."""
+    """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
     config = host.zookeeper_config
     agent = {"host name": host.info["hostname"], "host ID": host.agent["host_id"]} if host.is_in("compute", "gateway") else {}
     return {**agent, "ZooKeeper myid": config["my_id"] if config["servers"] else None}
@@ -278,7 +278,7 @@ def _identities(fleet: Fleet, machines: dict[str, str], addresses: list[Entry]) 
 
 
 def _addresses(fleet: Fleet, machines: dict[str, str]) -> list[Entry]:
-    """One entry for every address of a host that should be its own; one without address for a host that told none."""
+    """One entry per address that should be unique, and a null entry for each host whose addresses are unknown."""
     holders: dict[str, list[str]] = {}
     mine: list[tuple[str, str, str]] = []
     entries: list[Entry] = []
@@ -328,7 +328,7 @@ def _held(name: str, link: str, address: str, others: list[str], card: str | Non
 
 
 def _cards(fleet: Fleet, machines: dict[str, str], held: set[tuple[str, str]]) -> list[Entry]:
-    """Hardware addresses that several hosts have in one network. Who has another's IP address there, too, is told by that."""
+    """MAC addresses that several hosts use in one network. Hosts that also share an IP address are reported for that instead."""
     by_card: dict[tuple[str, str], list[tuple[str, str, str]]] = {}
     for host in fleet.hosts:
         for row in host.facts["addresses"] or ():

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Agents that the inventory promises and hosts lack, and agents that NSDB knows and the inventory lacks. PRIVATE."""
+"""Agents that the inventory promises and hosts lack, and agents that NSDB knows and the inventory lacks."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MTU that machines are told by DHCP, beside what the tunnels of their hosts have room for. PRIVATE.
+"""The MTU that DHCP gives VMs, compared with the room in their hosts' tunnels.
 
 What the subnet has, else what the agent is configured with less the tunnel's bytes. From 5.0 on the agent tells no more than its own tunnel
 interface has room for; up to 2015.06 it does not look at it.
@@ -71,7 +71,7 @@ def _of_host(
 
 
 def _told(generation: str | None, mtu: int | None, room: int | None, given: list[int | None] | None, all_asked: bool) -> int | None:
-    """The largest MTU that machines are told. given: by the bridges of the host, None for one of which it is not known."""
+    """The largest MTU that VMs get. `given` has one value per bridge on the host, None if unknown."""
     most = max((one for one in given or () if one is not None), default=None)
     if generation == "v5":
         own = None if mtu is None else mtu - _KEPT_FREE
@@ -82,7 +82,7 @@ def _told(generation: str | None, mtu: int | None, room: int | None, given: list
 
 
 def _default(host: Host, end: Endpoint) -> int | None:
-    """What the agent works out where a subnet has nothing."""
+    """The MTU that the agent calculates for a subnet that sets none."""
     settings = host.agent["settings"]
     found = (settings["dhcp_mtu_bytes"] if settings and settings["of_host"] else None) or host.agent_config["dhcp_mtu_bytes"]
     if found is None or end["address_on_host"] is None:
@@ -104,7 +104,7 @@ def _bridges(fleet: Fleet) -> dict[str, set[str]] | None:
 
 
 def _of_subnets(fleet: Fleet) -> dict[str, int] | None:
-    """By bridge the largest MTU that its subnets have of their own; None when nobody told them."""
+    """By bridge, the largest MTU set on its subnets; None if they were not collected."""
     rows = fleet.topology["subnets"]
     if rows is None and fleet.topology["bridges"] != []:
         return None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the entries of the fleet's lists have in common, and where a list came from. PRIVATE."""
+"""Common fields of the fleet's lists, and their sources."""
 
 from __future__ import annotations
 

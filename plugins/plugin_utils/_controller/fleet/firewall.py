@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which packets a host's roles must receive and send, what its packet filter does with them, and what was measured of them. PRIVATE."""
+"""Which packets a host's roles must receive and send, what its packet filter does with them, and what was measured of them."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ _RANKS = (("stops", "fails"), ("open", "fails"), ("stops", None), ("stops", "liv
 
 @dataclass(frozen=True)
 class Service:
-    """What a host must receive or send, and from or to whom.
+    """Traffic that a host must receive or send, and its peers.
 
     packet      the packet of a typical client; without a source, from anywhere
     senders     address by client, where they are known
@@ -81,7 +81,7 @@ def _rank(entry: Entry) -> int:
 
 
 def _received(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mapping[str, list[str]], traffic: Traffic) -> Iterator[Service]:
-    """What each role of a host listens to. Ports are as configured, else the usual ones."""
+    """The services that a host's roles listen on, with configured or default ports."""
     if host.is_agent:
         yield from _tunnels(fleet, host, ends, pairs)
     if host.is_in("zookeeper"):
@@ -109,7 +109,7 @@ def _served(fleet: Fleet, host: Host, name: str, port: int, groups: tuple[str, .
 
 
 def _sent(host: Host) -> Iterator[list[Service]]:
-    """What the agent of a host asks of others: by service and port, the first packet to each server that it is configured with."""
+    """The agent's outgoing connections: by service and port, the first packet to each configured server."""
     config = (host.section("agent").get("config") or {}) if host.is_agent else {}
     for name, servers, usual in (("zookeeper", "zookeeper_servers", 2181), ("cassandra", "cassandra_servers", 9042)):
         by_port: dict[int, list[Service]] = {}
@@ -123,7 +123,7 @@ def _sent(host: Host) -> Iterator[list[Service]]:
 
 
 def way_out(host: Host, address: str) -> tuple[str, str]:
-    """Own address and interface of what the host sends to an address: those of its network, else those of the default route."""
+    """The source address and interface for a destination, from its connected network or else the default route."""
     default = {str(route.get("link") or "") for route in host.rows("routes") if route.get("destination") == "default"}
     far = ("", "")
     for row in host.rows("addresses"):
@@ -186,7 +186,7 @@ def _asked_at(fleet: Fleet, servers: str) -> set[str]:
 
 
 def _way_in(fleet: Fleet, host: Host, asked_at: set[str], groups: tuple[str, ...]) -> Packet:
-    """What clients send: to the address that they are configured with, when that is known.
+    """A client's packet, sent to the address in its configuration if that is known.
 
     Without it any client on one of the host's networks will do, and the interface stays open.
     """
@@ -263,7 +263,7 @@ def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
 
 
 def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> Iterator[tuple[Packet, Verdict, Measured]]:
-    """The verdict for each kind of sender that the rules tell apart, and what was measured of it."""
+    """The verdict and the measured result for each class of sender that the rules distinguish."""
     networks = list(_networks(host))
 
     def judge(packet: Packet) -> Verdict:
@@ -286,7 +286,7 @@ def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> 
 
 
 def _for_anybody(firewall: Facts, service: Service, links: Sequence[str], judge: Callable[[Packet], Verdict]) -> tuple[Packet, Verdict]:
-    """The verdict on a service whose clients nobody names.
+    """The verdict for a service with no known clients.
 
     What stops a network that no host of the fleet is in does not matter. Where a rule lets a network or an interface in by name, the
     operator has decided who may ask. Else the hosts of the fleet must agree.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""BGP on the gateways, and the virtual routers and ports behind it. PRIVATE.
+"""BGP on the gateways, and the virtual routers and ports behind it.
 
 The agent of a MidoNet gateway runs each BGP daemon in a namespace of its own; another daemon of that host is not looked at. A host of the
 group without an agent speaks BGP with its own FRR or Quagga, whose VRFs take the place of the namespaces.
@@ -188,7 +188,7 @@ def _asn(router: Router | None) -> int | None:
 
 
 def _numbers_told(fleet: Fleet) -> bool | None:
-    """Whether the listing of routers tells AS numbers: up to 2015.06 it does not. None when there is no listing."""
+    """Whether the router listing includes AS numbers, which it lacks up to 2015.06. None without a listing."""
     routers = fleet.topology["routers"]
     if routers is None:
         return None
@@ -339,7 +339,7 @@ def _established(host: Host, daemon: Daemon) -> int | None:
 
 
 def _in_table(host: Host, routes: Routes | None) -> bool | None:
-    """Whether a default route is in use. It stands at the beginning of a table, which is always printed."""
+    """Whether a default route is in use. It comes first in the table, so truncation cannot hide it."""
     if routes is None:
         return None
     if any(path["best"] for path in routes["default"]):
@@ -349,7 +349,7 @@ def _in_table(host: Host, routes: Routes | None) -> bool | None:
 
 
 def _wanted(fleet: Fleet, addresses: list[str]) -> list[str] | None:
-    """Networks that NSDB has for the daemon in a namespace with these addresses; None when it has or tells none.
+    """The networks that NSDB configures for the daemon with these addresses; None if there are none or they are unknown.
 
     In 5.x they belong to the virtual router that has a port with the address, up to 2015.06 to a BGP peer of that port.
     """
@@ -364,7 +364,7 @@ def _wanted(fleet: Fleet, addresses: list[str]) -> list[str] | None:
 
 
 def _configured_networks(configured: Configured | None) -> list[str]:
-    """The networks that a daemon is told to announce, as far as its IPv4 table can have them."""
+    """The IPv4 networks that a daemon is configured to advertise."""
     return sorted({_network(one) for one in (configured["networks"] if configured else ()) if ":" not in one})
 
 
@@ -381,7 +381,7 @@ def _network(text: Any) -> str:
 
 
 def _compare_announced(entries: list[Entry]) -> None:
-    """What a daemon does not announce of what it is to announce. Where NSDB does not tell, that is what all others of its AS announce."""
+    """The networks that a daemon should advertise but does not. Without NSDB, compares it with the other daemons in its AS."""
     told = [(entry, entry.pop("announced", None), entry.pop("all_seen", None)) for entry in entries]
     for entry, announced, all_seen in told:
         if entry["by_agent"] and entry["wanted_networks"] is None and entry["local_as"] is not None:
@@ -447,12 +447,12 @@ def _why_down(host: Host, daemon: Daemon, row: Peer) -> session_ends.End | None:
 
 
 def _detail(daemon: Daemon, row: Peer) -> Session:
-    """What the daemon shows of one session in detail."""
+    """The daemon's details for one session."""
     return next((one for one in daemon["sessions"] or () if one["address"] == row["address"]), _NO_SESSION)
 
 
 def _numbers_by_address(fleet: Fleet) -> dict[str, int] | None:
-    """AS number of the virtual router that has a port with an address, as NSDB says."""
+    """By port address, the AS number of its virtual router in NSDB."""
     routers, ports = fleet.topology["routers"], fleet.topology["ports"]
     if routers is None or ports is None:
         return None
@@ -479,7 +479,7 @@ def _peers(fleet: Fleet) -> list[Entry]:
 
 
 def _sessions(daemon: Daemon) -> list[Peer] | None:
-    """The peers of a daemon as its summary shows them; None when it told none.
+    """The peers in a daemon's summary; None if there is no summary.
 
     Summary and details are asked for one after the other: a session that one of them saw down is not one to rely on.
     """
@@ -505,7 +505,7 @@ def _one_per_session(rows: list[Peer]) -> list[Peer]:
 
 
 def _merged(families: list[Peer]) -> Peer:
-    """What all address families of a session received."""
+    """A session's received prefixes across all address families."""
     known = [_received(one) or 0 for one in families if one["state"] == "established"]
     blocked = all(one["policy_blocked"] for one in families)
     return {**families[0], "prefixes_received": sum(known) if known else None, "policy_blocked": blocked}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""IP addresses and networks from text. A fleet names each one dozens of times, so each is parsed once. PRIVATE."""
+"""IP addresses and networks from text. A fleet names each one dozens of times, so each is parsed once."""
 
 from __future__ import annotations
 

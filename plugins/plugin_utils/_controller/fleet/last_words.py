@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a service ended or does not work, as its own log says: the newest error with its exception. PRIVATE."""
+"""Why a service stopped or is failing, from the newest error and exception in its log."""
 
 from __future__ import annotations
 
@@ -140,12 +140,12 @@ def _ended_by(told: Any, up: float | None) -> bool:
 
 
 def _may_explain(age: float, up: float | None) -> bool:
-    """Whether an error of this age may be why a service does not work. One that runs has lately said so, or when it started."""
+    """Whether an error of this age can explain a failure. For a running service, it must be recent or from start-up."""
     return age <= (_DAY_S if up is None else _HOUR_S) or (up is not None and up - _HOUR_S / 6 <= age <= up + _NOW_S)
 
 
 def remedy_for(message: str) -> str | None:
-    """What helps against an error; None when that is not known."""
+    """The remedy for an error, or None if there is no known one."""
     return next((remedy for words, remedy in _REMEDIES if re.search(words, message)), None)
 
 

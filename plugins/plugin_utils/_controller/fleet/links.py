@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ways out of a host: the interfaces that matter, routes and neighbours towards the hosts it must talk to. PRIVATE."""
+"""Ways out of a host: the interfaces that matter, routes and neighbours towards the hosts it must talk to."""
 
 from __future__ import annotations
 
@@ -154,7 +154,7 @@ def _targets(fleet: Fleet, host: Host, ends: dict[str, Entry], plan: dict[str, l
 
 
 def _callers(plan: dict[str, list[str]]) -> dict[str, list[str]]:
-    """By host who probes it. What it has no way back to cannot get an answer."""
+    """By host, the hosts that probe it. It needs a route back to each of them."""
     found: dict[str, list[str]] = {}
     for name, peers in plan.items():
         for peer in peers:
@@ -163,7 +163,7 @@ def _callers(plan: dict[str, list[str]]) -> dict[str, list[str]]:
 
 
 def _further_peers(fleet: Fleet, host: Host, ends: dict[str, Entry], callers: dict[str, list[str]]) -> Iterator[Target]:
-    """Peers outside of the host's own sample: those that probe it, and those to which its datapath sends, known without the API, too."""
+    """Peers outside the host's own sample: hosts that probe it, and destinations of its flows, which are known without the API."""
     for peer in callers.get(host.name, ()):
         yield Target(ends[peer]["address"], "tunnel", peer)
     for row in host.section("tunnels").get("peers") or ():
@@ -308,12 +308,12 @@ def _uplinks(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def _plugged(host: Host) -> list[str]:
-    """The same as the datapath has it, where NSDB does not tell: interfaces that are neither taps nor MidoNet's own."""
+    """Uplinks according to the datapath, for when NSDB is unavailable: ports that are neither taps nor MidoNet's own."""
     return sorted(name for name in host.port_names or () if name in (host.links or {}) and not name.startswith(_NO_UPLINKS))
 
 
 def _ways_out(fleet: Fleet, uplinks: dict[str, list[str]]) -> list[Entry]:
-    """The uplinks of every gateway; one entry with null leaves for a gateway of which nobody tells them."""
+    """Every gateway's uplinks, with a null entry for a gateway whose uplinks are unknown."""
     entries = []
     for host in fleet.hosts:
         if not host.is_in("gateway"):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the record measures of traffic between hosts: it is held against what configuration seems to say. PRIVATE.
+"""Measured traffic between hosts, used to confirm or refute conclusions drawn from configuration.
 
 An entry that is deduced from configuration carries `measured`, and the checks let it decide (checks/evaluate.py):
 
@@ -33,7 +33,7 @@ class Traffic:
     """New connections, packets of tunnels and live sessions by receiving host and service ("tcp/2181")."""
 
     def __init__(self, fleet: Fleet, lists: Lists) -> None:
-        """lists: those of the fleet that tell probes (zookeeper_clients, cassandra_clients, tunnel_pairs)."""
+        """`lists` holds the fleet's probe results: zookeeper_clients, cassandra_clients and tunnel_pairs."""
         self._fleet = fleet
         self._tried: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
         self._arrived: dict[tuple[str, str], tuple[int, float]] = {}
@@ -95,7 +95,7 @@ class Traffic:
         return {"outcome": "works", "seen": seen} if seen else UNMEASURED
 
     def tunnelled(self, host: str, peer: str) -> Measured:
-        """Whether tunnel packets get to a peer that does not answer pings: then something filters those.
+        """Whether tunnel packets reach a peer that does not answer pings, which means that only pings are filtered.
 
         Of a pair without tunnel packets, others tell: those whose pings the peer does not answer, and whose tunnel packets it receives;
         or that no host answers any ping, and several receive tunnel packets.
@@ -111,7 +111,7 @@ class Traffic:
         return UNMEASURED
 
     def _tunnels_from(self, peer: str) -> Mapping[str, str]:
-        """What became of tunnel packets to a host, by who sent them."""
+        """By sender, whether tunnel packets reached a host."""
         return {client: result for key in self._keys(peer) for client, result in self._tried.get((peer, key), {}).items()}
 
     def _keys(self, peer: str) -> list[str]:
@@ -123,7 +123,9 @@ class Traffic:
         return self._tried.get((host, key), {})
 
     def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
-        """What became of traffic to a service, from these clients (None: from all); stopped_by: what the packet filter is said to do."""
+        """The measured result of traffic to a service from these clients (None for all). `stopped_by` is the firewall's predicted
+        action.
+        """
         tried = self._tried.get((host, key), {})
         mine = {client: result for client, result in tried.items() if clients is None or client in clients}
         failures = _FAILURES.get(stopped_by, ())

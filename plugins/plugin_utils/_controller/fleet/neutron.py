@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare Neutron's objects with MidoNet's copy of them, with NSDB's bindings and with the taps on hosts. PRIVATE."""
+"""Compare Neutron's objects with MidoNet's copy of them, with NSDB's bindings and with the taps on hosts."""
 
 from __future__ import annotations
 

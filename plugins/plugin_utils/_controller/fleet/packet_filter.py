@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the rules of a host's packet filter do with one packet. PRIVATE.
+"""Evaluate a host's firewall rules for one packet.
 
 The packet goes through all chains on its way as in the kernel. Where it is open whether a rule matches (an ipset, a limit), it goes
 both ways; only when all ways end alike is the verdict certain.
@@ -64,7 +64,7 @@ class Verdict(NamedTuple):
 
 
 class _End(NamedTuple):
-    """What a chain did with a packet."""
+    """A chain's verdict on a packet."""
 
     outcome: str
     rule: str
@@ -73,7 +73,7 @@ class _End(NamedTuple):
 
 
 def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, str]] = ()) -> Verdict:
-    """What becomes of a packet; networks: those of the host with their interfaces, for packets that DNAT sends on."""
+    """The firewall's verdict on a packet. `networks` lists the host's networks and interfaces, for packets forwarded by DNAT."""
     chains: dict[str, list[Facts]] = {}
     bases: dict[str, list[Facts]] = defaultdict(list)
     for ruleset in (firewall, firewall.get("nftables") or {}):
@@ -133,7 +133,7 @@ class _Walk:
         self._known: dict[tuple[str, Packet], tuple[list[_End], set[Packet]]] = {}
 
     def base(self, chain: Facts, packet: Packet, hook: str) -> list[_End]:
-        """What a chain of the kernel's does with a packet; one that it does not concern passes."""
+        """Run a packet through a base chain. A packet that the chain does not apply to is accepted."""
         name, links = str(chain["name"]), chain.get("links")
         if (hook in ("input", "forward") and (hook == "forward") is (packet.forwarded_by is None)) or (
             links and packet.link and packet.link not in links
@@ -145,7 +145,7 @@ class _Walk:
         return ends + [_End(_STOPS.get(policy, "accept"), told, chain.get("packets"), one) for one in left]
 
     def _through(self, name: str, packet: Packet, depth: int) -> tuple[list[_End], set[Packet]]:
-        """What was decided in a chain, and the packets that come out at its end."""
+        """Return a chain's verdicts, and the packets that reach its end."""
         known = self._known.get((name, packet))
         if known is not None:
             return known
@@ -169,7 +169,7 @@ class _Walk:
         return ends, here | out
 
     def _apply(self, rule: Facts, packet: Packet, depth: int) -> tuple[list[_End], set[Packet], set[Packet]]:
-        """What a rule that matches decides; who goes on to the next rule, and who leaves the chain."""
+        """Apply a matching rule. Returns its verdicts, the packets that continue, and the packets that leave the chain."""
         target, option = str(rule.get("target") or ""), rule.get("option")
         text, packets = str(rule.get("text") or target), rule.get("packets")
         if target in self._chains and target not in _STOPS:
@@ -351,7 +351,7 @@ _FIELDS: dict[str, Callable[[str, Packet], bool | None]] = {
 
 
 def source_networks(firewall: Facts) -> Iterator[str]:
-    """The networks and ranges by which rules tell senders apart."""
+    """The source networks and ranges that the rules match on."""
     for rule in _rules(firewall):
         for match in rule.get("matches") or ():
             fields = str(match.get("field") or "").split(" . ")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What each host is asked in the second round. PRIVATE."""
+"""Plan each host's second round."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .hosts import Entry, Fleet, Host, is_everywhere, most_common
 
 
 class RoundTwo(TypedDict, total=False):
-    """What the collector asks a host in the second round. What is not known is left out, and with it the items that need it."""
+    """A host's parameters for the second round. Unknown ones are omitted, which skips the commands that need them."""
 
     tunnel_address: Annotated[str, "The host's own tunnel address."]
     tunnel_peers: Annotated[list[str], "Tunnel addresses to probe."]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which way a host's routing table sends a packet, and in which networks addresses lie. PRIVATE."""
+"""Which way a host's routing table sends a packet, and in which networks addresses lie."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class RouteTable:
         return self.decide(address, source, link)[0]
 
     def decide(self, address: str, source: str = "", link: str = "") -> tuple[Facts | None, bool]:
-        """Likewise, and whether that is sure: a rule may lead to a table that was not told, or match on what is not known here."""
+        """Also returns whether the result is certain: a rule may use a table that was not collected, or match on an unknown value."""
         sure = True
         for rule, table in self._rules:
             fits = _fits(rule, address, source)

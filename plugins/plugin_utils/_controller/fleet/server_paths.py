@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Packets between hosts and the servers that they depend on: which are sent, and what became of them. PRIVATE."""
+"""Packets between hosts and the servers that they depend on: which are sent, and what became of them."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _NOTHING: ServerPing = {
 
 
 def plan(fleet: Fleet, asked: Mapping[str, Mapping[str, Any]], apis: Sequence[str]) -> dict[str, dict[str, Any]]:
-    """By host the parameters of the probes. Each server gets packets from a few hosts, spread evenly over those that use it.
+    """Probe parameters by host. Each server is pinged by a few hosts, spread evenly over its clients.
 
     asked  by host its other parameters, which name the servers that it uses
     apis   addresses of the API servers, to which agent hosts send packets, too
@@ -99,7 +99,7 @@ def build(fleet: Fleet, asked: Mapping[str, Mapping[str, Any]]) -> Lists:
 
 
 def _rows(host: Host, asked: Mapping[str, Any]) -> list[ServerPing]:
-    """What became of the packets to each server; of a host that did not tell, rows with nothing but the servers."""
+    """The ping result for each server. If the host's results are unknown, the rows only name the servers."""
     if host.state("server_pings") == "unknown":
         return [{**_NOTHING, "peer": address} for address in asked.get("server_addresses", ())]
     return host.facts["server_pings"] or []

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What servers and agents tell of each other: connections between voters, clients, configurations that must agree. PRIVATE."""
+"""Relations between servers and agents: voter connections, clients, and settings that must agree."""
 
 from __future__ import annotations
 
@@ -130,7 +130,7 @@ def election_address(line: Server) -> str:
 
 
 def _voters(fleet: Fleet, servers: list[Host], asked: list[Host]) -> list[Entry]:
-    """One entry for each voter: who reaches it. Whoever reaches nobody is cut off himself, and no witness."""
+    """One entry per voter, with the voters that reach it. A voter that reaches no other is itself cut off, and does not count."""
     reached: dict[str, dict[str, str]] = {}  # voter → by witness what became of its attempt
     for host in asked:
         attempts = {str(one["server"]): str(one["result"]) for one in host.zookeeper["peers"] or ()}
@@ -278,7 +278,7 @@ def _is_plain_error(record: Message) -> bool:
 
 
 def _peer(fleet: Fleet, message: Facts) -> str:
-    """The voter that a server could not connect to: by its address, or by its number where nobody has the address."""
+    """The voter that a server could not connect to, found by address or else by server ID."""
     match = _ELECTION.search(str(message["message"]))
     if match is None:
         return ""
@@ -328,7 +328,7 @@ def _config(fleet: Fleet, host: Host, nodes: list[Host], common: str | None) -> 
 
 
 def _is_own(fleet: Fleet, host: Host, address: str) -> bool | None:
-    """Whether the host has the address. An empty one is whatever the host's name stands for."""
+    """Whether the host has the address. An empty address means the host's own name."""
     if not address:
         return True
     if not is_address(address):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""ZooKeeper as an ensemble, Cassandra as a ring, and how their clients reach them. PRIVATE."""
+"""ZooKeeper as an ensemble, Cassandra as a ring, and how their clients reach them."""
 
 from __future__ import annotations
 
@@ -194,7 +194,7 @@ def _voters(common: ServerList | None, servers: list[Host]) -> int:
 
 
 def _states(fleet: Fleet, servers: list[Host], common: ServerList | None) -> dict[str, Entry]:
-    """Each server's part in the ensemble: what it says itself, and what clients and the other servers know better."""
+    """Each server's state in the ensemble: its own report, corrected by evidence from clients and other servers."""
     used = {fleet.named(host_of(str(one.get("server")))) for host in fleet.hosts for one in host.section("nsdb").get("sessions") or ()}
     states: dict[str, Entry] = {}
     for host in servers:
@@ -215,7 +215,7 @@ def _states(fleet: Fleet, servers: list[Host], common: ServerList | None) -> dic
 
 
 def _leader_without_clients(states: dict[str, Entry], voters: int, servers: list[Host]) -> str:
-    """The server that leads and takes no clients (leaderServes=no): it says the same as one without a quorum, but the others follow one.
+    """The leader if it takes no clients (leaderServes=no). It answers like a server without a quorum, but has followers.
 
     Empty when none does.
     """
@@ -294,14 +294,14 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> Entry:
 
 
 def _refusal(host: Host) -> str:
-    """What a server says of sessions that it lately refused; empty when it refused none."""
+    """A server's message about recently refused sessions, or ""."""
     found = [one for one in (host.section("zookeeper").get("log") or {}).get("signatures") or () if one.get("signature") == _REFUSED]
     recent = [one for one in found if one.get("age_s") is None or one["age_s"] < _RECENT_S]
     return str(recent[0].get("message")) if recent else ""
 
 
 def _owner_of_number(fleet: Fleet, host: Host) -> str:
-    """The inventory host whose address stands in the line of the number that this server claims; empty when not known."""
+    """The inventory host listed under the ID that this server claims; "" if unknown."""
     config = _config(host)
     lines = [line for line in config.get("servers") or () if str(line.get("id")) == str(config.get("my_id"))]
     owner = fleet.whose(str(lines[0].get("host")), host.name) if lines else None
@@ -340,7 +340,7 @@ def _config(host: Host) -> Facts:
 
 
 def _load(fleet: Fleet, host: Host) -> Entry:
-    """The client with the most connections to one server, beside what the server takes of one address; and whom it lately refused."""
+    """A server's busiest client, its per-address connection limit, and the clients it recently refused."""
     told = host.section("zookeeper")
     clients: list[Facts] | None = told.get("clients")
     most: Facts = max(clients or (), key=lambda one: (one.get("connections") or 0, str(one.get("address"))), default={})
@@ -363,7 +363,7 @@ def _load(fleet: Fleet, host: Host) -> Entry:
 
 
 def _age(log: Facts | None, signature: str) -> float | None:
-    """Seconds since a log last said so; None when it never did, or was not read."""
+    """Seconds since this message was last logged; None if it never was or the log was not read."""
     return next((one.get("age_s") for one in (log or {}).get("signatures") or () if one.get("signature") == signature), None)
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a BGP session is down, as the daemon shows it or wrote it into its log, and what helps against that. PRIVATE."""
+"""Why a BGP session is down, as the daemon shows it or wrote it into its log, and what helps against that."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
 def why_down(address: str, down_s: float | None, shown: str | None, log: Log | None, kernel: KernelLog | None = None) -> End | None:
-    """Why there is no session with a peer; None when nothing known was said.
+    """Why the session with a peer is down; None if no known reason was reported.
 
     down_s  how long it has been down: what was logged before ended another session
     shown   what the daemon shows as the reason of the last reset
@@ -101,7 +101,7 @@ def _direction(text: str) -> str:
 
 
 def _logged(address: str, down_s: float | None, log: Log | None) -> Iterable[str]:
-    """What the daemon's log says of a peer since its session ended, newest first."""
+    """The daemon's log messages about a peer since its session ended, newest first."""
     if log is None:
         return
     mentions = re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which release of MidoNet runs where, what its programs are told to log, and to trace. PRIVATE."""
+"""MidoNet's version, log levels and traces on each host."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def _why(host: Host, version: Version | None) -> str | None:
 
 
 def _told(host: Host, item: str) -> str:
-    """What there is to say about an item that the agent's facts lack; empty when nothing is."""
+    """Why a command's data is missing from the agent's facts, or ""."""
     if host.facts["agent"] is None:
         return host.why("agent")
     return "; ".join(reason for reason in host.reason("agent").split("; ") if reason.startswith(item))
@@ -163,7 +163,7 @@ def _of_server(host: Host) -> LogLevel:
 
 
 def _level(host: Host, program: str, in_force: str | None, written: str | None, read: object, alone: bool = False) -> LogLevel:
-    """What mn-conf has in force overrules the file; where mn-conf is used and was not read, only a talkative file decides."""
+    """mn-conf overrides the file. If mn-conf is in use but was not read, only a verbose level in the file is conclusive."""
     silent = "" if in_force or alone else _told(host, _SETTINGS)
     level = in_force or (written if not silent or written in _TALKATIVE else None)
     return {

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The taps of virtual ports where they really are, beside the hosts that NSDB has the ports bound to. PRIVATE."""
+"""Where each virtual port's tap really is, compared with its binding in NSDB."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _taps(fleet: Fleet) -> list[Entry] | None:
-    """One entry for every tap of a known virtual port; one without values for a host that did not tell its interfaces."""
+    """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
     rows = fleet.topology["bindings"]
     if rows is None:
         return None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel packets that one host sends and another receives, as the flows of both count them. PRIVATE.
+"""Tunnel packets that one host sends and another receives, as the flows of both count them.
 
 Pings tell nothing about tunnels: a router may pass ICMP and drop UDP. What a host sent to a peer between the two samples, and the peer
 never saw, was lost on the way.
@@ -113,7 +113,7 @@ def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
 
 
 def _not_applicable(fleet: Fleet, told: list[Host]) -> str:
-    """Why nothing can be said about any pair; empty when something can."""
+    """Why no pair can be evaluated, or ""."""
     if told:
         return "" if any(_seconds(host) is not None for host in told) else NO_SECOND_ROUND
     unknown = any(host.state("tunnels") == "unknown" for host in fleet.agents)
@@ -174,7 +174,7 @@ def _overlap(host: Host, other: Host) -> bool:
 
 
 def _arrived(host: Host, there: Host, received: list[Peer], sent: Peer) -> bool | None:
-    """Whether the far end saw anything of this host between its samples; None when it cannot tell."""
+    """Whether the far end received anything from this host between its samples; None if unknown."""
     if not _overlap(host, there):
         return None
     if there.facts["tunnels"] is None:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel zones, the tunnel ends of each agent host, the ports that carry the tunnels, and probes between them. PRIVATE."""
+"""Tunnel zones, the tunnel ends of each agent host, the ports that carry the tunnels, and probes between them."""
 
 from __future__ import annotations
 
@@ -180,7 +180,7 @@ def _no_endpoint(host: Host, reason: str) -> Entry:
 
 
 def _without_zones(fleet: Fleet) -> list[Entry]:
-    """What is left when the API tells no tunnel zone: interfaces towards the NSDB that take less than most in their network.
+    """Fallback without tunnel zones: find interfaces towards NSDB whose MTU is below the majority's in their network.
 
     Hosts on one network must agree on its MTU whatever travels in it: nothing between them could say that a packet is too long.
     That an interface agrees says nothing of tunnels, so that all others stay without values.
@@ -203,7 +203,7 @@ def _most_agree(mtus: list[int]) -> tuple[int, int] | None:
 
 
 def _below_its_network(host: Host, most: Mapping[str, tuple[int, int] | None]) -> Entry:
-    """The interface towards the NSDB beside the others of its network, when it has a smaller MTU than more than half of them."""
+    """The interface towards NSDB, if its MTU is smaller than that of more than half of its network."""
     towards = _towards_zookeeper(host)
     for row in host.rows("addresses"):
         mtu, network = _mtu(host, row), _subnet(row.get("address"), row.get("prefix_length"))
@@ -424,7 +424,7 @@ def _filtered(host: Host, peer: Host | None, entry: Entry) -> Stopped:
 
 
 def _count_both_ways(entries: list[Entry]) -> None:
-    """What two hosts lost of the packets that either sent to the other, as far as anything was answered.
+    """Add up the packet loss between two hosts, over the directions that got any reply.
 
     Each packet and its answer cross the way in both directions, so that it does not matter who asked; together they tell a small loss
     from a single packet. A probe of which nothing was answered tells of another fault, and one that was filtered tells nothing.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Devices outside the fleet that answer for an address of a host, from the neighbour tables of the others. PRIVATE."""
+"""Devices outside the fleet that answer for an address of a host, from the neighbour tables of the others."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which ports of virtual routers each gateway has for its uplinks, and whether their agent has plugged them. PRIVATE."""
+"""Which ports of virtual routers each gateway has for its uplinks, and whether their agent has plugged them."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether hosts that must reach each other are in one tunnel zone. PRIVATE.
+"""Whether hosts that must reach each other are in one tunnel zone.
 
 An agent sends a packet to another host by that host's address in a zone that both are in; without one it throws the packet away.
 Hosts must reach each other when the same virtual bridge has ports on both; a gateway must reach the hosts that have machines.
@@ -80,7 +80,7 @@ def _entry(host: Host, zones: _Zones | None, names: list[str] | None, apart: lis
 
 
 def _zones_of(fleet: Fleet) -> dict[str, _Zones] | None:
-    """By agent host of the inventory the overlay zones that it is in; without those whose identity is not known."""
+    """Each agent host's overlay zones, omitting hosts whose identity is unknown."""
     members = fleet.topology["members"]
     if members is None or fleet.topology["zones"] is None:
         return None
@@ -95,7 +95,7 @@ def _zones_of(fleet: Fleet) -> dict[str, _Zones] | None:
 
 
 def _by_bridge(fleet: Fleet, zones: dict[str, _Zones], sizes: Counter[_Zones]) -> dict[str, set[str]]:
-    """Hosts that have ports of one bridge and no zone in common: those of the zones with fewer hosts, with the others."""
+    """Hosts that share a bridge but no zone. Maps each host in a smaller zone to the hosts it cannot reach."""
     bridges: dict[str, dict[_Zones, set[str]]] = {}
     for port in fleet.topology["all_ports"] or ():
         name = fleet.member(str(port["host_id"] or ""))

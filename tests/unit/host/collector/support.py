@@ -1,4 +1,4 @@
-"""What the tests of the collector share: run a script under a shell, and look for what it left behind."""
+"""Helpers for the collector tests: run a script under a shell, and find its leftovers."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ COMMAND = next(one for one in load_commands([ROOT / "roles" / "bgp" / "commands.
 
 
 def paths(table: Path, network: str, shell: str = "dash") -> Any:
-    """What the item finds when the daemon prints this table."""
+    """The command's result when the daemon prints this table."""
     command = COMMAND.replace("$(bgp_routers)", "mbgp0_ns").replace("bgp_shell \"$router\" 'show ip bgp'", f"cat {table}")
     assert str(table) in command and "bgp_routers" not in command
     prefix = "bgp_prefix='{} {}'\n".format(*network.split("/"))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The items that list processes say so when the kernel hides those of others from the user (/proc mounted with hidepid)."""
+"""Commands that list processes report it when /proc is mounted with hidepid."""
 
 from __future__ import annotations
 

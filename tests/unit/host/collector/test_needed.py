@@ -1,4 +1,4 @@
-"""What is cut away of configuration and command lines: every value that no fact reads, and nothing that one does."""
+"""Configuration and command lines keep exactly the values that facts need."""
 
 from __future__ import annotations
 

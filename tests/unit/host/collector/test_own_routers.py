@@ -36,7 +36,7 @@ def tools(tmp_path: Path) -> Iterator[Path]:
 
 
 def run(tools: Path, commands: dict[str, str], shell: str = "dash", **programs: str) -> dict[str, str]:
-    """What the commands print when these programs are there, with their complaints."""
+    """The commands' output and errors with these programs installed."""
     for name, text in programs.items():
         (tools / name).write_text(f"#!/bin/sh\n{text}\n")
         (tools / name).chmod(0o755)

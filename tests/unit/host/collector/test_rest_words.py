@@ -36,7 +36,7 @@ LISTS = {
 
 
 class Api(http.server.BaseHTTPRequestHandler):
-    """What MidoNet's API does for its own client; it remembers what it was asked."""
+    """A fake MidoNet API that records its requests."""
 
     def do_POST(self) -> None:
         self.server.logins += 1
@@ -189,7 +189,7 @@ def test_identities(tmp_path):
     ],
 )
 def test_a_lean_list_says_the_same(tmp_path, shell, name, parse, indent):
-    """However the API prints it, and whatever stands in texts."""
+    """Regardless of the API's formatting and the content of strings."""
     records = json.loads((FIXTURES / f"{name}.txt").read_text())
     for record in records:
         record.update(first=None, name2='a "x":null, "y":"", z', last=None)

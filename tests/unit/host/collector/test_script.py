@@ -431,7 +431,7 @@ def test_the_port_of_zookeeper(tmp_path):
 
 
 def through_a_terminal(command: list[str], **more) -> bytes:
-    """What a terminal shows of a command."""
+    """A command's output on a terminal."""
     reader, terminal = pty.openpty()
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=terminal, stderr=terminal, **more):
         os.close(terminal)
@@ -459,7 +459,7 @@ def test_the_argument_form(shell, tmp_path):
 
 
 def test_no_java_without_memory(tmp_path):
-    """Told as not asked; where nothing tells how much memory there is, Java is started."""
+    """The command is reported as not run. If free memory is unknown, Java is started."""
     items = [item("java", "echo started", java=True), item("next", "echo next")]
     old, new = "MemFree: 9000 kB\nBuffers: 1000 kB\nCached: 40000 kB\n", "MemFree: 9 kB\nMemAvailable: 400000 kB\n"
     for text, told in ((old, "only 50 MB"), (new, ""), ("", "")):
@@ -471,7 +471,7 @@ def test_no_java_without_memory(tmp_path):
 
 
 def test_priorities():
-    """Commands give way to the host's programs, but for those that measure times."""
+    """Commands run at low priority unless they measure time."""
     for lane in ("serial", "slow"):
         items = [item("low", "nice", lane=lane), item("clock", "nice", lane=lane, priority="normal")]
         said = Run(items, "dash").outputs

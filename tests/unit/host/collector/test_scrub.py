@@ -301,7 +301,7 @@ def test_values_of_any_kind(shell):
 
 @pytest.mark.parametrize("shell", available_shells())
 def test_many_secrets_do_not_take_for_ever(shell):
-    """Only so many different ones are told apart; all are hidden."""
+    """Only a limited number get distinct pseudonyms, but all are hidden."""
     text = "".join(f"password = {CANARY}{number}\npassword = same\n" for number in range(300))
     clean = on_host("ini_secrets", text, shell)
     assert CANARY not in clean and "same" not in clean

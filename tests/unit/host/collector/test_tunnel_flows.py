@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The sums that awk makes of a host's flows are those of flows_info's reducer, under every awk that is installed."""
+"""Every installed awk gives the same flow totals as the reducer of flows_info."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def approx(number: int) -> object:
 
 
 def summed(awk: list[str], text: bytes, directory: Path) -> tunnel_flows.TunnelFlows:
-    """What tunnel_flows makes of a dump."""
+    """The output of tunnel_flows for a dump."""
     (directory / "awk").write_text(f'#!/bin/sh\nexec {" ".join([shutil.which(awk[0]) or "", *awk[1:]])} "$@"\n')
     (directory / "awk").chmod(0o755)
     script = f"{sections()['tunnel_flows']}tunnel_flows 400017 '#1 #2 #3 '\n"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What real servers said in trouble, and what we make of it."""
+"""Facts from the recorded output of failing API servers."""
 
 from __future__ import annotations
 

@@ -500,7 +500,7 @@ def test_processes_are_told_by_file_or_class() -> None:
 
 
 def test_a_log_without_its_end_tells_nothing_of_the_last_hour() -> None:
-    """What is missing is the newest of it: no count of the last hour, and no silence in it, is believed."""
+    """The newest records are missing, so neither the last hour's counts nor its silence can be trusted."""
     head = CLOCK + "### /var/log/midolman/midolman.log\n2026.11.22 22:01:07.123 ERROR [main] boot -  no room\n"
     events = "### /var/log/midolman/midolman.event.log\n2026.11.22 22:01:08.000 compute1 INFO  org.midonet.event.agent.Service - START \n"
     watchdog = CLOCK + "[wdog] 2026-11-22 22:00:07 Child died with status 1\n"

@@ -90,7 +90,7 @@ def flow(rng: random.Random) -> dict[str, Any]:
 
 
 def actions(rng: random.Random) -> list[tuple]:
-    """What is done with the packets, in order; nothing drops them."""
+    """Random actions, in order. An empty list means drop."""
     some: list[tuple] = []
     kind = rng.randrange(12)
     if kind == 0:
@@ -328,7 +328,7 @@ def dump(flows: list[dict[str, Any]], layout: str, announced: int | None = None)
 
 
 def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
-    """What can be asked for of a flow, by criterion."""
+    """A flow's searchable values, by criterion."""
     tunnels = [one[1] for one in made["actions"] if one[0] == "set_tunnel"]
     has_ports = made["ethertype"] in (0x0800, 0x86DD) and made["protocol"] in PORTS
     # FlowMatch has no ports of SCTP.
@@ -351,7 +351,7 @@ def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
 
 
 def sums(flows: list[dict[str, Any]]) -> dict[str, Any]:
-    """What the flows add up to, in the reducer's names."""
+    """The flows' totals, named as in the reducer's result."""
     tables: dict[str, dict] = {name: {} for name in ("in_ports", "out_ports", "tunnel_peers", "ethertypes", "drops")}
 
     def add(table: str, name: object, made: dict[str, Any]) -> None:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The reducer against flows made up at random and printed in every layout (printer.py): it must tell what they were made of."""
+"""The reducer must recover the values of random flows printed in every layout (printer.py)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ NUMBERS = st.integers(0, 40)
 
 
 def made_up(seed: int, number: int) -> list[dict[str, Any]]:
-    """In the order in which mm-dpctl prints them: those that no packet used come first."""
+    """Random flows in mm-dpctl's order, with unused ones first."""
     rng = random.Random(seed)
     return sorted((printer.flow(rng) for _at in range(number)), key=lambda made: made["used"])
 

@@ -22,7 +22,7 @@ def flattened(keys):
 
 
 def has(flow, shows_sctp):
-    """What each criterion can find in a flow of the truth, by criterion."""
+    """An expected flow's searchable values, by criterion."""
     found = {name: set() for name, _read, _has in CRITERIA}
 
     def pair(kind, source, destination):

@@ -25,7 +25,7 @@ TEXTS = {
 
 
 def theirs(line: str) -> dict[str, Any]:
-    """A flow by their reader, in what both tell; masks left out."""
+    """A flow from their reader, reduced to the fields that both readers have, without masks."""
     flow = ODPFlow(line)
     match = dict(flow.match.items())
     network = match.get("ipv4") or match.get("ipv6")

@@ -44,7 +44,7 @@ NAMES = sorted(FUNCTIONS)
 
 
 def work(function: Callable[..., Any], *arguments: Any) -> int:
-    """How many functions this calls, those of the interpreter included: the same on every machine, however busy it is.
+    """Count function calls, including built-ins. Unlike time, the count does not depend on the machine's load.
 
     What one call of a regular expression costs is not seen; `make bench-linear` measures that.
     """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What holds for every parser: it has fixtures, reads them as a person does, and survives whatever it is given.
+"""Rules for every parser: it has sample input, returns the expected values, and survives any text.
 
 Parsers are found, not listed: every public function of a public module whose one parameter is called `text`.
 """
@@ -57,7 +57,7 @@ def _main(tool: str) -> Parse:
 
 
 def _check(parsed: Parsed[Any], text: str, name: tuple[str, str]) -> None:
-    """What every outcome promises."""
+    """Invariants of every result."""
     assert parsed.state in STATES
     json.dumps(parsed.data)
     lines = text.split("\n")
@@ -155,7 +155,7 @@ def _alike(some: list[Any], whole: list[Any]) -> int:
 
 @pytest.mark.parametrize("path", sorted(TEXTS), ids=lambda path: f"{path.parent.name}/{path.stem}")
 def test_a_cut_text_gives_every_complete_record_before_the_cut(path: Path) -> None:
-    """Of texts of any size: what was complete once stays so wherever a later cut is, and all but the last record outlast the last line."""
+    """A complete record stays complete at every later cut, and dropping the last line loses at most one record."""
     tool, text = path.parent.name, TEXTS[path]
     if tool not in tools() or (tool, path.stem) in NOT_RECORDS:
         pytest.skip(NOT_RECORDS.get((tool, path.stem), "not of a parser"))

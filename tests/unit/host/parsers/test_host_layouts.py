@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host has, printed as old and new releases of its tools print it, and read back: addresses, routes, rules, filters, clocks, …"""
+"""Round trips for addresses, routes, rules, firewalls and clocks, in the layouts of old and new tool versions."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ table_name = st.sampled_from(["main", "local", "default"]) | st.integers(1, 2**3
 
 
 def holds(parse: Callable[[str], Parsed[Any]], text: str, wanted: list[Model], fields: list[str] | None = None) -> None:
-    """The text is understood to its last line and says what is wanted; of a cut text, what stands before the cut."""
+    """The whole text parses to the expected data, and a truncated one to a prefix of it."""
     parsed = parse(text)
     assert (parsed.state, parsed.unread) == ("ok" if wanted else "empty", [])
     read = [{field: one[field] for field in fields or one} for one in parsed.data]
@@ -412,7 +412,7 @@ def saved(many: list[Model], version: str = "1.8.9 (nf_tables)", state: str = "c
 
 
 def specified(many: list[Model]) -> str:
-    """iptables -vS: the counters stand before the target."""
+    """iptables -vS, which prints the counters before the target."""
     out = "".join(f"-P {chain} ACCEPT -c 1 2\n" for chain in CHAINS) + "-N mine\n"
     return out + "".join(f"-A {one['chain']}{matches(one, 'state')} -c {one['packets']} {one['bytes']}{target(one)}\n" for one in many)
 

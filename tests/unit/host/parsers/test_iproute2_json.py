@@ -74,7 +74,7 @@ def test_every_form_of_a_host_is_the_same_in_both(tool: Any, plain: str, json: s
 
 
 def test_both_forms_of_nftables_decide_the_same() -> None:
-    """Of rules that both forms tell whole: -j of 1.0.6 tells of the matches of iptables no more than their names."""
+    """Only for rules that both forms show in full: -j in 1.0.6 prints just the names of iptables matches."""
 
     def understood(rule: Any) -> bool:
         return bool(rule["target"] and rule["chain"].split()[1] in ("f", "b", "n", "nt") and all(one["field"] for one in rule["matches"]))

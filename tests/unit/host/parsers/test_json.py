@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""JSON that was cut: of every fixture, at many bytes, what stands before the cut and nothing else. And JSON that is none, or odd."""
+"""Truncated, malformed and unusual JSON. A truncated document gives exactly the records before the cut."""
 
 from __future__ import annotations
 
@@ -214,7 +214,7 @@ def _counted(data: Any) -> Counter[str]:
     ("name", "path"), CASES, ids=lambda value: value if isinstance(value, str) else f"{value.parent.name}-{value.stem}"
 )
 def test_what_stands_behind_a_strange_byte(name: str, path: Path) -> None:
-    """A byte that makes no sense costs the record that it is in, and makes none that there is not; its place is told."""
+    """An invalid byte loses only its own record, invents none, and has its position reported."""
     parse, text = _parser(name), path.read_text()
     whole = _counted(parse(text).data)
     if whole.total() < 4 or name == "nft":
@@ -313,7 +313,7 @@ def test_values_that_tell_nothing() -> None:
 
 
 def test_a_name_that_comes_twice() -> None:
-    """Of two values none is the right one; of two lists under one name both are kept."""
+    """Two values for one name are both rejected, but two lists are both kept."""
     link = '[{"ifname":"eth0","flags":[],"mtu":1500,"operstate":"UP","operstate":"DOWN","mtu":1500}]'
     assert [(one["oper_state"], one["mtu"]) for one in ip_link.parse(link).data] == [(None, 1500)]
     routes = '{"10.0.0.0/8":[{"protocol":"bgp","selected":true}],"10.0.0.0/8":[{"protocol":"static"}]}'
@@ -333,7 +333,7 @@ def test_half_a_number_is_not_believed() -> None:
 
 @pytest.mark.parametrize("depth", [39, 41, 900, 20_000])
 def test_deep_documents(depth: int) -> None:
-    """One that nests deeper than any tool's tells nothing in the place where it does, breaks nothing, and costs no more than it is long."""
+    """Excessive nesting loses only the nested value, never raises, and takes linear time."""
     deep = "[" * depth + "]" * depth
     for inner in (deep, deep[: depth + 1], '{"a":' * depth + "1" + "}" * depth, '{"a":' * depth):
         for name, parse in FUNCTIONS.items():

@@ -1,4 +1,4 @@
-"""Names with blanks, sessions on a terminal, and listings printed back. What the real tool printed is compared in tests/golden."""
+"""midonet-cli edge cases: names with spaces, terminal sessions and errors. tests/golden covers the real tool's listings."""
 
 from __future__ import annotations
 

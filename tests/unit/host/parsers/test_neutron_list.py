@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron's clients list beside networks and ports: rules of security groups, floating addresses, in the columns of both clients."""
+"""Security group rules and floating addresses, as listed by both Neutron clients."""
 
 from __future__ import annotations
 

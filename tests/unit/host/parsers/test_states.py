@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outcomes that every parser tells apart: nothing, a complaint, something foreign, a part.
+"""Every parser distinguishes empty output, an error message, unrelated text and partial output.
 
 That nothing was collected at all is not a parser's business: the facts raise Missing then, before any parser is asked.
 """

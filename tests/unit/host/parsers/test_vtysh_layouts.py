@@ -40,7 +40,7 @@ table = st.dictionaries(network, st.lists(path, min_size=1, max_size=3), min_siz
 
 
 def routes_of(networks: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any]]:
-    """What is to be read: the first path to a network is the best one, if it is valid at all."""
+    """The expected routes. The first path to a network is the best, if it is valid."""
     found = []
     for name, paths in networks.items():
         for number, one in enumerate(paths):
@@ -92,7 +92,7 @@ def frr_table(networks: dict[str, list[dict[str, Any]]], mark: str = "") -> str:
 
 
 def frr_9_table(networks: dict[str, list[dict[str, Any]]]) -> str:
-    """With a column for what RPKI says."""
+    """With the RPKI column."""
     return frr_table(networks, " ")
 
 
