@@ -19,7 +19,7 @@ _NO_PROGRAM = re.compile(
 _NOT_STARTED = (126, 127)
 
 
-class ActionModule(OrdinaryModule):
+class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no types
     """flows_info."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

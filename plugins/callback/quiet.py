@@ -55,7 +55,7 @@ def _parts(result: Any) -> tuple[dict[str, Any], str, Any]:
     return data, host.get_name(), task
 
 
-class CallbackModule(CallbackBase):
+class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
     """See DOCUMENTATION."""
 
     CALLBACK_VERSION = 2.0

@@ -25,7 +25,7 @@ from typing import Any
 from ansible.plugins.callback import CallbackBase
 
 
-class CallbackModule(CallbackBase):
+class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
     """See DOCUMENTATION."""
 
     CALLBACK_VERSION = 2.0
