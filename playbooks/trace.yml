@@ -1,5 +1,5 @@
 ---
-# Why can A not reach B? Follows the traffic between two virtual machines hop by hop, there and back, and names the place where it ends.
+# Why can't A reach B? Follows the traffic between two virtual machines hop by hop, there and back, and names the place where it ends.
 # Keep traffic running between them meanwhile, or add -e midonet_probe=true.
 #
 #   ansible-playbook midonet.diagnostics.trace -i INVENTORY -e midonet_from=10.0.0.41 -e midonet_to=10.0.0.44

@@ -104,7 +104,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         data, host, task = self._received(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
-        if str(task.action).endswith(".verdict"):
+        if str(task.action).endswith(".verdict") or task.name == "Set the exit code":
             self._once(message, "red")
         else:
             self._once(f"{'ignored' if ignore_errors else 'ERROR'}: {host}: {message}", "red")

@@ -244,7 +244,7 @@ ansible_facts:
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
             synced: {description: A time daemon has selected a source other than the host's own clock. It may still follow
-                a wrong source., type: bool}
+                an inaccurate source., type: bool}
             source: {description: The selected source., type: str}
             stratum: {description: Hops from a reference clock (count)., type: int}
             offset_s: {description: 'Offset from the selected source, in seconds; positive if the host is ahead.', type: float}

@@ -308,7 +308,7 @@ checks:
     remedy: Restart the agent on {host} to clear its flows. This briefly interrupts VM traffic.
 
   - id: overlay.flow.drops
-    asserts: The agent drops little of what local ports send.
+    asserts: The agent drops little traffic from local ports.
     layer: overlay
     guide: [G18]
     groups: [compute, gateway]

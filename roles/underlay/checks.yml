@@ -91,7 +91,7 @@ checks:
       Give {name} on {host} and its switch port the same settings (`ethtool -s {name} autoneg on`). If it stays slow, replace the cable or transceiver.
 
   - id: underlay.link.flaps
-    asserts: Network cards in use keep their link.
+    asserts: Network cards in use are not flapping.
     layer: underlay
     guide: [G01]
     subjects: fleet.cards
@@ -225,8 +225,7 @@ checks:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
       warn: >-
-        only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, against
-        {received} of {sent} small ones
+        only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with {received} of {sent} small ones
     remedy: >-
       Compare the MTU of the tunnel interfaces on {host} and {peer}. If both allow {full_size_bytes} bytes, raise it on the switches and routers
       between them.
@@ -259,7 +258,7 @@ checks:
       - "Change the address on either {host} or {others}, then clear the neighbour caches: `ip neigh flush to {address}`."
 
   - id: underlay.addr.mask
-    asserts: An address has the netmask of the other hosts in its network.
+    asserts: Hosts in the same network use the same netmask.
     layer: underlay
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
@@ -739,7 +738,7 @@ checks:
     remedy: Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
 
   - id: underlay.resource.memory
-    asserts: The host has memory left, and its services are not swapped out.
+    asserts: The host has free memory, and its services are not swapped out.
     layer: underlay
     subjects: facts.memory
     subject: {kind: host}
@@ -773,7 +772,7 @@ checks:
       - Reserve CPUs for {host}, or move it to a less busy hypervisor.
 
   - id: underlay.resource.iowait
-    asserts: The host does not wait long for its disks.
+    asserts: I/O wait is low.
     layer: underlay
     subjects: facts.processors
     subject: {kind: host}
@@ -781,7 +780,7 @@ checks:
     skip_reason: needs a second sample of the counters
     # A backup does this, too.
     info_when: delta.iowait_ratio >= limit('underlay_cpu_wait_ratio')
-    message: "the CPUs wait for disks {delta.iowait_ratio:.0%} of the time (I/O wait)"
+    message: "the CPUs spend {delta.iowait_ratio:.0%} of their time in I/O wait"
     remedy: Find the busy disk on {host} (`iostat -x 1`) and the program that uses it (`iotop`). ZooKeeper's transaction log needs a disk of its own.
 
   - id: underlay.resource.load

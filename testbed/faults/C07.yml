@@ -1,9 +1,9 @@
 ---
 id: C07
-title: A module of another kernel and no time source on one host
+title: A mismatched kernel module and no time source on one host
 hosts: {A: compute}
 expect: {causes: [underlay.kernel.ovs_matches@A, underlay.time.sources@A], never: [overlay.datapath.exists, underlay.time.fleet]}
 simulator:
   - {fault: S15, with: {A: A}}
   - {fault: S18, with: {A: A}}
-lab: {impossible: all hosts have one kernel}
+lab: {impossible: all hosts share one kernel}

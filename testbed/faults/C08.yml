@@ -1,6 +1,6 @@
 ---
 id: C08
-title: The router of one rack passes 1400 bytes only, and a host loses packets
+title: One rack's router has an MTU of 1400, and a host loses packets
 hosts: {A: compute, B: compute}
 expect: {causes: [underlay.mtu.path@*, underlay.ping.quality@*], never: [overlay.mtu.vm, overlay.tunnel.oneway], cards: 2}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: C09
-title: A compute host is in no tunnel zone, and a security group lets no ICMP in
+title: A compute host is not in a tunnel zone, and a security group blocks inbound ICMP
 hosts: {A: compute}
 expect:
   causes: [overlay.zone.member@A]

@@ -1,6 +1,6 @@
 ---
 id: C11
-title: A full disk of ZooKeeper and a stopped Cassandra node
+title: A full ZooKeeper disk and a stopped Cassandra node
 expect: {cards: 2}
 simulator:
   - {fault: S21}

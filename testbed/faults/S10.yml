@@ -1,6 +1,6 @@
 ---
 id: S10
-title: The router of one rack passes 1400 bytes only
+title: One rack's router has an MTU of 1400
 hosts: {A: compute}
 expect: {causes: [underlay.mtu.path@*], never: [underlay.mtu.headroom, overlay.tunnel.oneway, overlay.mtu.vm], cards: 1}
 simulator:

@@ -6,4 +6,4 @@ expect: {causes: [underlay.kernel.ovs_loaded@A], never: [overlay.datapath.exists
 simulator:
   - {host: A, set: kernel.ovs_built_in, to: false}
   - {host: A, set: kernel.ovs_loaded, to: false}
-lab: {impossible: no module can be loaded or unloaded for one host alone}
+lab: {impossible: kernel modules are shared by all hosts}

@@ -7,4 +7,4 @@ simulator:
   - {host: A, set: kernel.ovs_built_in, to: false}
   - {host: A, set: kernel.ovs_loaded, to: false}
   - {host: A, set: kernel.ovs_release, to: 3.13.0-22-generic}
-lab: {impossible: all hosts have one kernel}
+lab: {impossible: all hosts share one kernel}

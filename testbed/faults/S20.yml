@@ -1,6 +1,6 @@
 ---
 id: S20
-title: A host of a fleet in Japan has the time zone UTC
+title: One host uses UTC while the rest use JST
 hosts: {A: compute}
 expect: {warnings: [underlay.time.timezone@A], never: [underlay.time.offset, underlay.time.fleet, underlay.time.timezone]}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S22
-title: A compute host is in no tunnel zone
+title: A compute host is not in a tunnel zone
 hosts: {A: compute}
 expect: {causes: [overlay.zone.member@A], never: [overlay.tunnel.traffic, vm.path.trace]}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S27
-title: A host is a clone of another and has its identity
+title: A host is a clone and has a duplicate host ID
 hosts: {A: compute, C: compute}
 expect: {causes: [agent.host_id.unique@A, agent.host_id.unique@C], never: [agent.process.uptime, overlay.host.alive], cards: 1}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S29
-title: A tap is bound and up, and not in the datapath
+title: A tap is bound and up, but not in the datapath
 hosts: {A: compute}
 expect: {causes: [overlay.datapath.bound_ports@A], never: [vm.tap.datapath, agent.bindings.port_active]}
 simulator:

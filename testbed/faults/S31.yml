@@ -6,4 +6,4 @@ expect: {causes: [overlay.datapath.flows@A], never: [overlay.datapath.hit_ratio,
 simulator:
   - {host: A, set: datapath.flows, to: 20000}
   - {host: A, set: agent.max_flow_count, to: 20000}
-lab: {impossible: the stand-in has no flow table that could be full}
+lab: {impossible: the stand-in has no flow limit}

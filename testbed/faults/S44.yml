@@ -1,6 +1,6 @@
 ---
 id: S44
-title: A gateway expects the wrong AS number of its peer
+title: A gateway expects the wrong AS number from its peer
 hosts: {G: gateway}
 expect: {causes: [bgp.config@G], never: [bgp.session, bgp.prefixes, underlay.ping.peer]}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S48
-title: A gateway does not announce the network of the floating addresses
+title: A gateway does not announce the floating IP network
 hosts: {G: gateway}
 expect: {causes: [bgp.routes.advertised@G], never: [topology.fip, bgp.session]}
 simulator:

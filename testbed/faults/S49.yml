@@ -1,6 +1,6 @@
 ---
 id: S49
-title: The uplink of a gateway is not bound to its virtual port any more
+title: The uplink of a gateway is no longer bound to its virtual port
 hosts: {G: gateway, H: gateway}
 expect: {causes: [bgp.uplink.plugged@G], never: [bgp.namespace, bgp.session]}
 simulator:

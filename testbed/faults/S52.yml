@@ -1,6 +1,6 @@
 ---
 id: S52
-title: A tap that is bound does not exist
+title: A bound tap does not exist
 hosts: {A: compute}
 expect: {causes: [vm.tap.name@A], never: [vm.tap.datapath, overlay.datapath.bound_ports]}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S57
-title: The network drops the tunnel packets of one host to another
+title: The network drops tunnel packets from one host to another
 hosts: {A: compute, B: compute}
 expect: {causes: [overlay.tunnel.delivery@A], never: [underlay.ping.peer, overlay.tunnel.traffic, underlay.firewall.ports], cards: 1}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S59
-title: Three of ten packets to a ZooKeeper server get lost in the network
+title: The network loses 30% of the packets to a ZooKeeper server
 hosts: {Z: zookeeper}
 expect: {causes: [underlay.ping.server@*], never: [nsdb.zookeeper.connect, zookeeper.latency, zookeeper.peer_ports, underlay.ping.quality], cards: 1}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S65
-title: The switch does not answer the LACP of a bond, which loses packets
+title: The switch ignores a bond's LACP, causing packet loss
 hosts: {A: compute, B: agent, C: agent, D: agent, E: agent}
 expect: {causes: [underlay.link.aggregation@A#bond0], cards: 1}
 simulator:

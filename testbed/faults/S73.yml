@@ -1,6 +1,6 @@
 ---
 id: S73
-title: An agent that logs every detail has filled its disk
+title: Debug logging has filled an agent's disk
 hosts: {A: compute}
 expect: {causes: [agent.log.level@A], cards: 1}
 simulator:

@@ -1,6 +1,6 @@
 ---
 id: S74
-title: The disk of a ZooKeeper server has become read-only, and the server has ended
+title: The disk of a ZooKeeper server has become read-only, and the server has exited
 hosts: {A: zookeeper}
 expect: {causes: [underlay.kernel.messages@A], cards: 1}
 simulator:

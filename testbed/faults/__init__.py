@@ -80,7 +80,7 @@ def read(path: Path) -> Mapping[str, Any]:
     except (OSError, UnicodeDecodeError) as error:
         raise FaultError(f"{path}: cannot be read: {error}") from error
     except yaml.YAMLError as error:
-        raise FaultError(f"{path}: is not YAML: {' '.join(str(error).split())}") from error
+        raise FaultError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
     wrong = problem(data, _schema())
     if wrong:
         # In braces a comma ends the command: what comes after it is taken for a key.

@@ -290,7 +290,7 @@ def _read(path: Path) -> dict[str, Any]:
     except (OSError, UnicodeDecodeError) as error:
         raise LabError(f"{path}: cannot be read: {error}") from None
     except yaml.YAMLError as error:
-        raise LabError(f"{path}: is not YAML: {' '.join(str(error).split())}") from None
+        raise LabError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
     if wrong := problem(data, _schema()):
         raise LabError(f"{path}: {wrong}")
     said = {key: {**default, **data[key]} if isinstance(default, dict) else data[key] for key, default in DEFAULTS.items() if key in data}

@@ -66,7 +66,7 @@ def test_a_limit_that_matches_nothing(shop):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("checks: [", "not YAML"),
+        ("checks: [", "invalid YAML"),
         ("checks:\n- {id: own.test}\n", "own.test"),
         (
             "checks:\n- {id: own.test, asserts: x., layer: underlay, subjects: facts.linkz, subject: {kind: link},"

@@ -114,7 +114,7 @@ def test_two_records(shop, judged):
     shutil.rmtree(record / "hosts" / "z1")
     ended = shop.run(*compare)
     assert ended.code == 2, ended.output
-    assert re.search(r"\d new causes? since", ended.output)  # how many depends on the machine that plays the hosts
+    assert re.search(r"(?m)^\d+ new causes? since", ended.output)  # how many depends on the machine that plays the hosts
 
 
 def test_recheck(shop):
@@ -189,7 +189,7 @@ def test_a_limit_and_tags(shop):
 def test_a_host_in_two_groups_is_asked_once(shop):
     ended = shop.play("gather", "-v")
     assert ended.code == 0, ended.output
-    asked = [line for line in ended.lines if line.startswith("ok: z1: Run the commands that concern")]
+    asked = [line for line in ended.lines if line.startswith("ok: z1: Run the host's commands")]
     assert len(asked) == 1
     (record,) = shop.records()
     assert not (record / "diagnosis.json").exists()

@@ -54,7 +54,7 @@ def _load(path: Path) -> Iterator[Command]:
     except (OSError, UnicodeDecodeError) as error:
         raise CommandError(f"{path}: cannot be read: {error}") from error
     except yaml.YAMLError as error:
-        raise CommandError(f"{path}: is not YAML: {' '.join(str(error).split())}") from error
+        raise CommandError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
     if data is None:
         raise CommandError(f"{path}: is empty; a role that asks nothing says 'items: []'")
     wrong = _problem(data)

@@ -38,7 +38,7 @@ class Clock(TypedDict):
     ]
     synced: Annotated[
         bool | None,
-        "A time daemon has selected a source other than the host's own clock. It may still follow a wrong source.",
+        "A time daemon has selected a source other than the host's own clock. It may still follow an inaccurate source.",
     ]
     source: Annotated[str | None, "The selected source."]
     stratum: Annotated[int | None, "Hops from a reference clock (count)."]

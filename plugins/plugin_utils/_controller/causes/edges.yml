@@ -401,7 +401,7 @@ edges:
   underlay.addr.mask:
     - explains: [underlay.route.peers, underlay.route.default]
       join: centre
-      because: &wrong_mask With a wrong netmask the host takes remote addresses for local ones, or local ones for remote.
+      because: &wrong_mask With the wrong netmask, the host treats remote addresses as local, or vice versa.
       from_warning: true
       source: the netmask decides which addresses are on the link
     - through: [isolation, timeouts]
@@ -413,7 +413,7 @@ edges:
 
   underlay.route.rp_filter:
     - through: *loss
-      because: The host drops packets that arrive on another interface than its answer would leave by.
+      because: The host drops packets whose return route uses a different interface.
 
   underlay.kernel.conntrack:
     - through: [packet_loss, isolation, timeouts, lost_keepalives]
@@ -651,7 +651,7 @@ edges:
       when: [*unanswered, {cause: status, in: [warn]}, {cause: found, in: [true]}]
     - explains: [underlay.route.rp_filter]
       join: pair
-      because: With a wrong route, packets and their answers use different interfaces.
+      because: With a wrong route, requests and replies use different interfaces.
       from_warning: true
       source: the filter checks senders against the routing table
     - explains: [overlay.tunnel.delivery]
@@ -981,7 +981,7 @@ edges:
   underlay.kernel.messages:
     - explains: [agent.process.uptime]
       join: same
-      because: The agent was killed for lack of memory, and its watchdog started it again.
+      because: The agent was killed for lack of memory, and its watchdog restarted it.
       when: &agent_killed
         - *log_read
         - cause: programs
@@ -1029,7 +1029,7 @@ edges:
         - cause: programs
           contains_any: [vm]
     - through: *loss
-      because: The kernel is out of room, or a CPU or card hangs, so the host drops packets.
+      because: The kernel is out of resources, or a CPU or NIC is stuck, so the host drops packets.
       when:
         - *log_read
         - cause: signatures
@@ -1205,11 +1205,11 @@ edges:
   overlay.zone.member:
     - explains: [overlay.tunnel.delivery]
       join: pair
-      because: No tunnels lead to a host that is in no zone.
+      because: No tunnels lead to a host without a zone.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [overlay.zone.shared, overlay.tunnel.traffic]
       join: pair
-      because: No tunnels lead to a host that is in no zone.
+      because: No tunnels lead to a host without a zone.
 
   overlay.zone.shared:
     - explains: [overlay.tunnel.traffic]
@@ -1328,7 +1328,7 @@ edges:
   agent.jvm.memory:
     - explains: [agent.process.uptime, agent.process.midolman, agent.log.errors, nsdb.zookeeper.session, nsdb.events.expired, overlay.datapath.lost]
       join: same
-      because: An agent that runs out of memory stalls, and then ends.
+      because: An agent that runs out of memory stalls and then exits.
       from_warning: true
       source: *any_stall
 
@@ -1391,7 +1391,7 @@ edges:
       source: a session ends with the agent that holds it
     - explains: [overlay.datapath.lost, agent.log.errors]
       join: same
-      because: The agent logs why it ends, and handles no packets until it is back.
+      because: The agent logs why it exits, and handles no packets until it is back.
       source: as with a stopped agent
       when: [*failing]
 
@@ -1513,13 +1513,13 @@ edges:
           in: [zookeeper_peer_unreachable]
     - explains: [underlay.identity.unique]
       join: same
-      because: The server has the myid of another.
+      because: The server has a duplicate myid.
       source: both checks compare it
       when: [{effect: what, in: [ZooKeeper myid]}]
 
   zookeeper.config.timeout:
     - through: [expired_sessions]
-      because: With so short a timeout, any pause of an agent ends its session.
+      because: With such a short timeout, any pause in the agent expires its session.
 
   zookeeper.open_files:
     - through: [timeouts, expired_sessions]

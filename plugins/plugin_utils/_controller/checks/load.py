@@ -45,7 +45,7 @@ def _mapping(loader: _Lines, node: yaml.MappingNode) -> dict[Any, Any]:
     keys = [loader.construct_object(key) for key, _unused in node.value]
     for (key_node, _unused), key in zip(node.value, keys, strict=True):
         if not isinstance(key, (str, int, float, bool)):
-            raise yaml.MarkedYAMLError(problem="a key is not a word", problem_mark=key_node.start_mark)
+            raise yaml.MarkedYAMLError(problem="keys must be strings", problem_mark=key_node.start_mark)
         if keys.count(key) > 1:
             raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
     data: dict[Any, Any] = {key: loader.construct_object(value, deep=True) for key, (_unused, value) in zip(keys, node.value, strict=True)}
@@ -63,7 +63,7 @@ def read_yaml(path: Path) -> Any:
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark
         line = f":{mark.line + 1}" if mark else ""
-        raise CheckError(f"{path}{line}: is not YAML: {error.problem or error.context}") from None
+        raise CheckError(f"{path}{line}: invalid YAML: {error.problem or error.context}") from None
     except (OSError, UnicodeDecodeError, yaml.YAMLError, RecursionError) as error:
         what = getattr(error, "strerror", None) or type(error).__name__
         raise CheckError(f"{path}: cannot be read: {what}") from None
@@ -147,7 +147,7 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     for path in files:
         for check in _load_file(path, shapes, limits):
             if check.id in places:
-                raise CheckError(f"{check.place}: {check.id}: this id is taken by {places[check.id]}")
+                raise CheckError(f"{check.place}: {check.id}: this id is already used by {places[check.id]}")
             places[check.id] = check.place
             checks.append(check)
     return checks
@@ -236,7 +236,7 @@ class _Compiler:
             shape, said = inner, f"{said}.{name}"
         record = shape.items() or shape
         if "object" not in record.types():
-            raise self._error("subjects", f"{said} is neither a list of entries nor one entry with fields")
+            raise self._error("subjects", f"{said} is neither a list of objects nor an object")
         return record
 
     def _condition(self, key: str) -> Expression:

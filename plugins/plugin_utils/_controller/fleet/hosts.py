@@ -140,7 +140,7 @@ class Host:
 
     def why(self, subsystem: str) -> str:
         """Why a subsystem is not known."""
-        return self.reason(subsystem) or f"nothing is known about {subsystem} of {self.name}"
+        return self.reason(subsystem) or f"no {subsystem} data from {self.name}"
 
     def state(self, subsystem: str) -> str:
         """How well a subsystem is known: known, partial, unknown or not_applicable."""

@@ -269,7 +269,7 @@ def _values(pairs: Iterable[_Pair]) -> list[dict[str, Any]]:
         for path in {*old} & {*new}:
             if old[path] != new[path] and (pair.after.check, path) not in _RESTLESS:
                 key = pair.after.check, path, json.dumps(old[path]), json.dumps(new[path])
-                same.setdefault(key, {})[pair.after.subject.host] = None
+                same.setdefault(key, {})[pair.after.subject.host or pair.after.subject.name] = None
     return [
         {
             "check": check,

@@ -447,6 +447,8 @@ def _verdict(sorted_out: _SortedOut, material: Material, tool_failed: bool) -> V
     aside = [one for one in _in_order(material.unconfirmed) if one.status == "fail" and not {one.subject.host, one.subject.peer} & silent]
     gaps += [verdict.unconfirmed(one) for one in aside[:1]]
     gaps = [verdict.interrupted(), *gaps] if material.interrupted else gaps
+    if not gaps and not any(counts[status] for counts in sorted_out.by_check.values() for status in _VERDICTS):
+        gaps = [{"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")}]
     outcome = verdict.outcome(worst, material.threshold, gaps)
     return {
         "outcome": outcome,

@@ -156,6 +156,8 @@ gap:
   unconfirmed_fix: run again
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
+  nothing: no check produced a result
+  nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
   smoke: traffic between hosts not tested
   layers: only {layers}
@@ -257,7 +259,7 @@ trace:
   seen: seen
   unseen: not seen
   no_host: Its host was not asked or did not answer, so the VM's location is not confirmed.
-  agree: MidoNet and the host agree about it.
+  agree: MidoNet and the host agree on the VM's location.
   outside: It is outside the cloud.
   disabled: administratively down
   inactive: inactive

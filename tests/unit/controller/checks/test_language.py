@@ -200,7 +200,7 @@ def load(tmp_path: Path, text: str) -> list[checks.Check]:
         ),
         ("fails_when", "fail_when", 'unknown key "fail_when" (did you mean "fails_when"?)'),
         ("subjects: facts.links", "subjects: facts.lnks", 'subjects: no field "lnks" in facts (did you mean "links"?)'),
-        ("subjects: facts.links", "subjects: facts.clock.offset", "neither a list of entries nor one entry"),
+        ("subjects: facts.links", "subjects: facts.clock.offset", "neither a list of objects nor an object"),
         ("name: name}", "name: nmae}", 'subject.name: no field "nmae"'),
         ("{name} has", "{nmae} has", 'message: no field "nmae"'),
         ('remedy: "', 'remedy: "{x} ', 'remedy: no field "x"'),
@@ -216,7 +216,7 @@ def load(tmp_path: Path, text: str) -> list[checks.Check]:
         ("id: site.link.mtu", "id: Site Link", "does not look like words of small letters"),
         ("layer: underlay", "layer: underlay\n    skip_when: up", "must be used with skip_reason"),
         ("layer: underlay", "layer: underlay\n    layer: overlay", '"layer" is given twice'),
-        ('message: "{name}', "message: {warn: x}\n    asserts: '", "not YAML"),
+        ('message: "{name}', "message: {warn: x}\n    asserts: '", "invalid YAML"),
         ("checks:", "cheks:", 'has no list "checks"'),
         ("checks:", "limits: {x: {}}\nchecks:", "limits.x"),
         ("checks:", "others: 1\nchecks:", 'unknown key "others"'),
@@ -250,7 +250,7 @@ def test_no_such_file(tmp_path: Path) -> None:
 
 
 def test_an_id_is_taken_once(tmp_path: Path) -> None:
-    with pytest.raises(checks.CheckError, match=r"site\.link\.mtu: this id is taken by"):
+    with pytest.raises(checks.CheckError, match=r"site\.link\.mtu: this id is already used by"):
         load(tmp_path, CHECK + CHECK.split("checks:\n", 1)[1])
 
 

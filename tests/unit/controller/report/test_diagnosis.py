@@ -106,7 +106,7 @@ def test_no_failure_is_lost() -> None:
     ],
 )  # fmt: skip
 def test_threshold(status: str, threshold: str, exceeded: bool) -> None:
-    made = valid(Material(hosts=[], findings=[finding("a.b", "h", status)], threshold=threshold))
+    made = valid(Material(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], threshold=threshold))
     assert (made["verdict"]["worst"], made["verdict"]["exceeded"]) == (status, exceeded)
 
 
@@ -153,3 +153,8 @@ def test_a_silent_host_that_others_reach() -> None:
     found = [finding("underlay.ping.peer", "a", "pass", peer="b", kind="pair"), finding("meta.host.answered", "b")]
     made = valid(Material(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=found, unconfirmed=[found[1]]))
     assert made["coverage"]["hosts"]["incomplete"][0]["reached_by"] == ["a"]
+
+
+def test_a_run_without_any_result_is_not_healthy() -> None:
+    verdict = diagnosis(Material(hosts=[], findings=[]))["verdict"]
+    assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
