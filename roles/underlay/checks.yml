@@ -225,7 +225,8 @@ checks:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
       warn: >-
-        only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with {received} of {sent} small ones
+        only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with
+        {received} of {sent} small ones
     remedy: >-
       Compare the MTU of the tunnel interfaces on {host} and {peer}. If both allow {full_size_bytes} bytes, raise it on the switches and routers
       between them.

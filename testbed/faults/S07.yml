@@ -1,6 +1,6 @@
 ---
 id: S07
-title: The firewall on a Cassandra node drops its clients
+title: The firewall on a Cassandra node drops client traffic
 hosts: {C: cassandra}
 generation: legacy
 expect: {causes: [underlay.firewall.ports@C], never: [nsdb.cassandra.connect, cassandra.process, cassandra.native_port]}

@@ -512,7 +512,7 @@ edges:
       source: seen in packets to servers, which the catalogue does not have
     - explains: [overlay.tunnel.large]
       join: pair
-      because: Large tunnel packets do not fit the link of one end.
+      because: Large tunnel packets do not fit the link at one end.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [underlay.mtu.headroom, underlay.mtu.path]
       join: pair
@@ -526,7 +526,7 @@ edges:
   underlay.mtu.headroom:
     - explains: [overlay.tunnel.large]
       join: pair
-      because: Large tunnel packets do not fit the link of one end.
+      because: Large tunnel packets do not fit the link at one end.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [overlay.mtu.dhcp]
       join: same
@@ -534,7 +534,7 @@ edges:
     - explains: [underlay.mtu.path]
       join: pair
       always: true
-      because: A full-size packet and the tunnel header do not fit the link of one end.
+      because: A full-size packet and the tunnel header do not fit the link at one end.
     - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
       join: same
       because: A full-size packet and the tunnel header do not fit the host's own link.

@@ -138,7 +138,7 @@
    and: [{host: z1, item: underlay.firewall, replace: ["[10:900] -A INPUT -p icmp", "[7:420] -A INPUT -m set --match-set banned src -j DROP\n[10:900] -A INPUT -p icmp"]}]}
 - {check: underlay.ping.server, host: c1, item: underlay.ping_servers, expect: unknown}
 
-- {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: fail, says: no packets of 1500 bytes,
+- {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: fail, says: none of 1500 bytes,
    text: "### 10.0.0.16\nPING 10.0.0.16 (10.0.0.16) 1472(1500) bytes of data.\n\n--- 10.0.0.16 ping statistics ---\n20 packets transmitted, 0 received, 100% packet loss, time 3999ms\n\nrc=1\n### 10.0.0.16 small\nPING 10.0.0.16 (10.0.0.16) 56(84) bytes of data.\n\n--- 10.0.0.16 ping statistics ---\n20 packets transmitted, 20 received, 0% packet loss, time 3805ms\nrtt min/avg/max/mdev = 0.201/0.305/0.412/0.080 ms\nrc=0\n"}
 - {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: unknown}
 
@@ -372,7 +372,7 @@
 - {check: zookeeper.mode, host: z1, item: zookeeper.srvr, text: "This ZooKeeper instance is not currently serving requests\n", expect: fail,
    note: one word says so}
 - {check: zookeeper.quorum, host: z1, at: "", item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], expect: warn,
-   note: who stands alone is no voter, says: "z1"}
+   note: who stands alone is no connected voter, says: "z1"}
 - {check: zookeeper.mode, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown}
 
 - {check: zookeeper.separate, host: [z1, z3], item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], at: "", expect: fail, says: "z1, z3 each run standalone"}
@@ -392,7 +392,7 @@
    and: [{host: z3, item: zookeeper.peers, replace: ["10.0.0.16 3888 open", "10.0.0.16 3888 timeout"]}]}
 - {check: zookeeper.peer_ports, host: z2, item: zookeeper.peers, at: z1, expect: warn, note: one of two, says: refused, replace: ["10.0.0.16 3888 open", "10.0.0.16 3888 refused Connection refused"]}
 - {check: zookeeper.peer_ports, host: z2, item: zookeeper.peers, at: z1, expect: pass, note: who reaches nobody is no witness, replace: [" open", " timeout"]}
-- {check: zookeeper.peer_ports, host: [z1, z2, z3], item: zookeeper.peers, at: z1, expect: unknown, note: nobody reaches anybody, says: no voter, replace: [" open", " timeout"]}
+- {check: zookeeper.peer_ports, host: [z1, z2, z3], item: zookeeper.peers, at: z1, expect: unknown, note: nobody reaches anybody, says: no connected voter, replace: [" open", " timeout"]}
 - {check: zookeeper.peer_ports, host: [z2, z3], item: zookeeper.peers, at: z1, expect: unknown}
 
 - {check: zookeeper.followers, host: z2, item: zookeeper.mntr, at: "", expect: warn, says: "z2 has only 1 of 2 followers", replace: ["zk_synced_followers\t2", "zk_synced_followers\t1"]}
@@ -840,7 +840,7 @@
     Aggregator ID: 1
     details partner lacp pdu:
         system mac address: 00:23:04:ee:be:01
-- {check: underlay.link.bond, host: c1, item: underlay.resources, expect: warn, says: "without ens1f1", replace: ["ens1f1\nMII Status: up", "ens1f1\nMII Status: down"], and: [*bond]}
+- {check: underlay.link.bond, host: c1, item: underlay.resources, expect: warn, says: "no link on ens1f1", replace: ["ens1f1\nMII Status: up", "ens1f1\nMII Status: down"], and: [*bond]}
 - {check: underlay.link.bond, host: c1, item: underlay.resources, expect: unknown}
 
 - {<<: *bond, check: underlay.link.aggregation}
