@@ -1,36 +1,48 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From the evidence of hosts to their facts, on all processors: the first step of pipeline.py.
+"""From the evidence of hosts to their facts: the first step of pipeline.py. PRIVATE to the collection.
 
-Facts are made whenever they are needed and never written down: making them takes no longer than reading them back would.
-PRIVATE to the collection: may change without notice.
+Facts are made in batches, on all processors, and never stored in the record. In a large fleet they are compressed, and the workers that
+receive the answers make them in advance (prepare), so that little is left to do when the last host has answered.
 """
 
 from __future__ import annotations
 
 import contextlib
+import fcntl
+import json
 import os
 import pickle
-from collections.abc import Callable, Iterator
+import tempfile
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack
-from functools import lru_cache
-from typing import IO, Any, TypeVar, cast
+from pathlib import Path
+from typing import IO, Any, NamedTuple
 
 from ...module_utils._host import facts as host_facts
-from .record.record import Record
+from . import fleet
+from .model import crash_text
+from .packed import Packer
+from .record.record import Record, RecordError
 
-T = TypeVar("T")
-
-# Hosts that a process handles in one go. With fewer for each processor, a process of its own costs more than it saves.
-_BATCH = 25
-
-# Subsystems whose facts are the same on most hosts.
-_ALIKE = ("about", "files", "firewall", "kernel", "link_settings", "routing_rules", "security")
-_unpickled = lru_cache(maxsize=1024)(pickle.loads)
+LARGE_FLEET = 1200  # hosts above which facts are compressed
+_BATCH = 100
 
 
-def facts_of(record: Record, host: str) -> host_facts.HostFacts:
-    """The facts of one host."""
+class Batch(NamedTuple):
+    """The facts of some hosts.
+
+    errors    one line for each host whose facts broke our own code
+    problems  what could not be read of the record
+    """
+
+    hosts: list[fleet.Host]
+    errors: list[str]
+    problems: list[str]
+
+
+def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.HostFacts:
+    """The facts of one host. topology: include the virtual topology, which is as large as the cloud."""
     entry = record.host(host)
     about = {
         "name": host,
@@ -40,42 +52,87 @@ def facts_of(record: Record, host: str) -> host_facts.HostFacts:
         "reason": entry.reason,
         "clock": dict(entry.clock),
         "generation": entry.generation,
+        "skip": () if topology else ("topology",),
     }
     return host_facts.build(record.outputs(host), about)
 
 
-def with_shared_parts(facts: host_facts.HostFacts) -> host_facts.HostFacts:
-    """The same facts for reading only: parts that equal those of an earlier host are the same object, to save memory."""
-    return cast(host_facts.HostFacts, {name: _unpickled(pickle.dumps(part)) if name in _ALIKE else part for name, part in facts.items()})
+def batches(record: Record, parts: Collection[str] = (), prepared: Path | None = None) -> Iterator[Batch]:
+    """The facts of all hosts, in no particular order.
 
-
-def each(record: Record, keep: Callable[[host_facts.HostFacts], T]) -> Iterator[tuple[str, T | Exception]]:
-    """What `keep` keeps of each host's facts, in the order of the hosts, or why there are none."""
-    hosts = record.hosts()
-    batches = [hosts[start : start + _BATCH] for start in range(0, len(hosts), _BATCH)]
-    shares = max(1, min(_processors(), len(hosts) // _BATCH))
+    parts     subsystems to keep besides what the fleet needs
+    prepared  the directory that was given to prepare()
+    """
+    left = dict.fromkeys(record.hosts())
+    pack = len(left) > LARGE_FLEET
+    for path in sorted(prepared.glob("*.facts")) if prepared else ():
+        with contextlib.suppress(OSError, EOFError, pickle.UnpicklingError):
+            kept, stamps, batch = pickle.loads(path.read_bytes())
+            path.unlink()
+            if set(kept) >= set(parts) and all(host in left and record.stamp(host) == stamp for host, stamp in stamps.items()):
+                for host in stamps:
+                    del left[host]
+                yield batch
+    # API hosts go first, because reading their answers takes the most memory.
+    apis = [host for host in left if "api" in record.planned_groups(host)]
+    yield _batch(record, apis, parts, pack)
+    hosts = [host for host in left if host not in apis]
+    work = [hosts[start : start + _BATCH] for start in range(0, len(hosts), _BATCH)]
+    shares = max(1, min(_processors(), len(work)))
     with ExitStack() as stack:
-        others = [_in_a_child(record, batches[number::shares], keep, stack) for number in range(1, shares)]
-        for number, batch in enumerate(batches):
-            answer = _next(others[number % shares - 1]) if number % shares else None
-            if answer is not None:
-                kept, problems = answer
-                record.note(problems)
-                yield from zip(batch, kept, strict=True)
-                continue
-            for host in batch:
-                try:
-                    yield host, keep(facts_of(record, host))
-                except Exception as error:
-                    yield host, error
+        others = [_in_a_child((_batch(record, some, parts, pack) for some in work[number::shares]), stack) for number in range(1, shares)]
+        for number, some in enumerate(work):
+            yield (_next(others[number % shares - 1]) if number % shares else None) or _batch(record, some, parts, pack)
+
+
+def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alone: bool = False) -> None:
+    """Note that a host's answer is in the record at `path`. The caller that fills a batch makes its facts, for batches() to find.
+
+    directory  for the queue and the results. It must be private to this run, because they are pickled.
+    alone      make this host's facts at once
+    Raises OSError and RecordError.
+    """
+    directory.mkdir(mode=0o700, exist_ok=True)
+    hosts = [host]
+    if not alone:
+        with (directory / "queue").open("a+", encoding="utf-8") as queue:
+            fcntl.flock(queue, fcntl.LOCK_EX)
+            queue.write(json.dumps(host) + "\n")
+            queue.seek(0)
+            lines = queue.readlines()
+            if len(lines) < _BATCH:
+                return
+            queue.truncate(0)
+        hosts = sorted(set(map(json.loads, lines)))
+    record = Record.open(path)
+    stamps = {name: record.stamp(name) for name in hosts}
+    with tempfile.NamedTemporaryFile(dir=directory, suffix=".facts", delete=False) as stream:
+        pickle.dump((parts, stamps, _batch(record, hosts, parts, pack=True)), stream)
+
+
+def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool) -> Batch:
+    packer, hosts, errors = Packer() if pack else None, [], []
+    topology = True
+    for name in names:
+        try:
+            host = fleet.read_host(facts_of(record, name, topology), parts, packer)
+        except RecordError:
+            raise
+        except Exception as error:
+            errors.append(f"facts of {name}: {crash_text(error)}")
+            continue
+        hosts.append(host)
+        if host.is_in("api") and host.state("topology") == "known" and "topology" not in parts:
+            topology = False  # the fleet uses only the first complete one
+    return Batch(hosts, errors, record.problems)
 
 
 def _processors() -> int:
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
-def _in_a_child(record: Record, batches: list[list[str]], keep: Callable[[host_facts.HostFacts], T], stack: ExitStack) -> IO[bytes] | None:
-    """What a process of its own says of these hosts, batch by batch; None when the system gives none."""
+def _in_a_child(work: Iterator[Batch], stack: ExitStack) -> IO[bytes] | None:
+    """Run a generator in a process of its own. Returns the stream of its pickled results, or None if there is no process to be had."""
     reading, writing = os.pipe()
     try:
         child = os.fork()
@@ -87,21 +144,14 @@ def _in_a_child(record: Record, batches: list[list[str]], keep: Callable[[host_f
         try:
             os.close(reading)
             with os.fdopen(writing, "wb") as stream:
-                for batch in batches:
-                    pickle.dump(_attempt(record, batch, keep), stream)
+                for batch in work:
+                    pickle.dump(batch, stream)
                     stream.flush()
         finally:
             os._exit(0)
     os.close(writing)
     stack.callback(_wait, child)
     return stack.enter_context(os.fdopen(reading, "rb"))
-
-
-def _attempt(record: Record, batch: list[str], keep: Callable[[host_facts.HostFacts], T]) -> tuple[list[T], list[str]] | None:
-    """None when it breaks: the parent tries once more, and tells what happened."""
-    with contextlib.suppress(Exception):
-        return [keep(facts_of(record, host)) for host in batch], record.problems
-    return None
 
 
 def _next(stream: IO[bytes] | None) -> Any:

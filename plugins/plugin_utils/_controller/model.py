@@ -8,13 +8,18 @@ to each other; none of them imports another's insides. PRIVATE to the collection
 
 from __future__ import annotations
 
+import traceback
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Literal
+from pathlib import Path
+from typing import Any, Literal, NamedTuple
 
 Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 
 # From the most to the least urgent; the order in which a screen or a table shows them.
 STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "skipped", "pass")
+# Nobody has to act on these.
+QUIET: tuple[Status, ...] = ("pass", "skipped")
 
 # Names of MidoNet's generations in records and checks that were made before they got their names.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
@@ -34,8 +39,14 @@ def duration(seconds: float) -> str:
     return f"{seconds / size:.0f} {unit}"
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Subject:
+def crash_text(error: Exception) -> str:
+    """What failed and where, in one line."""
+    frames = traceback.extract_tb(error.__traceback__)
+    place = f" ({Path(frames[-1].filename).name} line {frames[-1].lineno})" if frames else ""
+    return " ".join(f"{type(error).__name__}: {error}".split())[:300] + place
+
+
+class Subject(NamedTuple):
     """The one thing that a finding is about.
 
     kind   host, link, filesystem, pair, port, peer, server, zone, ensemble, fleet, …
@@ -56,8 +67,7 @@ class Subject:
         return ":".join(part for part in (where, self.name) if part) or "the fleet"
 
 
-@dataclass(frozen=True, slots=True)
-class Evidence:
+class Evidence(NamedTuple):
     """Where a value was read: enough to find it in the record with grep."""
 
     host: str
@@ -72,7 +82,7 @@ class Waiver:
     until: str  # the last day it holds, YYYY-MM-DD
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # not frozen, which would make each of several hundred thousand four times as expensive
 class Finding:
     """A check's outcome on one subject."""
 
@@ -86,6 +96,21 @@ class Finding:
     values: dict[str, Any] = field(default_factory=dict)  # every value that the verdict used, by its name in the check
     evidence: tuple[Evidence, ...] = ()
     waiver: Waiver | None = None
+
+
+# A quiet finding in short: status, reason, the subject's host, name, peer and key, and the values that causes and pictures need.
+QuietRow = tuple[Status, str, str, str, str, str, dict[str, Any] | None]
+
+
+class Quiet(NamedTuple):
+    """All subjects of one check that passed or were skipped. counts: how many there are by host role, status and reason."""
+
+    check: str
+    kind: str
+    layer: Layer
+    counts: Mapping[tuple[str, Status, str], int]
+    hosts: Iterable[str]
+    rows: Iterable[QuietRow]
 
 
 @dataclass(frozen=True)

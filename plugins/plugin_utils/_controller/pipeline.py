@@ -2,7 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """From a record to its reports: facts, findings, diagnosis. The same for a run that is under way and for a record of old.
 
-    fleet_of    facts of all hosts → what exists only between them
     plan        the answers of round 1 → the parameters of round 2
     judge       one role's checks → findings/<role>.json
     diagnose    all findings → diagnosis.json
@@ -23,22 +22,22 @@ import gc
 import hashlib
 import json
 import os
+import sys
 import tempfile
-import traceback
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from functools import lru_cache
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
+from itertools import chain
+from operator import attrgetter
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ...module_utils._host.facts import HostFacts
-from . import COLLECTION, causes, fleet, texts
-from .checks import Check, Quiet, WaiverRule, judged, judged_in_short, load_checks, load_limits, load_waivers
-from .host_facts import each as each_host
-from .host_facts import facts_of, with_shared_parts
-from .model import Cause, Finding, Subject
-from .record.findings import CheckResults, FindingsWriter
-from .record.findings import read as read_findings
+from . import COLLECTION, causes, fleet, host_facts, texts
+from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_limits, load_waivers
+from .host_facts import facts_of
+from .model import QUIET, Cause, Finding, Quiet, Subject, crash_text
+from .record import findings as stored
+from .record.findings import CheckResults
 from .record.names import safe_name
 from .record.record import Record, RecordError
 from .report.comparison import Side, comparison
@@ -60,6 +59,7 @@ _REPORT = "report"
 _ERRORS = "errors.log"
 _ERROR_HEAD = "==== "
 
+_STAMP = "findings/stamp"
 _SCREEN_WIDTH = 100
 
 # The code that facts come from.
@@ -75,99 +75,90 @@ _LABELS = ("kernel", "os_version", "generation")
 # ---- facts
 
 
-class _Kept(NamedTuple):
-    """What is kept of a host's facts once all of them were seen.
-
-    host   for the facts of the fleet
-    parts  what the checks of single hosts look at
-    known  of its place ("kernel", …), and the items that it did not answer ("missing")
-    """
-
-    host: fleet.Host
-    parts: dict[str, Any]
-    known: dict[str, Any]
-    crashes: list[str]
-
-
-def _keep(facts: HostFacts, parts: Collection[str]) -> _Kept:
-    facts = with_shared_parts(facts)
-    info: Mapping[str, Any] = facts["host"] or {}
-    about = facts["about"]
-    return _Kept(
-        fleet.read_host(facts),
-        {name: value for name, value in facts.items() if name in parts},
-        {name: info[name] for name in (*_LABELS, "missing", "uid") if info.get(name) not in (None, "", [])},
-        [f"facts of {info.get('name')}, {subsystem}: {one['crash']}" for subsystem, one in about.items() if one["crash"]],
-    )
-
-
 @dataclass
-class _HostSummaries:
-    """What the diagnosis needs to know of the facts of hosts, apart from findings: kept so that they need not be made for it.
+class _Hosts:
+    """What the diagnosis needs to know about the hosts besides findings. Kept in hosts.json, so that it needs no facts.
 
-    known    host → what is known of its place ("kernel", …), and the items that it did not answer ("missing")
-    crashes  which facts broke our own code, one line each
+    known    by host: "groups", "state", "reason", "labels", "uid", and the commands without an answer ("missing")
+    crashes  one line for each subsystem whose facts broke our own code
     unread   what could not be read of the record
-    errors   what else broke: facts of a host or of the fleet
     """
 
-    known: dict[str, dict[str, Any]] = field(default_factory=dict)
-    crashes: list[str] = field(default_factory=list)
-    unread: list[str] = field(default_factory=list)
-    errors: list[str] = field(default_factory=list)
+    known: dict[str, dict[str, Any]]
+    crashes: list[str]
+    unread: list[str]
+
+    @property
+    def labels(self) -> dict[str, dict[str, str]]:
+        return {name: one["labels"] for name, one in self.known.items()}
+
+    @property
+    def roles(self) -> dict[str, str]:
+        return {name: sys.intern(one["labels"]["role"]) for name, one in self.known.items()}
 
 
-class _Facts(NamedTuple):
-    """hosts: what checks of single hosts look at; fleet: what exists only between hosts; told: what was seen of the hosts on the way."""
+class _Facts:
+    """Everything that some checks look at. What cannot be made is left out and noted in `errors`; the rest is still checked."""
 
-    hosts: list[dict[str, Any]]
-    fleet: dict[str, Any]
-    told: _HostSummaries
+    def __init__(self, record: Record, checks: Iterable[Check], prepared: Path | None = None) -> None:
+        self.hosts: list[fleet.Host] = []
+        self.errors: list[str] = []
+        for batch in host_facts.batches(record, parts_of(checks), prepared):
+            self.hosts += batch.hosts
+            self.errors += batch.errors
+            record.note(batch.problems)
+        self.hosts.sort(key=lambda host: host.name)
 
+    @cached_property
+    def of_fleet(self) -> dict[str, Any]:
+        try:
+            return fleet.of_hosts(self.hosts)
+        except Exception as error:  # the checks of single hosts can still be evaluated
+            self.errors.append(f"facts of the fleet: {crash_text(error)}")
+            return fleet.of_hosts([])
 
-def fleet_of(record: Record) -> dict[str, Any]:
-    """The facts that exist only between hosts."""
-    return _facts(record, ()).fleet
-
-
-def _facts(record: Record, checks: Iterable[Check]) -> _Facts:
-    """Everything that these checks look at. What cannot be made is left out and remembered: the rest is judged nevertheless."""
-    parts = frozenset({"about", "host"}.union(*(check.parts for check in checks)))
-    told = _HostSummaries()
-    hosts: list[fleet.Host] = []
-    looked_at: list[dict[str, Any]] = []
-    for name, kept in each_host(record, lambda facts: _keep(facts, parts)):
-        if isinstance(kept, RecordError):
-            raise kept
-        if isinstance(kept, Exception):
-            told.errors.append(f"facts of {name}: {_reason(kept)}")
-            continue
-        hosts.append(kept.host)
-        looked_at.append(kept.parts)
-        told.known[name] = kept.known
-        told.crashes += kept.crashes
-    told.unread = list(record.problems)
-    try:
-        between = fleet.of_hosts(hosts)
-    except Exception as error:  # the checks of single hosts can still be judged
-        between = fleet.of_hosts([])
-        told.errors.append(f"facts of the fleet: {_reason(error)}")
-    return _Facts(looked_at, between, told)
-
-
-def _read_told(record: Record, stamp: str) -> _HostSummaries | None:
-    """What was seen of the hosts when they were judged, if it still holds."""
-    kept = record.read_json("hosts.json", derived=True)
-    if not isinstance(kept, dict) or kept.get("stamp") != stamp or not isinstance(kept.get("known"), dict):
-        return None
-    return _HostSummaries(kept["known"], *([str(line) for line in _list(kept.get(name))] for name in ("crashes", "unread", "errors")))
+    def summary(self, record: Record) -> _Hosts:
+        known, by_name = {}, {host.name: host for host in self.hosts}
+        for name in record.hosts():
+            info: Mapping[str, Any] = by_name[name].info if name in by_name else {}
+            if info.get("answer"):
+                groups, state, reason = sorted([*info["groups"], *info["without_agent"]]), info["answer"], info["answer_reason"]
+            else:
+                groups, state, reason = attrgetter("groups", "state", "reason")(record.host(name))
+            labels = {**{label: str(info[label]) for label in _LABELS if info.get(label)}, "role": "+".join(groups), **record.labels(name)}
+            known[name] = {"groups": groups, "state": state, "reason": reason, "labels": labels, "uid": info.get("uid")}
+            if state == "partial":
+                known[name]["missing"] = info.get("missing") or []
+        crashes = [
+            f"facts of {host.name}, {part}: {one['crash']}" for host in self.hosts for part, one in host.about.items() if one["crash"]
+        ]
+        return _Hosts(known, crashes, record.problems)
 
 
-def _stamp_of_facts(record: Record) -> str:
-    """Changes when the evidence does, or the code that reads it."""
+def parts_of(checks: Iterable[Check]) -> frozenset[str]:
+    """The subsystems of a host's facts that these checks look at."""
+    return frozenset(part for check in checks for part in check.parts)
+
+
+def _hosts_of(record: Record, rules: _Rules) -> _Hosts:
+    kept = _dict(record.read_json("hosts.json", derived=True))
+    with contextlib.suppress(TypeError):
+        if kept.pop("stamp", None) == rules.stamp_of_facts:
+            return _Hosts(**kept)
+    return _Facts(record, ()).summary(record)
+
+
+def _stamp_of_facts(record: Record, same_run: bool) -> str:
+    """Changes when the evidence does, or the code that reads it. same_run: do not look at every file again if this run already has."""
+    run = f"{_version_of_code(*_ROOMS_OF_FACTS)} {record.stamp_of_run()}"
+    if same_run and (known := _dict(record.read_json(_STAMP, derived=True)).get(run)):
+        return str(known)
     total = hashlib.sha256(_version_of_code(*_ROOMS_OF_FACTS).encode())
+    total.update(json.dumps(record.manifest.get("hosts")).encode())
     for host in record.hosts():
         total.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
+    with contextlib.suppress(RecordError):
+        record.write_json(_STAMP, {run: total.hexdigest()})
     return total.hexdigest()
 
 
@@ -185,31 +176,13 @@ def _version_of_code(*rooms: str) -> str:
 # ---- findings
 
 
-def judge(
-    record: Record,
-    role: str,
-    limits: Mapping[str, Any] | None = None,
-    waivers: Sequence[WaiverRule] | None = None,
-    checks: Sequence[Check] | None = None,
-) -> CheckResults:
-    """Judge the whole fleet by the checks of `role`, and keep the findings in the record.
+def judge(record: Record, role: str, prepared: Path | None = None) -> CheckResults:
+    """Evaluate the checks of `role` for the whole fleet, and keep the findings in the record.
 
-    limits, waivers and checks are those of the record's manifest. Others can be given to try them out: then nothing is
-    kept, because a diagnosis is always made by what the manifest says. Raises CheckError when a file of checks,
-    thresholds or waivers is wrong.
+    prepared  where the run's workers left facts (host_facts.prepare)
+    Raises CheckError when a file of checks, thresholds or waivers is wrong.
     """
-    rules = _Rules.of(record)
-    if limits is None and waivers is None and checks is None:
-        return _judgement(record, role, rules)
-    given = _Rules(
-        checks=rules.checks if checks is None else checks,
-        limits=rules.limits if limits is None else limits,
-        waivers=rules.waivers if waivers is None else waivers,
-        today=rules.today,
-        stamp="",
-        stamp_of_facts=rules.stamp_of_facts,
-    )
-    return _judged_anew(record, [role], given, keep=False)[role]
+    return _judgements(record, [role], _Rules.of(record, same_run=True), prepared=prepared)[role]
 
 
 @dataclass(frozen=True)
@@ -224,11 +197,11 @@ class _Rules:
     stamp_of_facts: str
 
     @classmethod
-    def of(cls, record: Record) -> _Rules:
+    def of(cls, record: Record, same_run: bool = False) -> _Rules:
         manifest = record.rules
         limits, today = _limits_of(record), _day_of(record)
         written = [path.read_text("utf-8") for path in _check_files()] + [texts.t("word.language")]
-        facts = _stamp_of_facts(record)
+        facts = _stamp_of_facts(record, same_run)
         given = (manifest.get("checks"), manifest.get("waivers"))
         used = (facts, _version_of_code("plugin_utils/_controller/checks"), written, given, limits, str(today))
         return cls(
@@ -241,21 +214,19 @@ class _Rules:
         )
 
 
-def _judgement(record: Record, role: str, rules: _Rules) -> CheckResults:
-    return _judgements(record, [role], rules)[role]
-
-
-def _judgements(record: Record, wanted: Sequence[str], rules: _Rules, every: bool = False) -> dict[str, CheckResults]:
+def _judgements(
+    record: Record, wanted: Sequence[str], rules: _Rules, every: bool = False, prepared: Path | None = None
+) -> dict[str, CheckResults]:
     """Judgements by role: as kept in the record, or made anew and kept. every: with a finding of each subject that passed.
 
     When one has to be made, all roles of the record are judged: the facts of every host are then made once, and not once
     for each role.
     """
-    found = {role: read_findings(record, role, rules.stamp, every) for role in wanted}
-    kept = {role: one for role, one in found.items() if one is not None}
+    found = {role: stored.read(record, role, rules.stamp) for role in wanted}
+    kept = {role: one for role, one in found.items() if one is not None and (one.every or not every)}
     if len(kept) == len(found):
         return kept
-    made = _judged_anew(record, list(dict.fromkeys([*wanted, *_roles_of(record)])), rules, every=every)
+    made = _judged_anew(record, list(dict.fromkeys([*wanted, *_roles_of(record)])), rules, every, prepared)
     return {role: made[role] for role in wanted}
 
 
@@ -272,64 +243,60 @@ def _without_collector() -> Iterator[None]:
 
 
 @_without_collector()
-def _judged_anew(record: Record, wanted: Sequence[str], rules: _Rules, keep: bool = True, every: bool = False) -> dict[str, CheckResults]:
-    checks = {role: _checks_of(role, rules.checks) for role in wanted}
-    role_of = {check.id: role for role in wanted for check in checks[role]}
-    facts = _facts(record, rules.checks)
-    if keep:
-        with contextlib.suppress(RecordError):
-            record.write_json("hosts.json", {"stamp": rules.stamp_of_facts, **vars(facts.told)}, derived=True)
-
-    def attempt(kept: bool, judge: _Judge) -> dict[str, CheckResults]:
-        asserts = {role: {check.id: check.asserts for check in checks[role]} for role in wanted}
-        writing = {role: FindingsWriter(role, rules.stamp, asserts[role], judge is not _in_short) for role in wanted}
-        try:
-            for one in writing.values() if kept else ():
-                one.open(record)
-            for told in judge([check for role in wanted for check in checks[role]], facts, rules):
-                writer = writing[role_of.get(told.check, wanted[-1])]
-                if isinstance(told, Finding):
-                    writer.add(told)
-                else:
-                    writer.add_quiet(told.check, told.counts, told.hosts, told.findings)
-            return {role: one.close(record, facts.told.errors) for role, one in writing.items()}
-        except BaseException as error:
-            for one in writing.values():
-                one.abort(error)
-            raise
-
-    for judge in (_at_once if every else _in_short, _one_by_one):
-        for kept in (True, False) if keep else (False,):
-            try:
-                return attempt(kept, judge)
-            except RecordError:
-                raise
-            except OSError:  # a record that cannot be written can still be judged
-                if not kept:
-                    raise
-            except Exception:  # whatever it is: find out which check's it is
-                if judge is _one_by_one:
-                    raise
-                break
-    raise AssertionError("unreachable")
-
-
-_Judge = Callable[[Sequence[Check], _Facts, _Rules], Iterator[Finding | Quiet]]
-
-
-def _in_short(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterator[Finding | Quiet]:
-    """The findings of what did not pass; whom the rest is about only where causes and pictures look at it."""
+def _judged_anew(record: Record, wanted: Sequence[str], rules: _Rules, every: bool, prepared: Path | None) -> dict[str, CheckResults]:
+    by_role = {role: _checks_of(role, rules.checks) for role in wanted}
+    role_of = {check.id: role for role in wanted for check in by_role[role]}
+    checks = [check for role in wanted for check in by_role[role]]
+    facts = _Facts(record, rules.checks, prepared)
+    summary = facts.summary(record)
+    with contextlib.suppress(RecordError):  # a record that cannot be written can still be judged
+        record.write_json("hosts.json", {"stamp": rules.stamp_of_facts, **vars(summary)}, derived=True)
+    host_roles = summary.roles
+    del summary
     edges = causes.load_edges()
-    always = causes.checks_to_know(edges, [check.id for check in checks]) | {*PICTURE_CHECKS, *REACHABILITY}
+    drawn = causes.checks_to_know(edges, ()).union(*edges.rules.refuted_by.values(), PICTURE_CHECKS, REACHABILITY)
 
-    def asked(check: str, quiet: bool) -> Collection[str] | None:
-        return causes.values_to_know(edges, check).union(PICTURE_CHECKS.get(check, ())) if not quiet or check in always else None
+    def collect(found: Iterable[Finding | Quiet], in_full: bool) -> dict[str, CheckResults]:
+        empty = (CheckResults(role, {check.id: check.asserts for check in by_role[role]}, in_full, facts.errors) for role in wanted)
+        collectors = {one.role: stored.Collector(one, host_roles) for one in empty}
+        for one in found:
+            collector = collectors[role_of.get(one.check, wanted[-1])]
+            if isinstance(one, Finding):
+                collector.add(one)
+            else:
+                counts = collector.results.counts[one.check]
+                needed = one.check in drawn or (counts and one.check in _telling({one.check: counts}))
+                collector.add_quiet(one, one.rows if needed else ())
+        return {role: one.finish() for role, one in collectors.items()}
 
-    return judged_in_short(checks, facts.hosts, facts.fleet, rules.limits, rules.waivers, rules.today, asked)
+    try:
+        found = _at_once(checks, facts, rules) if every else _in_short(checks, facts, fleet.lists(facts.hosts), rules, host_roles)
+        results = collect(found, every)
+    except Exception:  # whatever it is: find out which check's it is
+        results = collect(_one_by_one(checks, facts, rules), True)
+    with contextlib.suppress(RecordError):
+        for one in results.values():
+            stored.write(record, one, rules.stamp)
+    return results
+
+
+def _telling(counts: Mapping[str, Collection[str]]) -> set[str]:
+    """The checks whose quiet subjects matter for naming causes, given the statuses that each check came to."""
+    unjudged = [check for check, statuses in counts.items() if "unknown" in statuses or "error" in statuses]
+    found = {check for check, statuses in counts.items() if set(statuses) - {*QUIET, "unknown", "error"}}
+    return found.union(REACHABILITY, causes.checks_to_know(causes.load_edges(), unjudged))
+
+
+def _in_short(
+    checks: Sequence[Check], facts: _Facts, lists: Iterable[tuple[str, Any, Any]], rules: _Rules, host_roles: Mapping[str, str]
+) -> Iterator[Finding | Quiet]:
+    edges = causes.load_edges()
+    wanted = Wanted(host_roles, lambda check: causes.values_to_know(edges, check).union(PICTURE_CHECKS.get(check, ())))
+    return judged_in_short(checks, [host.facts for host in facts.hosts], lists, rules.limits, rules.waivers, rules.today, wanted)
 
 
 def _at_once(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterator[Finding]:
-    return judged(checks, facts.hosts, facts.fleet, rules.limits, rules.waivers, today=rules.today)
+    return judged(checks, [host.facts for host in facts.hosts], facts.of_fleet, rules.limits, rules.waivers, today=rules.today)
 
 
 def _one_by_one(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterator[Finding]:
@@ -338,7 +305,7 @@ def _one_by_one(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterat
         try:
             yield from list(_at_once([check], facts, rules))
         except Exception as error:
-            reason = f"the check crashed: {_reason(error)}"
+            reason = f"the check crashed: {crash_text(error)}"
             yield Finding(check.id, Subject(check.naming.kind), "error", check.layer, check.asserts, reason=reason)
 
 
@@ -402,25 +369,28 @@ class Plan(NamedTuple):
 
 
 @_without_collector()
-def plan(record: Record, servers: Record | None = None) -> Plan:
+def plan(record: Record, servers: Record | None = None, prepared: Path | None = None) -> Plan:
     """Plan round 2 from the answers of round 1.
 
-    servers  for a slice: a record with the server hosts that the slice lacks
+    servers   for a slice: a record with the server hosts that the slice lacks
+    prepared  as for judge()
     """
     kind = record.manifest.get("kind")
     if kind == "gather":
-        found = (one for source in (servers, record) if source for one in each_host(source, fleet.read_host))
-        params = fleet.plan_slice({name: host for name, host in found if isinstance(host, fleet.Host)}.values())
+        found = [*(_Facts(servers, ()).hosts if servers else ()), *_Facts(record, (), prepared).hosts]
+        params = fleet.plan_slice({host.name: host for host in found}.values())
         with contextlib.suppress(RecordError):
             record.update_manifest({"fleet_probes": any("tunnel_peers" in one for one in params.values())})
         return Plan(params)
     rules = _Rules.of(record)
     checks = [check for role in _roles_of(record) for check in _checks_of(role, rules.checks)] if kind == "troubleshoot" else []
-    facts = _facts(record, checks)
+    facts = _Facts(record, checks, prepared)
+    params = {}
     certain: list[str] = []
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
-        certain = _certain(checks, facts, rules)
-    return Plan(facts.fleet["round_two"], certain)
+        params = fleet.plan_whole(facts.hosts)
+        certain = _certain(checks, facts, rules) if checks else []
+    return Plan(params, certain)
 
 
 def _certain(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> list[str]:
@@ -428,7 +398,8 @@ def _certain(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> list[str]
     edges = causes.load_edges()
     conclusive = edges.rules.conclusive
     needed = {*conclusive, *(edge.cause for edge in edges if edge.effect in conclusive)}
-    findings = [one for one in _in_short([check for check in checks if check.id in needed], facts, rules) if isinstance(one, Finding)]
+    found = _in_short([check for check in checks if check.id in needed], facts, fleet.lists(facts.hosts), rules, {})
+    findings = [one for one in found if isinstance(one, Finding)]
     roots = causes.find(findings, edges, {}).causes
     return [one.title for one in roots if one.fails and one.certainty == "direct evidence" and one.findings[0].check in conclusive]
 
@@ -473,7 +444,7 @@ def _side(record: Record) -> Side:
     judgements = every_finding(record).values()
 
     def findings() -> Iterator[Finding]:
-        return (finding for judgement in judgements for finding in judgement.findings)
+        return (finding for judgement in judgements for finding in judgement)
 
     return Side(str(record.path), _diagnosed(record), findings, record.hosts(), _limits_of(record))
 
@@ -483,24 +454,32 @@ def _material(record: Record) -> Material:
     judgements = _judgements(record, _roles_of(record), rules).values()
     edges = causes.load_edges()
     counts = {check: told for judgement in judgements for check, told in judgement.counts.items()}
-    # A check that passed everywhere has nothing to explain, but for the few by which edges and the report tell who is who.
-    telling = {check for check, told in counts.items() if set(told) - {"pass", "skipped"}}
-    telling |= causes.checks_to_know(edges, [check for check, told in counts.items() if "unknown" in told or "error" in told])
-    telling |= {*REACHABILITY}
-    findings = [finding for judgement in judgements for finding in judgement.findings.of(telling.__contains__)]
-    hosts, labels, told = _summaries(record, rules)
+    telling = _telling(counts)
+
+    def quiet(check: str) -> Iterator[Finding]:
+        for judgement in judgements if check in telling else ():
+            yield from judgement.quiet_of(check)
+
+    findings = [finding for judgement in judgements for finding in judgement.not_quiet()]
+    told = _hosts_of(record, rules)
+    hosts = [
+        HostSummary(name, tuple(one["groups"]), one["state"], one["reason"], tuple(one.get("missing", ())))
+        for name, one in told.known.items()
+    ]
+    answered = {host.name: tuple(host.groups) for host in hosts if host.state in ("complete", "partial")}
+    silent = told.known.keys() - answered.keys()
     errors = [*_errors_while_asking(record), *(error for judgement in judgements for error in judgement.tool_errors)]
     errors += [crash for crash in told.crashes if not any(error.startswith(crash.partition(": ")[0]) for error in errors)]
     try:
-        naming = causes.find(findings, edges, labels)
+        naming = causes.find(findings, edges, told.labels, quiet)
     except Exception as error:  # then each failure stands for itself, and the reader is told
         naming = causes.RootCauses(())
-        errors.append(f"naming the causes: {_reason(error)}")
+        errors.append(f"naming the causes: {crash_text(error)}")
     try:
-        named = _with_differences(record, naming.causes, {check.id for check in rules.checks if check.effect})
+        named = _with_differences(record, answered, naming.causes, {check.id for check in rules.checks if check.effect})
     except Exception as error:  # the causes stand without them
         named = naming.causes
-        errors.append(f"comparing hosts: {_reason(error)}")
+        errors.append(f"comparing hosts: {crash_text(error)}")
     manifest = record.rules
     threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
     kind, left_out = str(manifest.get("kind") or ""), int(manifest.get("left_out") or 0)
@@ -511,7 +490,7 @@ def _material(record: Record) -> Material:
     login, options = as_given(_given(record))
     return Material(
         hosts=hosts,
-        findings=findings,
+        findings=[*findings, *(one for check in REACHABILITY if silent for one in quiet(check) if one.subject.peer in silent)],
         counts={(layer_of[check], check): told for check, told in counts.items() if check in layer_of},
         causes=named,
         waived=naming.waived,
@@ -541,9 +520,10 @@ def _given(record: Record) -> dict[str, Any]:
     return {**given, "inventory": [one for one in sources if not Path(os.path.realpath(one)).is_relative_to(inside)]}
 
 
-def _with_differences(record: Record, named: Sequence[Cause], effects: Collection[str]) -> tuple[Cause, ...]:
+def _with_differences(
+    record: Record, groups: Mapping[str, tuple[str, ...]], named: Sequence[Cause], effects: Collection[str]
+) -> tuple[Cause, ...]:
     """The causes; the first ones that may only be effects with what sets their hosts apart. Facts are read again only for these."""
-    groups = {host: entry.groups for host in record.hosts() if (entry := record.host(host)).state in ("complete", "partial")}
 
     def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
         outputs = source.outputs(host) if with_evidence else {}
@@ -578,20 +558,6 @@ def _roles_of(record: Record) -> list[str]:
     return [role for role in dict.fromkeys(named) if role in existing] or existing
 
 
-def _summaries(record: Record, rules: _Rules) -> tuple[list[HostSummary], dict[str, dict[str, str]], _HostSummaries]:
-    """How each host answered, what is known of its place, and what its facts had to tell about themselves."""
-    told = _read_told(record, rules.stamp_of_facts) or _facts(record, ()).told
-    hosts: list[HostSummary] = []
-    labels: dict[str, dict[str, str]] = {}
-    for name in record.hosts():
-        entry, known = record.host(name), _dict(told.known.get(name))
-        missing = tuple(str(item) for item in _list(known.get("missing")))
-        hosts.append(HostSummary(name, entry.groups, entry.state, entry.reason, missing if entry.state == "partial" else ()))
-        shared = {label: str(known[label]) for label in _LABELS if known.get(label)}
-        labels[name] = {**shared, "role": "+".join(entry.groups), **entry.labels}
-    return hosts, labels, told
-
-
 def _times(manifest: Mapping[str, Any]) -> Times:
     started, finished = manifest.get("started"), manifest.get("finished")
     seconds = None
@@ -616,18 +582,18 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
     A report that breaks is left out and named in the diagnosis, which is then written again, and in the list that is returned: the
     others must not be lost.
     """
-    rules = _Rules.of(record)
+    rules = _Rules.of(record, same_run=True)
     judgements = _judgements(record, _roles_of(record), rules).values()
-    labels = _summaries(record, rules)[1]
+    hosts = _hosts_of(record, rules)
     quote = _quotes(record)
 
     def page() -> list[str]:
-        probes = (finding for judgement in judgements for finding in judgement.findings.of(PICTURE_CHECKS.__contains__))
-        return [html(result, quote, labels, probes)]
+        probes = (chain(one.not_quiet(check), one.quiet_of(check)) for one in judgements for check in PICTURE_CHECKS)
+        return [html(result, quote, hosts.labels, chain.from_iterable(probes))]
 
     def cases() -> Iterable[str]:
-        findings = (finding for judgement in judgements for finding in judgement.findings)
-        return junit(result, findings, {host: known["role"] for host, known in labels.items()})
+        findings = (finding for judgement in judgements for finding in judgement.not_quiet())
+        return junit(result, findings, hosts.roles, (some for judgement in judgements for some in judgement.quiet_counts()))
 
     makers: dict[str, Callable[[], Iterable[str]]] = {
         "screen.txt": lambda: [screen(result, width, report="report.html")],
@@ -642,7 +608,7 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
         except RecordError:
             raise
         except Exception as error:
-            errors.append(f"{name}: {_reason(error)}")
+            errors.append(f"{name}: {crash_text(error)}")
     if errors:
         told = {**result, "tool_errors": [*result["tool_errors"], *errors], "verdict": {**result["verdict"], "tool_failed": True}}
         record.write_json("diagnosis.json", told)
@@ -667,13 +633,6 @@ def _quotes(record: Record) -> Quote:
 
 
 # ---- small things
-
-
-def _reason(error: Exception) -> str:
-    """What failed and where, in one line."""
-    frames = traceback.extract_tb(error.__traceback__)
-    place = f" ({Path(frames[-1].filename).name} line {frames[-1].lineno})" if frames else ""
-    return " ".join(f"{type(error).__name__}: {error}".split())[:300] + place
 
 
 def _dict(value: Any) -> dict[str, Any]:

@@ -15,7 +15,7 @@ import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts, packed, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
@@ -71,19 +71,30 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
 
 
 def test_any_number_of_processors_gives_the_same(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
-    def seen() -> list[tuple[str, object]]:
-        told = Record.open(record.path)
-        return [*host_facts.each(told, lambda facts: facts["host"] if facts["host"]["name"] != "compute2" else 1 / 0), told.problems]
+    def seen() -> tuple[list, set[str]]:
+        batches = list(host_facts.batches(Record.open(record.path)))
+        return [host for batch in batches for host in batch.hosts], {line for batch in batches for line in batch.problems}
 
-    evidence = record.path / "hosts/zk1/underlay.evidence"
+    evidence = record.path / "hosts/compute2/underlay.evidence"
     evidence.write_text(evidence.read_text().removesuffix("==== end\n"))
-    alone = seen()
+    hosts, problems = seen()
     monkeypatch.setattr(host_facts, "_BATCH", 1)
     monkeypatch.setattr(host_facts, "_processors", lambda: 3)
-    assert str(seen()) == str(alone)
-    assert [host for host, _kept in alone[:-1]] == list(HOSTS)
-    assert isinstance(alone[1][1], ZeroDivisionError)
-    assert "cut off" in str(alone[-1])
+    assert seen() == (hosts, problems)
+    assert [host.name for host in hosts] == list(HOSTS)
+    assert "cut off" in str(problems)
+
+
+def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(host_facts, "_BATCH", 2)
+    for host in HOSTS:
+        host_facts.prepare(record.path, host, pipeline.parts_of(pipeline.collection_checks()), tmp_path / "prepared")
+    record.write_answer("compute1", ["compute"], 1, "complete", "", [Output("underlay.filesystems", exit_code=0, stdout=FULL)])
+    read, outputs = [], record.outputs
+    monkeypatch.setattr(record, "outputs", lambda host: read.append(host) or outputs(host))
+    found = pipeline.judge(record, "underlay", tmp_path / "prepared").not_quiet("underlay.resource.disk")
+    assert {one.subject.host for one in found if one.status == "fail"} == {"compute1", "zk1"}
+    assert read == ["compute1", "compute2"]
 
 
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
@@ -104,22 +115,25 @@ def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> 
     ("hosts", "generation", "faults"), [(14, "v5", ("S01", "S40")), (30, "legacy", ("S35",)), (60, "v5", ("S38b", "C01"))]
 )
 def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: int, generation: str, faults: tuple[str, ...]) -> None:
-    """What passes is counted by functions written for each check; the evaluator, which makes a finding of everything, is the reference."""
+    """Compiled checks on compressed facts against the reference: the evaluator on plain facts."""
     made, _expected = generate.fleet(hosts, generation, 7, faults)
     write.write(made, tmp_path / "record", lose=0.02)
     record = Record.open(tmp_path / "record")
-    counted = pipeline.diagnose(record)
+    with pytest.MonkeyPatch.context() as as_if_large:
+        as_if_large.setattr(host_facts, "LARGE_FLEET", 0)
+        as_if_large.setattr(packed, "_CHUNK", 7)
+        counted = pipeline.diagnose(record)
     pipeline.render(record, counted)
     cases = (record.path / "junit.xml").read_text()
     short = [json.loads((record.path / f"findings/{role}.json").read_text()) for role in pipeline.roles()]
-    every = [judgement.findings for judgement in pipeline.every_finding(record).values()]
+    every = pipeline.every_finding(record).values()
     assert pipeline.diagnose(record) == counted
     pipeline.render(record, counted)
     assert (record.path / "junit.xml").read_text() == cases
     statuses = Counter((one.check, one.status) for findings in every for one in findings)
     counts = {check: told for one in short for check, told in one["counts"].items()}
     assert statuses == {(check, status): number for check, told in counts.items() for status, number in told.items()}
-    assert not any(one.get("status") in ("pass", "skipped") for judgement in short for one in judgement["findings"])
+    assert not any(one["every"] for one in short), "the fast way broke, and the reference took over"
 
 
 def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> None:
@@ -184,13 +198,6 @@ def test_an_operators_own_checks(record: Record) -> None:
         pipeline.diagnose(record)
 
 
-def test_what_is_given_to_judge_is_not_kept(record: Record) -> None:
-    kept = list(pipeline.judge(record, "underlay").findings)
-    assert [one.status for one in kept if one.check == "underlay.resource.disk" and one.subject.host == "zk1"].count("fail") == 1
-    assert list(pipeline.judge(record, "underlay", checks=[]).findings) == []
-    assert list(pipeline.judge(record, "underlay").findings) == kept
-
-
 def test_hosts_that_are_silent_are_told(record: Record) -> None:
     diagnosis = pipeline.diagnose(record)
     assert [(one["host"], one["state"], one["reason"]) for one in diagnosis["coverage"]["hosts"]["incomplete"]] == [
@@ -247,8 +254,8 @@ def test_a_crash_in_one_subsystem_is_the_tools(record: Record, monkeypatch: pyte
 @pytest.mark.parametrize("where", ["fleet.build", "causes.find", "judged"])
 def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPatch, where: str) -> None:
     if where == "fleet.build":
-        real_build = pipeline.fleet.of_hosts
-        monkeypatch.setattr(pipeline.fleet, "of_hosts", lambda hosts: real_build(hosts) if hosts == [] else 1 / 0)
+        real_build = pipeline.fleet.lists
+        monkeypatch.setattr(pipeline.fleet, "lists", lambda hosts: real_build(hosts) if hosts == [] else 1 / 0)
     elif where == "causes.find":
         monkeypatch.setattr(pipeline.causes, "find", lambda *_: 1 / 0)
     else:
@@ -300,7 +307,7 @@ def test_a_record_that_cannot_be_written_can_be_judged(record: Record, monkeypat
 
     read_only = Record.open(record.path)
     monkeypatch.setattr(read_only.files, "writing", refuse)
-    assert any(one.status == "fail" for one in pipeline.judge(read_only, "underlay").findings)
+    assert any(one.status == "fail" for one in pipeline.judge(read_only, "underlay"))
     assert not (record.path / "findings").exists()
 
 

@@ -133,14 +133,15 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     """The facts of one host.
 
     outputs  what its commands said, by (item id, round)
-    host     what the record knows of it: name, groups, state (complete, partial, not_reached, failed), reason, clock
+    host     what the record knows of it: name, groups, state (complete, partial, not_reached, failed), reason, clock;
+             and under "skip", subsystems to leave unknown
     """
     absent = groups_without_agent(outputs, host)
     if absent:
         host = {**host, "groups": [group for group in host["groups"] if group not in absent], "without_agent": absent}
     facts: Dict[str, Any] = {"about": {}}
     for name, module in SUBSYSTEMS.items():
-        facts[name], facts["about"][name] = _build_one(module, outputs, host)
+        facts[name], facts["about"][name] = _build_one(module, {} if name in host.get("skip", ()) else outputs, host)
     return cast(HostFacts, facts)
 
 

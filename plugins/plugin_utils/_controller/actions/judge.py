@@ -47,7 +47,7 @@ class ActionModule(FleetAction):
             if diagnosis["causes"]:
                 color = public.read(task_vars, self.template, ("midonet_color",))["color"]
                 self.say("\n" + screen(diagnosis, display.width(), display.coloured(color)))
-            result["findings"] = [plain(finding) for finding in judgement.findings if finding.status not in ("pass", "skipped")]
+            result["findings"] = [plain(finding) for finding in judgement.not_quiet()]
         return result
 
 

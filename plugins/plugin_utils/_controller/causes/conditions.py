@@ -110,6 +110,8 @@ def observers(gate: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
     """Who says that it cannot reach whom: host → the hosts that tried in vain, unless another one got through."""
     found: dict[str, set[str]] = {}
     reached: set[str] = set()
+    if not any(one.status in FAILED for check in gate.witnesses for one in fleet.of_check(check, quiet=False)):
+        return found
     for check, wanted in gate.witnesses.items():
         for finding in fleet.of_check(check):
             subject = finding.subject

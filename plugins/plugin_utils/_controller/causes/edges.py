@@ -10,7 +10,7 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
@@ -166,7 +166,7 @@ def checks_named(edges: Edges) -> set[str]:
     return named
 
 
-def checks_to_know(edges: Edges, unjudged: Iterable[str]) -> set[str]:
+def checks_to_know(edges: Edges, unjudged: Collection[str]) -> set[str]:
     """The checks whose passing findings count, too, when nothing of them failed.
 
     They tell which hosts are voters, agents, …, and what cannot have failed of the checks that could not all be judged.
@@ -175,6 +175,8 @@ def checks_to_know(edges: Edges, unjudged: Iterable[str]) -> set[str]:
         one.check for edge in edges for one in (*edge.on_cause, *edge.on_effect) if isinstance(one, HostCondition) and one.asks == "member"
     }
     told |= {*edges.rules.members.values()} | {gate.confirms for gate in edges.rules.gates.values()}
+    asked = {one.check for edge in edges for one in (*edge.on_cause, *edge.on_effect) if isinstance(one, HostCondition)}
+    told |= asked.union(edges.rules.across, *(gate.witnesses for gate in edges.rules.gates.values())).intersection(unjudged)
     return told | {check for one in unjudged for check in edges.rules.refuted_by.get(one, ())}
 
 

@@ -8,14 +8,15 @@ Built once from all findings, so that no question afterwards looks at more than 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
 
 from ..model import Finding
 
 FAILED = frozenset({"fail", "warn"})
 PASSED = frozenset({"pass", "info"})
+
+QuietOf = Callable[[str], Iterable[Finding]]
 
 
 def is_historic(finding: Finding) -> bool:
@@ -23,7 +24,7 @@ def is_historic(finding: Finding) -> bool:
     return finding.values.get("historic") is True
 
 
-@dataclass
+@dataclass(slots=True)
 class Tally:
     """How one check ended on one host."""
 
@@ -37,6 +38,7 @@ class Fleet:
 
     findings  all of them, in any order, also those that passed or could not be judged; a check that passed everywhere may be left
               out, unless edges ask who its hosts are
+    quiet     check → more findings that passed or were skipped; they are read only when needed, because there are so many
     known     hosts that there are, whether or not something is said about them
     members   check of the whole fleet → the check whose hosts it is about (edges.yml, rules.members)
     lists     check → the value of its findings that lists several hosts (edges.yml, rules.hosts)
@@ -50,33 +52,31 @@ class Fleet:
         lists: Mapping[str, str],
         known: Iterable[str] = (),
         served_by: Mapping[str, str] | None = None,
+        quiet: QuietOf | None = None,
     ) -> None:
+        self._quiet = quiet
         self._served_by = served_by or {}
         self._members = members
         self._lists = lists
-        self._tally: dict[str, dict[str, Tally]] = defaultdict(lambda: defaultdict(Tally))
+        self._tallies: dict[str, dict[str, Tally]] = {}
+        self._shares: dict[str, float] = {}
         self._by_check: dict[str, list[Finding]] = defaultdict(list)
         hosts: set[str] = set(known)
         for finding in findings:
             subject = finding.subject
             hosts.add(subject.host)
             self._by_check[finding.check].append(finding)
-            tally = self._tally[finding.check][subject.host]
-            if finding.status in PASSED:
-                tally.passed += 1
-            elif finding.status == "fail":
-                tally.failed += 0 if is_historic(finding) else 1
-            elif finding.status == "warn":
-                tally.warned += 0 if is_historic(finding) else 1
         hosts.discard("")
         self.hosts: tuple[str, ...] = tuple(sorted(hosts))
         self._on_host: dict[str, dict[str, list[Finding]]] = {}
         self._partners: dict[tuple[str, str], dict[str, set[str]]] = {}
         self._member_cache: dict[str, tuple[str, ...]] = {}
 
-    def of_check(self, check: str) -> Sequence[Finding]:
-        """All findings of one check."""
-        return self._by_check.get(check, ())
+    def of_check(self, check: str, quiet: bool = True) -> Iterator[Finding]:
+        """All findings of one check. With quiet=False, those that passed or were skipped may be left out, which is much faster."""
+        yield from self._by_check.get(check, ())
+        if quiet and self._quiet:
+            yield from self._quiet(check)
 
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
         """The findings of one check on one host."""
@@ -111,11 +111,14 @@ class Fleet:
 
     def judged(self, check: str) -> list[str]:
         """The hosts for which the check came to a verdict, in order."""
-        return sorted(host for host, tally in self._tally.get(check, {}).items() if host and (tally.passed or tally.warned or tally.failed))
+        return sorted(host for host, tally in self._tally(check).items() if host and (tally.passed or tally.warned or tally.failed))
 
     def share(self, check: str) -> float:
         """On which part of the hosts that it could judge the check failed, 0 to 1."""
-        return self._shares.get(check, 0.0)
+        if check not in self._shares:
+            judged = self.judged(check)
+            self._shares[check] = sum(self.failed(check, host) for host in judged) / len(judged) if judged else 0.0
+        return self._shares[check]
 
     def centres(self, finding: Finding) -> tuple[str, ...]:
         """The end of a failed pair that fails in the same way with more hosts than the other end does; both ends in a tie."""
@@ -124,7 +127,7 @@ class Fleet:
             return self.hosts_of(finding)
         if alike not in self._partners:
             found = self._partners[alike] = defaultdict(set)
-            for one in self.of_check(finding.check):
+            for one in self.of_check(finding.check, quiet=False):
                 if one.status == finding.status:
                     found[one.subject.host].add(one.subject.peer)
                     found[one.subject.peer].add(one.subject.host)
@@ -135,7 +138,7 @@ class Fleet:
         """The hosts to which a finding of the whole fleet belongs."""
         if check not in self._member_cache:
             about = self._members.get(check)
-            self._member_cache[check] = self.hosts if about is None else tuple(sorted(host for host in self._tally.get(about, {}) if host))
+            self._member_cache[check] = self.hosts if about is None else tuple(sorted(host for host in self._tally(about) if host))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
@@ -156,13 +159,17 @@ class Fleet:
         subject = finding.subject
         return not subject.host and finding.check not in self._lists and (finding.check in self._members or not subject.key)
 
-    @cached_property
-    def _shares(self) -> dict[str, float]:
-        shares = {}
-        for check, hosts in self._tally.items():
-            judged = [tally for host, tally in hosts.items() if host and (tally.passed or tally.warned or tally.failed)]
-            shares[check] = sum(1 for tally in judged if tally.failed) / len(judged) if judged else 0.0
-        return shares
+    def _tally(self, check: str) -> dict[str, Tally]:
+        if check not in self._tallies:
+            hosts = self._tallies[check] = defaultdict(Tally)
+            for finding in self.of_check(check):
+                tally = hosts[finding.subject.host]
+                if finding.status in PASSED:
+                    tally.passed += 1
+                elif not is_historic(finding):
+                    tally.failed += finding.status == "fail"
+                    tally.warned += finding.status == "warn"
+        return self._tallies[check]
 
     def _look(self, check: str, host: str) -> Tally | None:
-        return self._tally.get(check, {}).get(host)
+        return self._tally(check).get(host)

@@ -37,18 +37,24 @@ class Partition:
 
 def partitions(fleet: Fleet, rules: Rules, labels: Mapping[str, Mapping[str, str]]) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
-    tried = [(frozenset((one.subject.host, one.subject.peer)), _is_lost(one, rules, fleet)) for one in _tried(fleet, rules)]
-    if not any(lost for _ends, lost in tried):
+    lost = [one.subject for one in _tried(fleet, rules, quiet=False) if _is_lost(one, rules, fleet)]
+    if not lost:
         return []
+    reached = [(one.subject.host, one.subject.peer) for one in _tried(fleet, rules) if not _is_lost(one, rules, fleet)]
+    missed = [(one.host, one.peer) for one in lost]
+    neighbours: dict[str, list[str]] = {}
+    for host, peer in reached:
+        neighbours.setdefault(host, []).append(peer)
+        neighbours.setdefault(peer, []).append(host)
     # Servers that only tell of each other belong to a side, too.
-    everybody = frozenset(host for ends, _lost in tried for host in ends).union(*(fleet.judged(check) for check in rules.across))
+    everybody = frozenset(neighbours).union(*missed, *(fleet.judged(check) for check in rules.across))
     found: list[Partition] = []
     told: set[int] = set()
     for hosts, value, rest in _groups(everybody, rules, labels):
-        across = [(ends, lost) for ends, lost in tried if len(ends & hosts) == 1]
-        sides = [len({host for ends, _lost in across for host in ends & side}) for side in (hosts, everybody - hosts)]
-        elsewhere = any(not lost for ends, lost in tried if len(ends & hosts) != 1)
-        if min(sides) < _SEVERAL or not all(lost for _ends, lost in across) or not elsewhere:
+        if not reached or not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
+            continue
+        across = {end for host, peer in missed if (host in hosts) != (peer in hosts) for end in (host, peer)}
+        if min(len(across & hosts), len(across - hosts)) < _SEVERAL:
             continue
         failures = [one for one in _between(hosts, fleet, rules) if id(one) not in told]
         if failures:
@@ -70,10 +76,10 @@ def _groups(everybody: frozenset[str], rules: Rules, labels: Mapping[str, Mappin
             yield frozenset(members[value]), value, others[0] if len(others) == 1 and others[0] else t("title.rest")
 
 
-def _tried(fleet: Fleet, rules: Rules) -> Iterator[Finding]:
+def _tried(fleet: Fleet, rules: Rules, quiet: bool = True) -> Iterator[Finding]:
     """What one host tried to get to another, and came to an end."""
     for check in rules.across:
-        for finding in fleet.of_check(check):
+        for finding in fleet.of_check(check, quiet):
             if finding.subject.peer and finding.subject.peer != finding.subject.host and finding.status in FAILED | PASSED:
                 yield finding
 
@@ -86,7 +92,7 @@ def _between(hosts: frozenset[str], fleet: Fleet, rules: Rules) -> Iterator[Find
     """Failures between the two sides, in the order of edges.yml; a server's say on others counts where it has others on both sides."""
     for check in rules.across:
         spread = 0 < len(hosts.intersection(fleet.judged(check))) < len(fleet.judged(check))
-        for finding in fleet.of_check(check):
+        for finding in fleet.of_check(check, quiet=False):
             host, peer = finding.subject.host, finding.subject.peer
             if _is_lost(finding, rules, fleet) and ((host in hosts) != (peer in hosts) if peer else spread):
                 yield finding

@@ -29,7 +29,7 @@ from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
 from .edges import Edges
-from .fleet import Fleet, is_historic
+from .fleet import Fleet, QuietOf, is_historic
 from .graph import Graph, Step, failed, order
 from .grouping import HALF, SEVERAL, FindingGroup, Labels, fold, fold_by_suspects
 from .joins import ports_of
@@ -63,17 +63,17 @@ def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None
     return list(find(findings, edges, labels).causes)
 
 
-def find(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None) -> RootCauses:
-    """Like name(), with what is not shown as a cause."""
-    return _Run(tuple(findings), edges, labels or {}).naming()
+def find(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None) -> RootCauses:
+    """Like name(), with what is not shown as a cause. quiet: see Fleet."""
+    return _Run(tuple(findings), edges, labels or {}, quiet).naming()
 
 
 class _Run:
     """The state of one naming: what was found, and what every step needs to know of it."""
 
-    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels) -> None:
+    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None) -> None:
         self.edges, self.rules, self.labels = edges, edges.rules, labels
-        self.fleet = Fleet(findings, self.rules.members, self.rules.hosts, labels, self.rules.served_by)
+        self.fleet = Fleet(findings, self.rules.members, self.rules.hosts, labels, self.rules.served_by, quiet)
         self.seen = {check: observers(gate, self.fleet) for check, gate in self.rules.gates.items()}
         self.doubtful = [
             one for one in findings if (one.status in NOT_JUDGED and one.check not in self.rules.circumstantial) or self._closed(one)
@@ -96,7 +96,7 @@ class _Run:
         found = []
         troubled = {host for node in self.nodes for host in self.fleet.centres(node)}
         for check in self.rules.circumstantial:
-            unusual = [one for one in self.fleet.of_check(check) if one.status == "info" and not one.waiver]
+            unusual = [one for one in self.fleet.of_check(check, quiet=False) if one.status == "info" and not one.waiver]
             harmless = {one.message for one in unusual if one.subject.host not in troubled}
             if len({one.subject.host for one in unusual}) < max(SEVERAL, HALF * len(self.fleet.hosts)):
                 found += [replace(one, status="warn") for one in unusual if one.subject.host not in troubled or one.message not in harmless]

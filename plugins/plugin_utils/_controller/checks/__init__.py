@@ -14,14 +14,14 @@ from .errors import CheckError
 from .evaluate import evaluate, judged
 from .explain import explain
 from .load import load_checks, load_limits, with_given
-from .plain import Quiet, judged_in_short
+from .plain import Wanted, judged_in_short
 from .waivers import WaiverRule, load_waivers
 
 __all__ = [
     "Check",
     "CheckError",
-    "Quiet",
     "WaiverRule",
+    "Wanted",
     "evaluate",
     "explain",
     "judged",

@@ -14,8 +14,6 @@ from ..model import Layer, Status
 from .expression import Expression
 from .template import Template
 
-_PART = re.compile(r"\bfacts\.(\w+)")
-
 
 @dataclass(frozen=True)
 class Naming:
@@ -72,7 +70,15 @@ class Check:
     @cached_property
     def parts(self) -> frozenset[str]:
         """The parts of a host's facts that it looks at."""
+        return frozenset(re.findall(r"\bfacts\.(\w+)", f"{'.'.join(self.subjects)} {self._text}"))
+
+    @cached_property
+    def lists(self) -> frozenset[str]:
+        """The facts of the fleet that it looks at besides its subjects."""
+        return frozenset([*re.findall(r"\bfleet\.(\w+)", self._text), *(["last_words"] if self.log else [])])
+
+    @property
+    def _text(self) -> str:
         naming = (self.naming.name, self.naming.peer, self.naming.key)
         said = (self.where, self.skip_when, *dict(self.verdicts).values(), *naming, *self.messages.values(), *self.remedies.values())
-        texts = [one.text for one in said if one]
-        return frozenset(_PART.findall(" ".join([".".join(self.subjects), *texts])))
+        return " ".join(one.text for one in said if one)

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import datetime
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from operator import itemgetter
+from typing import Any, TypeVar
 
 from ..model import Evidence, Finding, Status, Subject, duration
 from ..texts import t, translated
@@ -19,6 +21,7 @@ _WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
 _LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
 
 Facts = Mapping[str, Any]
+T = TypeVar("T")
 
 # What was measured of the same kind of traffic decides over what an entry deduces from configuration (fleet/measured.py).
 _MEASURED: dict[tuple[Status, Any], tuple[Status, str]] = {
@@ -79,11 +82,14 @@ def _judged(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limit
             yield from _guarded(Context(check, None, fleet, its, places))
 
 
-def with_waivers(findings: Iterable[Finding], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding]:
+def with_waivers(findings: Iterable[Finding | T], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding | T]:
     """The findings, those that an operator accepted marked so; at the end one for each waiver that would cover one and is over."""
     ended: dict[WaiverRule, Finding] = {}
     for finding in findings:
-        rules = [rule for rule in waivers if rule.covers(finding)] if finding.status in _WAIVABLE else []
+        if not waivers or not isinstance(finding, Finding) or finding.status not in _WAIVABLE:
+            yield finding
+            continue
+        rules = [rule for rule in waivers if rule.covers(finding)]
         holding = next((rule for rule in rules if not rule.expired(today)), None)
         yield replace(finding, waiver=holding.waiver) if holding else finding
         if not holding:
@@ -110,7 +116,7 @@ def _broken(check: Check, subject: Subject, error: Exception) -> Finding:
 _Places = dict[tuple[str, str], tuple[Evidence, ...]]
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Context:
     """A check and what it looks at: one host's facts, or none for the fleet.
 
@@ -165,10 +171,10 @@ def _judge(context: Context) -> Iterator[Finding]:
 def subjects_of(context: Context) -> list[Facts] | tuple[Status, str] | None:
     """The entries that a check looks at, or its status and reason where there can be none; None on a host that it is not about."""
     check = context.check
-    if context.facts is not None and check.groups and not set(check.groups) & set(context.host.get("groups") or ()):
+    if context.facts is not None and check.groups and set(check.groups).isdisjoint(context.host.get("groups") or ()):
         return None
-    generation = context.host.get("generation")
     if context.facts is not None and check.generations:
+        generation = context.host.get("generation")
         if generation is None:
             return "unknown", "the host's MidoNet version is unknown"
         if generation not in check.generations:
@@ -239,7 +245,8 @@ def _with_last_words(context: Context, finding: Finding) -> Finding:
     """A failure with what the service's own log says of it, and with the remedy for that."""
     host = finding.subject.host
     told = context.fleet.get("last_words") or ()
-    last = next((one for one in told if one["host"] == host and one["service"] == context.check.log), None)
+    start, end = (find(told, host, key=itemgetter("host")) for find in (bisect_left, bisect_right))
+    last = next((one for one in told[start:end] if one["service"] == context.check.log), None)
     if last is None:
         return finding
     age = "" if last["age_s"] is None else duration(last["age_s"])
@@ -258,12 +265,6 @@ def _with_last_words(context: Context, finding: Finding) -> Finding:
 def _names(context: Context, record: Facts) -> dict[str, Any]:
     """What the words of a check mean on one entry: its fields, and around them the host's and the fleet's facts."""
     return {**context.around, **record} if len(context.check.subjects) > 1 else context.around
-
-
-def named(context: Context, record: Facts) -> Subject:
-    """What a finding on one entry is about."""
-    names = _names(context, record)
-    return _named(context.check, Frame(names, context.limits), str(names.get("host") or ""))
 
 
 def _named(check: Check, frame: Frame, host: str) -> Subject:

@@ -1,139 +1,147 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judge in short: a finding of what did not pass, and of all that passes only how many there are, or whom it is about.
+"""The fast way to evaluate checks: a finding for each subject that did not pass, and only a short row for the rest.
 
-99 of 100 subjects pass, and few of them are ever asked for. What a check says becomes one Python function, written here from
-expressions that were compiled before. It settles only what is plain: where a value is null or anything else needs thought, evaluate.py
-has the word, whose outcome is the reference. PRIVATE to the collection.
+99 of 100 subjects pass. Each check is therefore translated into one Python function that settles the plain cases. Whenever a value is
+null or a condition holds, it leaves the subject to evaluate.py, which is the reference. PRIVATE to the collection.
 """
 
 from __future__ import annotations
 
 import ast
 import datetime
-import re
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Any, NamedTuple, cast
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache
+from operator import itemgetter
+from typing import Any, NamedTuple
 
-from ..model import Evidence, Finding, Status
+from ..model import QUIET, Finding, Quiet, QuietRow, Status
+from ..packed import PackedList, chunks
 from .check import Check
-from .evaluate import Context, Facts, aside, evaluated, named, subjects_of, with_waivers
+from .evaluate import Context, Facts, aside, evaluated, subjects_of, with_waivers
 from .waivers import WaiverRule
 
-# (entries, names around them, thresholds) → the entries that pass, those that are skipped, and those for the evaluator
-_Sorter = Callable[[Sequence[Facts], Mapping[str, Any], Mapping[str, Any]], tuple[list[Facts], list[Facts], list[Facts]]]
+# (entries, names around them, thresholds, where to add a row for each quiet one) → the entries that are left for the evaluator
+_Sorter = Callable[[Sequence[Facts], Mapping[str, Any], Mapping[str, Any], Callable[[QuietRow], None]], list[Facts]]
 
-_QUIET: tuple[Status, ...] = ("pass", "skipped")
 _AROUND = ("fleet", "facts", "host")
 _SIGNS = {ast.Eq: "==", ast.NotEq: "!=", ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">=", ast.In: "in", ast.NotIn: "not in"}
 _SIGNS_OF_NUMBERS = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.Div: "/"}
 
 
-@dataclass(frozen=True)
-class Quiet:
-    """What a check came to that nobody has to act on: subjects that pass or are skipped.
+class Wanted(NamedTuple):
+    """What to report of quiet subjects. roles: by host, to count them by; values: by check ID, the values to keep."""
 
-    findings  one for each of them where causes look at them, with no more than causes look at; else one for each role of hosts
-    """
-
-    check: str
-    counts: Counter[Status] = field(default_factory=Counter)
-    hosts: set[str] = field(default_factory=set)
-    findings: list[Finding] = field(default_factory=list)
+    roles: Mapping[str, str]
+    values: Callable[[str], frozenset[str]]
 
 
 def judged_in_short(
     checks: Sequence[Check],
     hosts: Sequence[Facts],
-    fleet: Facts,
+    lists: Iterable[tuple[str, Any, Facts]],
     limits: Mapping[str, Any],
     waivers: Sequence[WaiverRule],
     today: datetime.date,
-    asked: Callable[[str, bool], Collection[str] | None],
+    wanted: Wanted,
 ) -> Iterator[Finding | Quiet]:
-    """Like judged(), check by check.
+    """Like judged(), but for each check it yields the findings that are not quiet, and after them one Quiet.
 
-    asked  of a check, and whether nothing but passes came of it: the values by which causes look at these; None when they do not
+    lists  the facts of the fleet as (name, value, about). Each is read once and then dropped, unless other checks refer to it.
     """
-    told: list[Quiet] = []
-    roles = {facts["host"]["name"]: str((facts["host"]["groups"], facts["host"]["without_agent"])) for facts in hosts if facts["host"]}
-    findings = (one for check in checks for one in _judged(check, hosts, fleet, {**check.limits, **limits}, asked, roles, told))
-    yield from with_waivers(findings, waivers, today)
-    yield from told
+    by_source: dict[tuple[str, ...], list[_Evaluation]] = {}
+    for check in checks:
+        by_source.setdefault(check.subjects[:2], []).append(_Evaluation(check, {**check.limits, **limits}, wanted))
+    referred_to = {name for check in checks for name in check.lists}
+    fleet: dict[str, Any] = {"about": {}}
+
+    def findings() -> Iterator[Finding | Quiet]:
+        for name, value, about in lists:
+            fleet["about"][name] = about
+            is_long = isinstance(value, (list, Iterator, PackedList))
+            if name in referred_to or not is_long or any(one.check.lists - fleet.keys() for one in by_source.get(("fleet", name), ())):
+                fleet[name] = list(value) if is_long else value
+            elif ("fleet", name) in by_source:
+                yield from _of_fleet(by_source.pop(("fleet", name)), ({**fleet, name: chunk} for chunk in chunks(value)))
+        for source in list(by_source):
+            yield from _of_fleet(by_source.pop(source), [fleet]) if source[0] == "fleet" else _of_hosts(by_source.pop(source), hosts, fleet)
+
+    return with_waivers(findings(), waivers, today)
 
 
-def _judged(
-    check: Check,
-    hosts: Sequence[Facts],
-    fleet: Facts,
-    limits: Mapping[str, Any],
-    asked: Callable[[str, bool], Collection[str] | None],
-    roles: Mapping[str, str],
-    told: list[Quiet],
-) -> Iterator[Finding]:
-    quiet, sort, silent = Quiet(check.id), _sorter(check), True
-    places: dict[tuple[str, str], tuple[Evidence, ...]] = {}
-    subjects: list[_Subject] = []
-    examples: dict[tuple[str, Status], _Subject] = {}
-    for facts in (None,) if check.of_fleet else hosts:
-        for one in _sorted_out(Context(check, facts, fleet, limits, places), sort):
-            if isinstance(one.about, Finding) and one.status not in _QUIET:
-                silent = False
-                yield one.about
-                continue
-            subjects.append(one)
-            examples.setdefault((roles.get(one.host, ""), one.status), one)
-            quiet.counts[one.status] += 1
-            quiet.hosts.add(one.host)
-    values = asked(check.id, silent)
-    read = {*re.findall(r"[\w.]+", " ".join(one.text for one in (check.where, check.skip_when, *dict(check.verdicts).values()) if one))}
-    wanted = examples.values() if values is None else subjects
-    quiet.findings.extend(_in_short(one, read.intersection(values or ())) for one in wanted)
-    told.append(quiet)
+def _of_fleet(evaluations: Sequence[_Evaluation], pieces: Iterable[Facts]) -> Iterator[Finding | Quiet]:
+    for fleet in pieces:
+        for one in evaluations:
+            context = Context(one.check, None, fleet, one.limits, {})
+            yield from one.judge(context, context.around)
+            one.flush()
+    for one in evaluations:
+        one.end_of("")
+        yield one.result()
 
 
-class _Subject(NamedTuple):
-    """about: the entry; or the finding, where that was made already."""
-
-    context: Context
-    status: Status
-    about: Facts | Finding
-
-    @property
-    def host(self) -> str:
-        if self.context.facts is not None:
-            return self.context.host_name
-        return self.about.subject.host if isinstance(self.about, Finding) else str(self.about.get("host") or "")
-
-
-def _sorted_out(context: Context, sort: _Sorter) -> Iterator[_Subject]:
-    check, entries = context.check, subjects_of(context)
-    if entries is None:
-        return
-    if isinstance(entries, tuple):
-        yield _Subject(context, entries[0], aside(context, *entries))
-        return
-    # Where a whole host is the entry, names mean something else.
-    passed, skipped, others = sort(entries, context.around, context.limits) if len(check.subjects) > 1 else ([], [], entries)
-    yield from (_Subject(context, "pass", entry) for entry in passed)
-    yield from (_Subject(context, "skipped", entry) for entry in skipped)
-    found = [finding for entry in others if (finding := evaluated(context, entry))]
-    yield from (_Subject(context, finding.status, finding) for finding in found)
-    if not (passed or skipped or found):
-        yield _Subject(context, "skipped", aside(context, "skipped", check.none_reason or "there is nothing to check"))
+def _of_hosts(evaluations: Sequence[_Evaluation], hosts: Sequence[Facts], fleet: Facts) -> Iterator[Finding | Quiet]:
+    for chunk in chunks(hosts):
+        for facts in chunk:
+            host = facts["host"] or {}
+            around = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
+            for one in evaluations:
+                if not one.groups or not one.groups.isdisjoint(host.get("groups") or ()):
+                    yield from one.judge(Context(one.check, facts, fleet, one.limits, {}), around)
+                    one.end_of(around["host"])
+        for one in evaluations:
+            one.flush()
+    yield from (one.result() for one in evaluations)
 
 
-def _in_short(one: _Subject, values: Collection[str]) -> Finding:
-    """A finding with no more than whom it is about, these values, and why it was skipped."""
-    check = one.context.check
-    full = one.about if isinstance(one.about, Finding) else evaluated(one.context, one.about) if values and one.status == "pass" else None
-    if full is None:
-        reason = check.skip_reason if one.status == "skipped" else ""
-        return Finding(check.id, named(one.context, cast(Facts, one.about)), one.status, check.layer, check.asserts, reason=reason)
-    told = {name: value for name, value in full.values.items() if name in values}
-    return Finding(check.id, full.subject, one.status, check.layer, check.asserts, reason=full.reason, values=told)
+class _Evaluation:
+    """One check, and its quiet subjects so far."""
+
+    def __init__(self, check: Check, limits: Mapping[str, Any], wanted: Wanted) -> None:
+        self.check, self.limits, self.groups = check, limits, frozenset(check.groups)
+        self._roles, self._values = wanted.roles, wanted.values(check.id)
+        said = (check.where, check.skip_when, check.naming.name, check.naming.peer, check.naming.key, *dict(check.verdicts).values())
+        self._sort = _sorter(tuple(one.text if one else "" for one in said), check.skip_reason, self._values)
+        self._new: list[QuietRow] = []
+        self._rows: PackedList[QuietRow] = PackedList()
+        self._counts: Counter[tuple[str, Status, str]] = Counter()
+        self._hosts: set[str] = set()
+        self._had_subjects = False
+
+    def judge(self, context: Context, around: Mapping[str, Any]) -> list[Finding]:
+        """The findings that are not quiet."""
+        entries, before = subjects_of(context) or [], len(self._new)
+        if isinstance(entries, tuple):
+            found = [aside(context, *entries)]
+        else:
+            # Where a whole host is the entry, names mean something else.
+            left = self._sort(entries, around, self.limits, self._new.append) if len(self.check.subjects) > 1 else entries
+            found = [finding for entry in left if (finding := evaluated(context, entry))]
+        if found or len(self._new) > before:
+            self._had_subjects = True
+        for one in found:
+            if one.status in QUIET:
+                values = {name: value for name, value in one.values.items() if name in self._values}
+                self._new.append((one.status, one.reason, *one.subject[1:], values))
+        return found and [one for one in found if one.status not in QUIET]
+
+    def end_of(self, host: str) -> None:
+        """All entries of a host, or of the fleet, were judged."""
+        if not self._had_subjects:
+            self._new.append(("skipped", self.check.none_reason or "there is nothing to check", host, "", "", "", None))
+        self._had_subjects = False
+
+    def flush(self) -> None:
+        role_of = self._roles.get
+        self._counts.update([(role_of(row[2], "fleet"), row[0], row[1]) for row in self._new])
+        self._hosts.update(map(itemgetter(2), self._new))
+        self._rows.extend(self._new)
+        self._new = []
+
+    def result(self) -> Quiet:
+        self.flush()
+        return Quiet(self.check.id, self.check.naming.kind, self.check.layer, self._counts, self._hosts, self._rows)
 
 
 class _Null(Exception):
@@ -146,24 +154,34 @@ def _known(value: Any) -> Any:
     return value
 
 
-def _sorter(check: Check) -> _Sorter:
-    def said(text: str) -> str:
-        return _written(ast.parse(text, mode="eval").body, frozenset())
+@lru_cache(maxsize=1024)
+def _sorter(expressions: tuple[str, ...], skip_reason: str, values: frozenset[str]) -> _Sorter:
+    """Compile a check from its expressions: where, skip_when, the subject's name, peer and key, then the verdicts."""
+    where, skip_when, name, peer, key, *verdicts = (ast.parse(text, mode="eval").body if text else None for text in expressions)
+    scope, naming = _Scope(frozenset(), values), _Scope(frozenset(), frozenset())
 
+    def text(node: ast.expr | None) -> str:
+        if isinstance(node, (ast.Name, ast.Attribute)):
+            return f"('' if (part := {_path(node, naming, whole=False)}) is None else str(part))"
+        return f"str({_written(node, naming)})" if node else "''"
+
+    row = f"(entry if 'host' in entry else around).get('host') or '', {text(name)}, {text(peer)}, {text(key)}, values"
     tests = [
-        *([f"if not {said(check.where.text)}: continue"] if check.where else []),
-        *([f"if {said(check.skip_when.text)}: skipped.append(entry); continue"] if check.skip_when else []),
-        f"(others if {' or '.join(said(one.text) for _status, one in check.verdicts) or 'False'} else passed).append(entry)",
+        *([f"if not {_written(where, scope)}: continue"] if where else []),
+        *([f"if {_written(skip_when, scope)}: add(('skipped', {skip_reason!r}, {row})); continue"] if skip_when else []),
+        f"if {' or '.join(_written(one, scope) for one in verdicts if one) or 'False'}: left.append(entry)",
+        f"else: add(('pass', '', {row}))",
     ]
     source = "\n".join(
         [
-            "def sort(entries, around, limits):",
-            " passed, skipped, others = [], [], []",
+            "def sort(entries, around, limits, add):",
+            " left, values = [], None",
             " for entry in entries:",
+            *(["  values = {}"] if any("values.setdefault" in line for line in tests) else []),
             "  try:",
             *(f"   {line}" for line in tests),
-            "  except (Null, KeyError, TypeError, AttributeError, ZeroDivisionError): others.append(entry)",
-            " return passed, skipped, others",
+            "  except (Null, KeyError, TypeError, AttributeError, ZeroDivisionError): left.append(entry)",
+            " return left",
         ]
     )
     names: dict[str, Any] = {"known": _known, "Null": _Null, "nothing": {}}
@@ -172,11 +190,18 @@ def _sorter(check: Check) -> _Sorter:
     return sort
 
 
-def _written(node: ast.expr, bound: frozenset[str]) -> str:
-    """An expression of the check language as Python that raises where a value is null. bound: the names that loops around it give."""
+class _Scope(NamedTuple):
+    """bound: the variables of enclosing loops; values: the paths to remember when they are read."""
+
+    bound: frozenset[str]
+    values: frozenset[str]
+
+
+def _written(node: ast.expr, scope: _Scope) -> str:
+    """An expression of the check language as Python that raises where a value is null."""
 
     def value(part: ast.expr) -> str:
-        return _written(part, bound)
+        return _written(part, scope)
 
     match node:
         case ast.Constant():
@@ -184,7 +209,7 @@ def _written(node: ast.expr, bound: frozenset[str]) -> str:
         case ast.List() | ast.Tuple():
             return "(" + "".join(f"{value(one)}, " for one in node.elts) + ")"
         case ast.Name() | ast.Attribute():
-            return f"known({_path(node, bound)})"
+            return f"known({_path(node, scope)})"
         case ast.BoolOp():
             return "(" + (" and " if isinstance(node.op, ast.And) else " or ").join(map(value, node.values)) + ")"
         case ast.UnaryOp():
@@ -197,31 +222,32 @@ def _written(node: ast.expr, bound: frozenset[str]) -> str:
         case ast.IfExp():
             return f"({value(node.body)} if {value(node.test)} else {value(node.orelse)})"
         case ast.Call(func=ast.Name(id=name), args=[first, *others]):
-            return _call(name, first, others, bound)
+            return _call(name, first, others, scope)
     raise TypeError(ast.dump(node))
 
 
-def _call(name: str, first: ast.expr, others: Sequence[ast.expr], bound: frozenset[str]) -> str:
+def _call(name: str, first: ast.expr, others: Sequence[ast.expr], scope: _Scope) -> str:
     if name == "known":
-        return f"({_path(first, bound, whole=False)} is not None)"
+        return f"({_path(first, scope, whole=False)} is not None)"
     if name == "limit":
         return f"known(limits[{ast.literal_eval(first)!r}])"
     if name == "startswith":
-        return f"{_written(first, bound)}.startswith({_written(others[0], bound)})"
+        return f"{_written(first, scope)}.startswith({_written(others[0], scope)})"
     if isinstance(first, ast.GeneratorExp):
         [loop] = first.generators
-        inner = bound | {ast.unparse(loop.target)}
+        inner = scope._replace(bound=scope.bound | {ast.unparse(loop.target)})
         tests = "".join(f" if {_written(one, inner)}" for one in loop.ifs)
         # A list, because a null behind the entry that settles the matter makes no difference to the evaluator, and one before it may.
-        many = f"[{_written(first.elt, inner)} for _{ast.unparse(loop.target)} in {_written(loop.iter, bound)}{tests}]"
+        many = f"[{_written(first.elt, inner)} for _{ast.unparse(loop.target)} in {_written(loop.iter, scope)}{tests}]"
         return f"{'sum' if name == 'count' else name}({many})"
-    return f"{name}({', '.join(_written(one, bound) for one in (first, *others))})"
+    return f"{name}({', '.join(_written(one, scope) for one in (first, *others))})"
 
 
-def _path(node: ast.expr, bound: frozenset[str], whole: bool = True) -> str:
+def _path(node: ast.expr, scope: _Scope, whole: bool = True) -> str:
     """A field by its path; whole: nothing on the way to it may be null."""
-    root, *names = ast.unparse(node).split(".")
-    if root in bound:
+    path = ast.unparse(node)
+    root, *names = path.split(".")
+    if root in scope.bound:
         found = f"_{root}"
     elif root in _AROUND:
         found = f"(entry if {root!r} in entry else around)[{root!r}]"
@@ -229,4 +255,4 @@ def _path(node: ast.expr, bound: frozenset[str], whole: bool = True) -> str:
         found = f"entry[{root!r}]" if whole else f"entry.get({root!r})"
     for name in names:
         found = f"{found}[{name!r}]" if whole else f"({found} or nothing).get({name!r})"
-    return found
+    return f"values.setdefault({path!r}, {found})" if path in scope.values else found

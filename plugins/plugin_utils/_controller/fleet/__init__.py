@@ -9,10 +9,11 @@ FleetFacts describes the result: each file declares its own lists and their entr
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
+from ..packed import PackedList
 from . import (
     agents,
     bindings,
@@ -39,9 +40,9 @@ from . import (
     zones,
 )
 from .entry import About
-from .hosts import Host, Lists, index, read_host
+from .hosts import Entry, Fleet, Host, Lists, about, index, read_host
 
-__all__ = ["FleetFacts", "Host", "build", "of_hosts", "plan_slice", "read_host", "round_two"]
+__all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host", "round_two"]
 
 
 class FleetFacts(
@@ -77,50 +78,62 @@ def build(hosts: Iterable[HostFacts]) -> dict[str, Any]:
 
 
 def of_hosts(hosts: Iterable[Host]) -> dict[str, Any]:
-    """The facts of the fleet out of what read_host() kept of each host.
+    """All facts of the fleet at once, from what read_host() kept of each host."""
+    found: dict[str, Any] = {"about": {}}
+    for name, value, source in lists(hosts):
+        found[name] = list(value) if isinstance(value, (Iterator, PackedList)) else value
+        found["about"][name] = source
+    return found
 
-    The result does not depend on the order in which hosts come; its size and the time it takes grow with the number of
-    hosts (pairs are sampled, see tunnels.offsets).
+
+def lists(hosts: Iterable[Host]) -> Iterator[tuple[str, Any, Entry]]:
+    """The facts of the fleet one after another, as (name, value, about). A long list may come as an iterator or a PackedList.
+
+    The result does not depend on the order of the hosts. Its size and the time it takes grow linearly with their number, because pairs
+    are sampled (tunnels.offsets).
     """
     fleet = index(sorted(hosts, key=lambda host: host.name))
-    lists: Lists = dict(tunnels.build(fleet))
-    endpoints: list[Any] = lists["tunnel_endpoints"][0]
-    peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
-    lists.update(tunnel_traffic.build(fleet, endpoints, peers))
-    lists.update(services.build(fleet))
-    traffic = measured.Traffic(fleet, lists)
-    for pair in lists["tunnel_pairs"][0] or ():
-        if pair["received"] == 0:
-            pair["measured"] = traffic.tunnelled(pair["host"], pair["peer"])
-    lists.update(links.build(fleet, endpoints, traffic))
-    lists.update(cards.build(fleet, lists["used_links"][0]))
-    lists.update(agents.build(fleet, lists["tunnel_pairs"][0]))
-    lists.update(taps.build(fleet))
-    lists.update(neutron.build(fleet))
-    lists.update(zones.build(fleet))
-    lists.update(dhcp.build(fleet, endpoints))
-    lists.update(bindings.build(fleet))
-    lists.update(software.build(fleet))
-    lists.update(common.build(fleet))
-    lists.update(times.build(fleet))
-    lists.update(coverage.build(fleet))
-    lists.update(servers.build(fleet))
-    lists.update(last_words.build(fleet))
+    has_midonet = fleet.agents or any(host.is_in("api") for host in fleet.hosts)
+    for theme in _themes(fleet):
+        for name in list(theme):
+            value, source = theme.pop(name)
+            if not has_midonet and source["state"] == "unknown" and source["reason"] == fleet.topology_reason:
+                value, source = None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
+            yield name, value, source
+
+
+def _themes(fleet: Fleet) -> Iterator[Lists]:
+    for theme in (last_words, taps, neutron, zones, bindings, software, common, times, coverage, servers):
+        yield theme.build(fleet)
+    bound = agents.router_bindings(fleet)
+    yield gateways.build(fleet, bound)
+    yield uplink_ports.build(fleet, bound)
+    ends = tunnels.build(fleet)
+    endpoints, (pairs, about_pairs) = ends["tunnel_endpoints"][0], ends.pop("tunnel_pairs")
+    yield ends
+    yield dhcp.build(fleet, endpoints)
     asked = plan.build(fleet, endpoints)
-    lists.update(server_paths.build(fleet, asked))
-    server_paths.note_filtered(fleet, lists["tunnel_pairs"][0], lists["server_paths"][0], traffic)
-    lists.update(gateways.build(fleet, lists["bindings"][0]))
-    lists.update(uplink_ports.build(fleet, lists["bindings"][0]))
-    lists.update(firewall.build(fleet, endpoints, peers, traffic))
-    if not fleet.agents and not any(host.is_in("api") for host in fleet.hosts):
-        for name, (_unused, told) in lists.items():
-            if told["state"] == "unknown" and told["reason"] == fleet.topology_reason:
-                lists[name] = (None, {**told, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"})
-    return {
-        **{name: value for name, (value, _unused) in lists.items()},
-        "about": {name: told for name, (_unused, told) in lists.items()},
-        "round_two": asked,
-    }
+    probed = server_paths.build(fleet, asked)
+    yield {"round_two": (asked, about())}
+    del asked
+    peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
+    probed |= tunnel_traffic.build(fleet, endpoints, peers) | services.build(fleet)
+    traffic = measured.Traffic(fleet, pairs or (), probed)
+    yield agents.build(fleet, (pairs or ()) if traffic.unanswered else ())
+    if traffic.unanswered:
+        pairs = server_paths.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
+    yield {"tunnel_pairs": (pairs and iter(pairs), about_pairs)}
+    yield probed
+    yield firewall.build(fleet, endpoints, peers, traffic)
+    underlay = links.build(fleet, endpoints, peers, traffic)
+    yield cards.build(fleet, underlay["used_links"][0])
+    yield underlay
+
+
+def plan_whole(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
+    """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it."""
+    fleet = index(sorted(hosts, key=lambda host: host.name))
+    return plan.build(fleet, tunnels.endpoints_of(fleet))
 
 
 def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Any, Literal, TypedDict
 
 from . import tunnels
@@ -77,11 +77,11 @@ _VTEP_UDP_PORT = 4789
 _DATAPATH = "midonet"
 
 
-def build(fleet: Fleet, pairs: list[Entry] | None) -> Lists:
+def build(fleet: Fleet, pairs: Iterable[Entry]) -> Lists:
     api = fleet.shared("overlay.hosts")
     zones = fleet.shared("overlay.tunnel_zones")
     return {
-        "hosts": (_hosts(fleet, pairs or []), about()),
+        "hosts": (_hosts(fleet, pairs), about()),
         "agents": (_agents(fleet), about("known", "", ("agent.host_id", "agent.config"), [*api, *zones])),
         "agent_settings": (
             _settings(fleet),
@@ -91,7 +91,7 @@ def build(fleet: Fleet, pairs: list[Entry] | None) -> Lists:
     }
 
 
-def _hosts(fleet: Fleet, pairs: list[Entry]) -> list[Entry]:
+def _hosts(fleet: Fleet, pairs: Iterable[Entry]) -> list[Entry]:
     """One entry a host: its answer, and how many others that could ping their peers could not ping it."""
     working = {pair["host"] for pair in pairs if pair["loss_ratio"] is not None and pair["loss_ratio"] < 1}
     lost = Counter(pair["peer"] for pair in pairs if pair["loss_ratio"] == 1 and pair["host"] in working)
@@ -140,7 +140,7 @@ def _settings(fleet: Fleet) -> list[Entry]:
             "common_overlay_udp_port": common,
             "vtep_udp_port": _setting(host, "vxlan_vtep_udp_port"),
             "max_flow_count": _setting(host, "max_flow_count"),
-            "flows": host.flows,
+            "flows": host.facts["flows"],
             "taken_udp_ports": _taken_udp_ports(host),
             "reason": host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
         }
@@ -150,10 +150,11 @@ def _settings(fleet: Fleet) -> list[Entry]:
 
 def _taken_udp_ports(host: Host) -> list[str] | None:
     """Ports that the kernel is to open for tunnels, and that a program holds instead."""
-    if host.udp_owners is None or not host.is_complete("sockets"):
+    owners = host.facts["udp_owners"]
+    if owners is None or not host.is_complete("sockets"):
         return None
     wanted = (_setting(host, "vxlan_overlay_udp_port") or _OVERLAY_UDP_PORT, _setting(host, "vxlan_vtep_udp_port") or _VTEP_UDP_PORT)
-    taken = [f"{port} ({', '.join(host.udp_owners[port])})" for port in wanted if port in host.udp_owners]
+    taken = [f"{port} ({', '.join(owners[port])})" for port in wanted if port in owners]
     # Without root's rights nobody is told who holds a port.
     return taken if taken or host.state("sockets") == "known" else None
 
@@ -161,16 +162,16 @@ def _taken_udp_ports(host: Host) -> list[str] | None:
 def tunnel_udp_port(host: Host) -> int:
     """The UDP port of a host's VXLAN tunnels: as it is set, else the one that its kernel has open, else the usual one."""
     known = _setting(host, "vxlan_overlay_udp_port")
-    others = host.kernel_udp_ports - {_VTEP_UDP_PORT}
+    others = host.facts["kernel_udp_ports"] - {_VTEP_UDP_PORT}
     return known or (next(iter(others)) if len(others) == 1 else _OVERLAY_UDP_PORT)
 
 
 def _setting(host: Host, name: str) -> int | None:
     """An agent setting: the effective value from mn-conf, or else the one in its configuration file."""
-    agent = host.section("agent")
-    settings: Facts = agent.get("settings") or {}
+    settings: Facts = host.facts["agent_settings"] or {}
+    config: Facts = host.agent_config
     value = settings.get(name) if settings.get("of_host") else None
-    found: int | None = (agent.get("config") or {}).get(name) if value is None else value
+    found: int | None = config.get(name) if value is None else value
     return found
 
 
@@ -192,7 +193,7 @@ def _why(fleet: Fleet, host: Host, known: Any) -> str | None:
 
 
 def _of_config(host: Host) -> list[str]:
-    if host.section("agent").get("config") is not None:
+    if host.facts["agent_config"] is not None:
         return []
     return [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
 
@@ -246,7 +247,7 @@ def _membership(fleet: Fleet, host: Host, zones: dict[str, list[Facts]] | None) 
 
 
 def _config(host: Host) -> Entry:
-    config = host.section("agent").get("config") or {}
+    config = host.agent_config
     servers = config.get("zookeeper_servers")
     return {"servers": sorted(servers) if servers else None, "root_key": config.get("root_key")}
 
@@ -321,21 +322,21 @@ def _about_bindings(fleet: Fleet) -> Entry:
     return about(state, fleet.topology_reason, ("underlay.ip_link", "overlay.datapath"), fleet.shared("overlay.bindings"))
 
 
-def _bindings(fleet: Fleet) -> list[Entry] | None:
-    rows = fleet.rows("bindings")
-    if rows is None:
+def _bindings(fleet: Fleet) -> Iterator[Entry] | None:
+    if fleet.topology["bindings"] is None:
         return None
-    entries = []
-    for row in rows:
-        host = fleet.by_name.get(fleet.member(str(row.get("host_id"))))
-        interface = str(row.get("interface") or "").strip()
-        if host is not None and interface:
-            entries.append(_binding(host, interface, str(row.get("port") or "")))
-    return sorted(entries, key=lambda entry: (entry["host"], entry["interface"]))
+    return (_binding(fleet.by_name[name], interface, port) for name, interface, port, _id in fleet.bindings if name)
+
+
+def router_bindings(fleet: Fleet) -> list[Entry]:
+    """The entries of "bindings" that can be uplinks: those of router ports, and of interfaces other than taps."""
+    ports = {port["id"] for port in fleet.topology["ports"] or ()}
+    rows = (row for row in fleet.bindings if row[0] and (row[2] in ports or not row[1].startswith("tap")))
+    return [_binding(fleet.by_name[name], interface, port) for name, interface, port, _id in rows]
 
 
 def _binding(host: Host, interface: str, port: str) -> Entry:
-    link = None if host.links is None else host.links.get(interface)
+    link = host.link(interface)
     # What is not in a list that was cut is not missing.
     link_known = host.links is not None and (link is not None or host.is_complete("links"))
     port_known = host.port_names is not None and (interface in host.port_names or host.is_complete("datapath"))

@@ -5,11 +5,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts.topology import Binding
-from ....module_utils._host.facts.topology import Host as TopologyHost
 from .entry import HostEntry
 from .hosts import Fleet, Host, Lists, about
 
@@ -57,59 +55,61 @@ _SHARED = re.compile(r".*_MN_dp|veth.*")
 _BINDINGS = ("overlay.bindings", "topology.rest", "topology.rest_details")
 _HOST_BINDINGS = ("topology.host_bindings", *_BINDINGS)
 
-Row = tuple[str, str, str]  # id of the host in NSDB, interface, virtual port
-
 
 def build(fleet: Fleet) -> Lists:
     state = "known" if fleet.topology["bindings"] is not None else "unknown"
     shared = [one for item in ("overlay.bindings", "overlay.hosts", "topology.rest") for one in fleet.shared(item)]
-    return {"bound_ports": (_bound_ports(fleet), about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
+    entries = _bound_ports(fleet) if state == "known" else None
+    return {"bound_ports": (entries, about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
 
 
-def _bound_ports(fleet: Fleet) -> list[BoundPort] | None:
-    listed = fleet.topology["bindings"]
-    if listed is None:
-        return None
-    rows = _rows(listed)
-    holders: dict[str, set[str]] = {}
-    devices: dict[tuple[str, str], set[str]] = {}
-    for identity, interface, port in rows:
-        if _ID.fullmatch(port):
-            holders.setdefault(port, set()).add(identity)
-            devices.setdefault((identity, interface), set()).add(port)
-    hosts = {row["id"]: row for row in fleet.topology["hosts"] or ()}
-    dead = {identity for identity, row in hosts.items() if row["alive"] is False}
+def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
+    holders = _repeated((port, identity) for _host, _interface, port, identity in fleet.bindings)
+    holders = {port: hosts for port, hosts in holders.items() if _ID.fullmatch(port)}
+    devices = _repeated((f"{identity} {interface}", port) for _host, interface, port, identity in fleet.bindings if _ID.fullmatch(port))
+    hosts = {row["id"]: row["name"] for row in fleet.topology["hosts"] or ()}
+    dead = {row["id"] for row in fleet.topology["hosts"] or () if row["alive"] is False}
     active, tells = _active(fleet)
     whole = fleet.is_complete(*_BINDINGS)
     sides, two = _by_host_side(fleet), _has_two_sides(fleet)
     every_host = not two if sides is None else fleet.is_complete(*_HOST_BINDINGS)
-    entries: list[BoundPort] = []
-    for identity, interface, port in rows:
-        host = fleet.by_name.get(fleet.member(identity))
+
+    def name_of(identity: str) -> str:
+        return fleet.member(identity) or hosts.get(identity) or identity
+
+    for name, interface, port, identity in fleet.bindings:
+        host = fleet.by_name.get(name)
         if host is None:
             continue
-        others, more = holders.get(port, {identity}) - {identity}, devices.get((identity, interface), set()) - {port}
+        others, more = holders.get(port, {identity}) - {identity}, devices.get(f"{identity} {interface}", set()) - {port}
         told = True if active.get(port) is not None else False if tells is False or not _ID.fullmatch(port) else None
         up = _is_up(host, interface)
         told_to = (set() if two else {identity}) if sides is None else sides.get(port, set())
-        entries.append(
-            {
-                "host": host.name,
-                "interface": interface,
-                "key": port,
-                "also_on": _found(whole, (_name(fleet, hosts, one) for one in others - dead)),
-                "also_on_dead": _found(whole, (_name(fleet, hosts, one) for one in others & dead)),
-                "more_ports": _found(whole, more if _ID.fullmatch(port) else ()),
-                "is_shared_device": _SHARED.fullmatch(interface) is not None,
-                "interface_up": up,
-                "active": active.get(port),
-                "active_told": told,
-                "told_to_host": identity in told_to or (False if every_host else None),
-                "stale_on": _found(every_host, (_name(fleet, hosts, one) for one in told_to - {identity})),
-                "reason": _reason(fleet, host, up, told, whole, every_host),
-            }
-        )
-    return sorted(entries, key=lambda entry: (entry["host"], entry["interface"], entry["key"]))
+        yield {
+            "host": host.name,
+            "interface": interface,
+            "key": port,
+            "also_on": _found(whole, map(name_of, others - dead)),
+            "also_on_dead": _found(whole, map(name_of, others & dead)),
+            "more_ports": _found(whole, more if more and _ID.fullmatch(port) else ()),
+            "is_shared_device": _SHARED.fullmatch(interface) is not None,
+            "interface_up": up,
+            "active": active.get(port),
+            "active_told": told,
+            "told_to_host": identity in told_to or (False if every_host else None),
+            "stale_on": _found(every_host, map(name_of, told_to - {identity})),
+            "reason": _reason(fleet, host, up, told, whole, every_host),
+        }
+
+
+def _repeated(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
+    """The values of the keys that have more than one."""
+    first: dict[str, str] = {}
+    found: dict[str, set[str]] = {}
+    for key, value in pairs:
+        if first.setdefault(key, value) != value:
+            found.setdefault(key, {first[key]}).add(value)
+    return found
 
 
 def _by_host_side(fleet: Fleet) -> dict[str, set[str]] | None:
@@ -128,19 +128,9 @@ def _has_two_sides(fleet: Fleet) -> bool:
     return api is not None and api.info["generation"] == "legacy"
 
 
-def _rows(listed: Iterable[Binding]) -> list[Row]:
-    found = ((row["host_id"], (row["interface"] or "").strip(), (row["port"] or "").strip()) for row in listed)
-    return sorted({row for row in found if row[0] and row[1]})
-
-
 def _found(whole: bool, names: Iterable[str]) -> list[str] | None:
     """The matches, or None if there are none and the list was truncated."""
     return sorted(names) or ([] if whole else None)
-
-
-def _name(fleet: Fleet, hosts: dict[str, TopologyHost], identity: str) -> str:
-    known = hosts.get(identity)
-    return fleet.member(identity) or (known and known["name"]) or identity
 
 
 def _is_up(host: Host, interface: str) -> bool | None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import socket
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from typing import Annotated, TypedDict
 
 from . import ip
@@ -47,7 +48,7 @@ _USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route")
 _NO_CARD, _NO_NETMASK = dict.fromkeys(Card.__annotations__), dict.fromkeys(Netmask.__annotations__)
 
 
-def build(fleet: Fleet, used_links: list[Entry]) -> Lists:
+def build(fleet: Fleet, used_links: Iterable[Entry]) -> Lists:
     used: dict[str, dict[str, list[str]]] = defaultdict(dict)
     for link in used_links:
         if link["name"]:
@@ -97,7 +98,7 @@ def _card(host: Host, name: str, uses: set[str]) -> Entry:
     link, log = host.link(name), host.facts["kernel_log"]
     settings = next((one for one in host.rows("link_settings") if one["name"] == name), {})
     listed = bool(settings) or (host.facts["link_settings"] is not None and host.is_complete("link_settings"))
-    changes = host.carrier_changes.get(name, 0 if host.state("stack") == "known" else None)
+    changes = host.facts["carrier_changes"].get(name, 0 if host.state("stack") == "known" else None)
     losses = [one for one in (log["events"] if log else ()) if one["signature"] == "link_down" and one["subject"] == name]
     return {
         "host": host.name,

@@ -355,8 +355,7 @@ def _cards(fleet: Fleet, machines: dict[str, str], held: set[tuple[str, str]]) -
 
 def _shared_network(address: str, prefix_length: Any) -> str:
     """The network that others may be in, too; empty for an address of its own and for IPv6, whose networks have as many as one likes."""
-    network = ip.network(f"{address}/{prefix_length}") if ip.ipv4(address) else None
-    return str(network) if network and network.prefixlen < network.max_prefixlen else ""
+    return ip.subnet(address, prefix_length) if ip.ipv4(address) and prefix_length != 32 else ""
 
 
 def _machines(fleet: Fleet) -> dict[str, str]:

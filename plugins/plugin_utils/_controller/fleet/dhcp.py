@@ -83,7 +83,7 @@ def _told(generation: str | None, mtu: int | None, room: int | None, given: list
 
 def _default(host: Host, end: Endpoint) -> int | None:
     """The MTU that the agent calculates for a subnet that sets none."""
-    settings = host.agent["settings"]
+    settings = host.facts["agent_settings"]
     found = (settings["dhcp_mtu_bytes"] if settings and settings["of_host"] else None) or host.agent_config["dhcp_mtu_bytes"]
     if found is None or end["address_on_host"] is None:
         return None

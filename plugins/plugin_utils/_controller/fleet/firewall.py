@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Annotated, Literal, TypedDict
 
-from . import agents, tunnels
+from . import agents, ip, tunnels
 from .entry import UNMEASURED, HostEntry, Measured
 from .hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_address
 from .measured import Traffic
-from .packet_filter import Packet, Verdict, sender_class, source_networks, verdict_of
+from .packet_filter import Packet, Verdict, is_open, sender_class, source_networks, verdict_of
 
 
 class FirewallPort(HostEntry):
@@ -40,7 +40,7 @@ class FirewallFacts(TypedDict):
 _RANKS = (("stops", "fails"), ("open", "fails"), ("stops", None), ("stops", "live"), ("open", None), ("open", "live"))
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Service:
     """Traffic that a host must receive or send, and its peers.
 
@@ -64,10 +64,14 @@ class Service:
 
 def build(fleet: Fleet, endpoints: list[Entry], pairs: Mapping[str, list[str]], traffic: Traffic) -> Lists:
     ends = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    entries = [_entry(host, service, traffic) for host in fleet.hosts for service in _received(fleet, host, ends, pairs, traffic)]
-    # A server by itself is not told apart, the rule tells it.
-    entries += [min((_entry(host, one, traffic) for one in services), key=_rank) for host in fleet.hosts for services in _sent(host)]
-    return {"firewall_ports": (entries, about("known", "", ("underlay.firewall",), fleet.shared("overlay.tunnel_zones")))}
+
+    def entries() -> Iterator[Entry]:
+        for host in fleet.hosts:
+            yield from (_entry(host, service, traffic) for service in _received(fleet, host, ends, pairs, traffic))
+            # A server by itself is not told apart, the rule tells it.
+            yield from (min((_entry(host, one, traffic) for one in services), key=_rank) for services in _sent(host))
+
+    return {"firewall_ports": (entries(), about("known", "", ("underlay.firewall",), fleet.shared("overlay.tunnel_zones")))}
 
 
 def _rank(entry: Entry) -> int:
@@ -90,8 +94,8 @@ def _received(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mappin
         if len(config.get("servers") or ()) > 1:
             own: Facts = next((line for line in config["servers"] if line.get("id") == config.get("my_id")), {})
             way = _way_in(fleet, host, {str(server.get("host")) for server in config["servers"]}, ("zookeeper",))
-            yield Service("zookeeper_peers", replace(way, port=own.get("peer_port") or 2888))
-            yield Service("zookeeper_election", replace(way, port=own.get("election_port") or 3888))
+            yield Service("zookeeper_peers", way._replace(port=own.get("peer_port") or 2888))
+            yield Service("zookeeper_election", way._replace(port=own.get("election_port") or 3888))
     if host.is_in("cassandra"):
         config = host.section("cassandra").get("config") or {}
         yield _served(fleet, host, "cassandra", config.get("native_transport_port") or 9042, ("compute", "gateway"), traffic)
@@ -102,7 +106,7 @@ def _received(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mappin
 
 
 def _served(fleet: Fleet, host: Host, name: str, port: int, groups: tuple[str, ...], traffic: Traffic) -> Service:
-    way = replace(_way_in(fleet, host, _asked_at(fleet, f"{name}_servers"), groups), port=port)
+    way = _way_in(fleet, host, _asked_at(fleet, name), groups)._replace(port=port)
     tried = traffic.clients(host.name, f"tcp/{port}")
     clients = [fleet.by_name[client] for client in tried if client in fleet.by_name and client != host.name]
     return Service(name, way, {client.name: address for client in clients if (address := way_out(client, way.destination)[0])})
@@ -110,30 +114,28 @@ def _served(fleet: Fleet, host: Host, name: str, port: int, groups: tuple[str, .
 
 def _sent(host: Host) -> Iterator[list[Service]]:
     """The agent's outgoing connections: by service and port, the first packet to each configured server."""
-    config = (host.section("agent").get("config") or {}) if host.is_agent else {}
-    for name, servers, usual in (("zookeeper", "zookeeper_servers", 2181), ("cassandra", "cassandra_servers", 9042)):
+    firewall = host.facts["firewall"]
+    alike = not firewall or is_open(firewall, outgoing=True)
+    for name, usual in (("zookeeper", 2181), ("cassandra", 9042)) if host.is_agent else ():
         by_port: dict[int, list[Service]] = {}
-        for server in config.get(servers) or ():
-            address, port = host_of(str(server)), str(server).rpartition(":")[2] if str(server).count(":") == 1 else ""
+        for server in host.servers(name):
+            address, port = host_of(server), server.rpartition(":")[2] if server.count(":") == 1 else ""
             number = int(port) if port.isdigit() else usual
-            source, link = way_out(host, address)
-            packet = Packet("tcp", number, source, address if is_address(address) else "", link, outgoing=True)
-            by_port.setdefault(number, []).append(Service(name, packet))
+            if not (alike and number in by_port):
+                source, link = way_out(host, address)
+                packet = Packet("tcp", number, source, address if is_address(address) else "", link, outgoing=True)
+                by_port.setdefault(number, []).append(Service(name, packet))
         yield from by_port.values()
 
 
 def way_out(host: Host, address: str) -> tuple[str, str]:
     """The source address and interface for a destination, from its connected network or else the default route."""
-    default = {str(route.get("link") or "") for route in host.rows("routes") if route.get("destination") == "default"}
-    far = ("", "")
-    for row in host.rows("addresses"):
-        if row.get("family") != "inet" or row.get("prefix_length") is None:
-            continue
-        own = (str(row["address"]), str(row.get("link") or ""))
-        if address and sender_class(address, [f"{row['address']}/{row['prefix_length']}"]) == (True,):
-            return own
-        if own[1] in default:
-            far = own
+    wanted, far = ip.ipv4(address), ("", "")
+    for own, link, number, length, is_default in host.sources:
+        if wanted is not None and not (wanted ^ number) >> 32 - length:
+            return own, link
+        if is_default:
+            far = own, link
     return far
 
 
@@ -161,7 +163,7 @@ def _tunnels(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mapping
 
 def _both_ways(service: Service) -> Iterator[Service]:
     yield service
-    yield replace(service, packet=service.packet.turned(), senders={}, unnamed=False)
+    yield Service(service.name, service.packet.turned(), doubt=service.doubt)
 
 
 def _tunnel(host: Host, kind: str, source: str = "", link: str = "", destination: str = "") -> Packet:
@@ -179,10 +181,9 @@ def _near(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(address for address in near if address))
 
 
-def _asked_at(fleet: Fleet, servers: str) -> set[str]:
+def _asked_at(fleet: Fleet, service: str) -> set[str]:
     """The addresses or names at which the agents' configurations look for a service."""
-    lists = ((host.section("agent").get("config") or {}).get(servers) or () for host in fleet.hosts)
-    return {host_of(str(server)) for one in lists for server in one}
+    return {host_of(server) for server in {server for host in fleet.hosts for server in host.servers(service)}}
 
 
 def _way_in(fleet: Fleet, host: Host, asked_at: set[str], groups: tuple[str, ...]) -> Packet:
@@ -231,7 +232,7 @@ def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
     firewall = host.get("firewall")
     # A rule that was cut off may let in, or not, what the others do not speak of.
     reason = host.why("firewall") if firewall is None or not host.is_complete("firewall") else None
-    if firewall and firewall.get("loaded") is False and host.has_nftables and firewall.get("nftables") is None:
+    if firewall and firewall.get("loaded") is False and host.facts["has_nftables"] and firewall.get("nftables") is None:
         reason = "the host has nftables, whose rules are not read"
     blank = {
         "host": host.name,
@@ -273,11 +274,11 @@ def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> 
         packet, verdict = _for_anybody(firewall, service, [link for _network, link in networks], judge)
         yield packet, verdict, traffic.measured(host.name, service.key, None, verdict.stops)
         return
-    told_apart = list(dict.fromkeys(source_networks(firewall)))
+    told_apart = list(dict.fromkeys(source_networks(firewall))) if service.senders else []
     groups: dict[object, dict[str, str]] = {}
     for client, address in service.senders.items():
-        groups.setdefault(sender_class(address, told_apart), {})[client] = address
-    found = [(replace(service.packet, source=min(group.values())), list(group)) for group in groups.values()]
+        groups.setdefault(sender_class(address, told_apart) if told_apart else (), {})[client] = address
+    found = [(service.packet._replace(source=min(group.values())), list(group)) for group in groups.values()]
     found = found or [(service.packet, [])]
     verdicts = [judge(packet) for packet, _unused in found]
     alike = len({verdict.outcome for verdict in verdicts}) == 1
@@ -291,12 +292,12 @@ def _for_anybody(firewall: Facts, service: Service, links: Sequence[str], judge:
     What stops a network that no host of the fleet is in does not matter. Where a rule lets a network or an interface in by name, the
     operator has decided who may ask. Else the hosts of the fleet must agree.
     """
-    packets = [replace(service.packet, source=address) for address in service.senders.values()] or [service.packet]
+    packets = [service.packet._replace(source=address) for address in service.senders.values()] or [service.packet]
     told = [judge(packet) for packet in packets]
     if {verdict.outcome for verdict in told} == {"accept"}:
         return packets[0], told[0]
-    named = [replace(service.packet, source=network.partition("/")[0].partition("-")[0]) for network in source_networks(firewall)]
-    for packet in dict.fromkeys([*named, *(replace(service.packet, link=link) for link in links)]):
+    named = [service.packet._replace(source=network.partition("/")[0].partition("-")[0]) for network in source_networks(firewall)]
+    for packet in dict.fromkeys([*named, *(service.packet._replace(link=link) for link in links)]):
         verdict = judge(packet)
         if verdict.outcome == "accept":
             return packet, verdict

@@ -324,7 +324,7 @@ _BGP_PORT = 179
 
 def _listens(host: Host, namespace: str) -> bool | None:
     """Whether BGP's port is open in a namespace; None when no port of it is known, as without the right to look into it."""
-    ports = host.namespace_ports.get(namespace)
+    ports = host.facts["namespace_ports"].get(namespace)
     if not ports:
         return None
     return _BGP_PORT in ports or (False if host.is_complete("sockets") else None)

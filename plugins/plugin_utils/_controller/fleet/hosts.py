@@ -11,14 +11,16 @@ from __future__ import annotations
 import ipaddress
 import textwrap
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
+from sys import intern
 from typing import Any, TypeVar, cast
 
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.facts.agent import Agent
 from ....module_utils._host.facts.agent import Config as AgentConfig
+from ....module_utils._host.facts.agent import Settings as AgentSettings
 from ....module_utils._host.facts.cassandra import Cassandra
 from ....module_utils._host.facts.cassandra import Config as CassandraConfig
 from ....module_utils._host.facts.clock import Clock
@@ -32,6 +34,7 @@ from ....module_utils._host.facts.topology import Topology
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
 from ....module_utils._host.parsers._parsed import blank
+from ..packed import PackedList, Packer
 from . import ip
 
 Facts = Mapping[str, Any]
@@ -47,6 +50,7 @@ TERMINALS = ipaddress.ip_network("172.23.0.0/16")
 # A smoke run makes one round only: then nothing is said about single pairs and servers.
 NO_SECOND_ROUND = "needs the second round, which did not run"
 _LONGEST_REASON = 240  # characters for each API host: the reason is repeated in findings about every host
+_ORDINARY = frozenset(range(1, 224)) - {127, 169}  # first bytes of IPv4 addresses that have no special meaning
 _REST = "topology.rest"
 # Kinds of interfaces that lead to machines and containers of the same host.
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
@@ -54,31 +58,68 @@ _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "mast
 
 
 # Subsystems of which nothing is known.
-_AGENT, _AGENT_CONFIG = blank(Agent), blank(AgentConfig)
+_INFO, _AGENT, _AGENT_CONFIG = blank(HostInfo), blank(Agent), blank(AgentConfig)
 _CASSANDRA, _CLOCK, _NSDB = blank(Cassandra), blank(Clock), blank(Nsdb)
 _PROBES, _ZOOKEEPER = blank(Probes), blank(Zookeeper)
 _CASSANDRA_CONFIG, _ZOOKEEPER_CONFIG = blank(CassandraConfig), blank(ZookeeperConfig)
 
 
-@dataclass(frozen=True)
+class Share(HostFacts):
+    """What is kept of a host's facts: the subsystems of _KEPT, those that checks ask for, and these summaries of the others."""
+
+    agent_config: AgentConfig | None  # apart from "agent", because it is read often and is the same on most hosts
+    agent_settings: AgentSettings | None
+    own_links: dict[str, Link] | None  # without the taps
+    taps: dict[str, Link]
+    port_names: frozenset[str] | None
+    flows: int | None
+    tunnel_ports: dict[str, Port]
+    has_nftables: bool
+    namespace_ports: dict[str, frozenset[int]]  # listening TCP ports by BGP namespace; "" is the host's own
+    udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
+    kernel_udp_ports: frozenset[int]  # UDP ports that no program holds
+    carrier_changes: dict[str, int]  # between the two samples, of the interfaces that had any
+
+
+@dataclass(slots=True)
 class Host:
-    """One host's share. Everything that its facts could not tell is None."""
+    """One host as the fleet sees it. Whatever its facts do not show is None."""
 
     name: str
     groups: tuple[str, ...]
-    info: HostInfo
-    about: Mapping[str, About]
-    links: Mapping[str, Link] | None
-    port_names: frozenset[str] | None
-    flows: int | None
-    tunnel_ports: Mapping[str, Port]
-    has_nftables: bool
-    namespace_ports: Mapping[str, frozenset[int]]  # TCP ports on which somebody listens, by namespace of BGP; "": the host's own
-    bgpd_age_s: int | None  # how long the host's oldest BGP daemon has been running
-    udp_owners: Mapping[int, tuple[str, ...]] | None  # programs that hold UDP ports, without those of the kernel
-    kernel_udp_ports: frozenset[int]  # those that no program holds
-    carrier_changes: Mapping[str, int]  # between the two samples, of the interfaces that had any
-    facts: HostFacts = field(repr=False)  # the subsystems that are small (_KEPT), as they came: host.facts["clock"]
+    facts: Share = field(repr=False)
+    # Its IPv4 addresses, which every server asks for: address, link, address as a number, prefix length, whether a default route uses it.
+    sources: tuple[tuple[str, str, int, int, bool], ...]
+
+    @property
+    def info(self) -> HostInfo:
+        return self.facts["host"] or _INFO
+
+    @property
+    def about(self) -> Mapping[str, About]:
+        return self.facts["about"]
+
+    @property
+    def links(self) -> Mapping[str, Link] | None:
+        """The interfaces other than taps."""
+        return self.facts["own_links"]
+
+    @property
+    def all_links(self) -> Mapping[str, Link]:
+        return {**(self.links or {}), **self.facts["taps"]}
+
+    @property
+    def port_names(self) -> frozenset[str] | None:
+        return self.facts["port_names"]
+
+    @property
+    def tunnel_ports(self) -> Mapping[str, Port]:
+        return self.facts["tunnel_ports"]
+
+    @property
+    def bgpd_age_s(self) -> int | None:
+        """How long the host's oldest BGP daemon has been running."""
+        return max((one["age_s"] or 0 for one in self.facts["processes"] or () if one["program"] == "bgpd"), default=None)
 
     @property
     def agent(self) -> Agent:
@@ -86,7 +127,7 @@ class Host:
 
     @property
     def agent_config(self) -> AgentConfig:
-        return self.agent["config"] or _AGENT_CONFIG
+        return self.facts["agent_config"] or _AGENT_CONFIG
 
     @property
     def cassandra(self) -> Cassandra:
@@ -116,6 +157,10 @@ class Host:
     def zookeeper_config(self) -> ZookeeperConfig:
         return self.zookeeper["config"] or _ZOOKEEPER_CONFIG
 
+    def servers(self, service: str) -> list[str]:
+        """The "zookeeper" or "cassandra" servers in the agent's configuration."""
+        return self.agent_config["zookeeper_servers" if service == "zookeeper" else "cassandra_servers"] or []
+
     def get(self, subsystem: str) -> Any:
         return self.facts.get(subsystem)
 
@@ -131,7 +176,7 @@ class Host:
 
     def link(self, name: str | None) -> Link | None:
         """An interface; None when the host has none of this name, or did not tell its interfaces."""
-        return (self.links or {}).get(name or "")
+        return (self.links or {}).get(name or "") or self.facts["taps"].get(name or "")
 
     def reason(self, subsystem: str) -> str:
         """What there is to say about why a subsystem is not known, or not known in full; empty when nothing is."""
@@ -164,43 +209,53 @@ class Host:
 
     @property
     def is_agent(self) -> bool:
-        return self.is_in("compute", "gateway")
+        return "compute" in self.groups or "gateway" in self.groups
 
 
-_KEPT = (
-    "addresses", "routes", "routing_rules", "neighbours", "filesystems", "clock", "firewall", "agent", "nsdb", "zookeeper", "cassandra",
+_KEPT = {
+    "about", "host", "routes", "routing_rules", "neighbours", "filesystems", "clock", "firewall", "agent", "nsdb", "zookeeper", "cassandra",
     "api", "bgp", "topology", "probes", "server_pings", "tunnels", "security", "link_settings", "kernel_log", "names",
-)  # fmt: skip
+}  # fmt: skip
+# Lists of the topology that grow with the fleet. They may be packed, so only iterate over them.
+_LONG = ("hosts", "members", "bindings", "host_bindings", "all_ports", "chains")
 
 
-def read_host(facts: HostFacts) -> Host:
-    """Keep of one host's facts what the fleet needs."""
-    info = facts["host"] or blank(HostInfo)
+def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | None = None) -> Host:
+    """Keep what the fleet needs of one host's facts. also: subsystems to keep in full; packer: compresses what is kept."""
+    info, agent = facts["host"] or _INFO, facts["agent"]
     links, datapath, kernel, sockets = facts["links"], facts["datapath"], facts["kernel"], facts["sockets"]
     ports, stack = datapath and datapath["ports"], facts["stack"]
-    return Host(
-        name=info["name"] or "",
-        groups=tuple(info["groups"] or ()),
-        info=info,
-        about=facts["about"],
-        links=None if links is None else {link["name"]: _slim(link) for link in links},
-        port_names=_port_names(datapath),
-        flows=datapath and datapath["flows"],
-        tunnel_ports={port["name"]: port for port in ports or () if port["name"].startswith(("tngre", "tnvxlan"))},
-        has_nftables="nf_tables" in ((kernel and kernel["modules"]) or ()),
-        namespace_ports=_namespace_ports(sockets),
-        bgpd_age_s=max((one["age_s"] or 0 for one in facts["processes"] or () if one["program"] == "bgpd"), default=None),
-        udp_owners=_udp_owners(sockets),
-        kernel_udp_ports=_kernel_udp_ports(sockets),
-        carrier_changes={one["link"]: one["delta"] for one in (stack and stack["carrier_changes"]) or () if one["delta"]},
-        facts=cast(
-            HostFacts,
-            {
-                **{name: value for name, value in facts.items() if name in _KEPT},
-                "processes": [process for process in facts["processes"] or () if process["program"] != "qemu"],
-            },
-        ),
-    )
+    taps = {link["name"]: _slim(link) for link in links or () if link["kind"] == "tun" or link["name"].startswith("tap")}
+    share: dict[str, Any] = {
+        "agent_config": agent and agent["config"],
+        "agent_settings": agent and agent["settings"],
+        "own_links": None if links is None else {link["name"]: link for link in links if link["name"] not in taps},
+        "taps": taps,
+        "port_names": _port_names(datapath),
+        "flows": datapath and datapath["flows"],
+        "tunnel_ports": {port["name"]: port for port in ports or () if port["name"].startswith(("tngre", "tnvxlan"))},
+        "has_nftables": "nf_tables" in ((kernel and kernel["modules"]) or ()),
+        "namespace_ports": _namespace_ports(sockets),
+        "udp_owners": _udp_owners(sockets),
+        "kernel_udp_ports": _kernel_udp_ports(sockets),
+        "carrier_changes": {one["link"]: one["delta"] for one in (stack and stack["carrier_changes"]) or () if one["delta"]},
+        "processes": [process for process in facts["processes"] or () if process["program"] != "qemu"],
+        "addresses": facts["addresses"] and [row for row in facts["addresses"] if not str(row["address"]).startswith(("fe80:", "::1"))],
+        **{name: value for name, value in facts.items() if name in _KEPT or name in also},
+    }
+    if packer and share["topology"] and "topology" not in also:
+        long = {name: PackedList(rows, always=True) for name in _LONG if (rows := share["topology"][name])}
+        share["topology"] = {**share["topology"], **long}
+    kept = cast(Share, packer.pack(share) if packer else share)
+    return Host(info["name"] or "", tuple(map(intern, info["groups"] or ())), kept, tuple(_sources(facts)))
+
+
+def _sources(facts: HostFacts) -> Iterator[tuple[str, str, int, int, bool]]:
+    default = {route["link"] or "" for route in facts["routes"] or () if route["destination"] == "default"}
+    for row in facts["addresses"] or ():
+        link, length = intern(row["link"] or ""), row["prefix_length"]
+        if row["family"] == "inet" and length is not None and 0 <= length <= 32 and (number := ip.ipv4(row["address"])) is not None:
+            yield intern(row["address"]), link, number, length, link in default
 
 
 def _port_names(datapath: Datapath | None) -> frozenset[str] | None:
@@ -240,15 +295,13 @@ class _SlimLink(dict[str, Any]):
         return None
 
 
-def _slim(link: Link) -> Link:
-    if link["kind"] == "tun" or link["name"].startswith("tap"):
-        return cast(Link, _SlimLink((name, value) for name, value in link.items() if name in _TAP_FIELDS))
-    return link
+def _slim(link: Facts) -> Link:
+    return cast(Link, _SlimLink(zip(_TAP_FIELDS, map(link.get, _TAP_FIELDS), strict=True)))
 
 
 def is_address(text: str) -> bool:
     """Whether text is an IP address, and not a name."""
-    return ip.address(text) is not None
+    return ip.ipv4(text) is not None or ip.address(text) is not None
 
 
 def is_ipv4(text: str) -> bool:
@@ -267,6 +320,7 @@ def lower(word: Any) -> str | None:
     return None if word is None else str(word).lower()
 
 
+@lru_cache(maxsize=256)
 def host_of(server: str) -> str:
     """The host part of "10.0.0.1:2181", "zk1:2181" or "[fd00::1]:2181"."""
     if server.startswith("["):
@@ -289,6 +343,9 @@ def is_everywhere(address: str, link: str) -> bool:
     cables to the terminals of MidoNet's BGP daemons."""
     if link.startswith(LOCAL_LINKS):
         return True
+    number = ip.ipv4(address)
+    if number and number >> 24 in _ORDINARY and not link.startswith(TERMINAL_LINKS):
+        return False
     parsed = ip.address(address)
     if parsed is None:
         return True
@@ -306,15 +363,16 @@ def is_shared(host: Host, row: Facts) -> bool:
     name = str(row.get("link") or "")
     if is_everywhere(str(row.get("address") or ""), name):
         return True
-    if host.links is None:
+    links = host.links
+    if links is None:
         return False
-    link = host.links.get(name)
+    link = links.get(name) or host.link(name)
     if link is None:
         return host.is_complete("links")
     if link.get("kind") == "dummy" or "NOARP" in (link.get("flags") or ()):
         return True
     return link.get("kind") == "bridge" and all(
-        one.get("kind") in _GUESTS or str(one["name"]).startswith("tap") for one in host.links.values() if one.get("master") == name
+        one.get("kind") in _GUESTS or str(one["name"]).startswith("tap") for one in links.values() if one.get("master") == name
     )
 
 
@@ -344,10 +402,20 @@ class Fleet:
                 found.setdefault(holder, []).append(identity)
         return found
 
-    def rows(self, name: str) -> list[Facts] | None:
+    @cached_property
+    def bindings(self) -> Iterable[tuple[str, str, str, str]]:
+        """NSDB's bindings, sorted: (inventory host or "", interface, virtual port, ID of the host)."""
+        rows = (((row["interface"] or "").strip(), (row["port"] or "").strip(), row["host_id"]) for row in self.topology["bindings"] or ())
+        return PackedList(sorted({(self.member(host), name, port, intern(host)) for name, port, host in rows if host and name}))
+
+    def new_list(self, entries: Iterable[Entry] = ()) -> PackedList[Entry]:
+        """A list for many entries per host, which is compressed if the hosts are."""
+        return PackedList(entries, always=bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict))
+
+    def rows(self, name: str) -> Iterable[Facts] | None:
         """A list of the virtual topology; None when no API host told it."""
         value = self.topology.get(name)
-        return value if isinstance(value, list) else None
+        return value if isinstance(value, (list, PackedList)) else None
 
     def is_complete(self, *items: str) -> bool:
         """Whether what is not in a list of the virtual topology does not exist: none of these items of the API host was cut."""

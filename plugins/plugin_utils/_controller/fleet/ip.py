@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 import ipaddress
+import socket
 from functools import lru_cache
 
-_KEPT = 16384
+_KEPT = 2048
 
 
 @lru_cache(maxsize=_KEPT)
@@ -22,8 +23,18 @@ def address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 @lru_cache(maxsize=_KEPT)
 def ipv4(text: str) -> int | None:
     """An IPv4 address as a number; None for anything else."""
-    found = address(text)
-    return int(found) if found and found.version == 4 else None
+    try:
+        return int.from_bytes(socket.inet_pton(socket.AF_INET, text), "big")
+    except (OSError, TypeError, ValueError):
+        return None
+
+
+def subnet(text: str, length: int | None) -> str:
+    """The network of an address as "address/length"; empty when the two make none."""
+    number = ipv4(text)
+    if number is None or length is None or not 0 <= length <= 32:
+        return str(network(f"{text}/{length}") or "")
+    return f"{socket.inet_ntoa((number >> 32 - length << 32 - length).to_bytes(4, 'big'))}/{length}"
 
 
 @lru_cache(maxsize=_KEPT)

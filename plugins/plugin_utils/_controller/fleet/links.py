@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from typing import Annotated, Any, NamedTuple, TypedDict
 
 from ....module_utils._host.facts.links import Growth as LinkGrowth
-from . import tunnels
 from .entry import UNMEASURED, HostEntry, Measured, PairEntry
 from .hosts import TERMINAL_LINKS, Entry, Facts, Fleet, Host, Lists, about, host_of, is_ipv4, lower, most_common
 from .measured import Traffic
@@ -109,24 +109,24 @@ class Target(NamedTuple):
     peer: str
 
 
-def build(fleet: Fleet, endpoints: list[Entry], traffic: Traffic) -> Lists:
+def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traffic: Traffic) -> Lists:
     ends: dict[str, Entry] = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    plan = tunnels.plan_probes(ends)
-    used: list[Entry] = []
+    used, ways, neighbours = (fleet.new_list() for _unused in range(3))
     routing: list[Entry] = []
-    ways: list[Entry] = []
-    neighbours: list[Entry] = []
     uplinks = _uplinks(fleet)
-    callers, macs = _callers(plan), _actual_macs(fleet)
+    callers, macs = _callers(plan), cache(lambda: _actual_macs(fleet))
     for host in fleet.hosts:
         own = ends.get(host.name)
-        to = _ways(host, _targets(fleet, host, ends, plan), own, traffic)
-        told = {way["address"] for way in to}
-        further = [way for way in _ways(host, _further_peers(fleet, host, ends, callers), own, traffic) if way["address"] not in told]
-        ways += [*to, *(way for way in further if not _is_usual(way))]
+        targets = list(_targets(fleet, host, ends, plan))
+        told = {target.address for target in targets}
+        every = _ways(
+            host, [*targets, *(one for one in _further_peers(fleet, host, ends, callers) if one.address not in told)], own, traffic
+        )
+        to = [way for way in every if way["address"] in told]
+        ways.extend([*to, *(way for way in every[len(to) :] if not _is_usual(way))])
         routing.append(_routing(host))
-        neighbours += _neighbours(host, to, macs)
-        used += _used_links(host, [*to, *further], own, uplinks.get(host.name, ()))
+        neighbours.extend(_neighbours(host, to, macs))
+        used.extend(_used_links(host, every, own, uplinks.get(host.name, ())))
     without = sum(entry["default_routes"] == 0 for entry in routing)
     for entry in routing:
         entry["default_expected"] = 2 * without <= len(routing) and not fleet.by_name[entry["host"]].is_plain_router
@@ -146,9 +146,8 @@ def build(fleet: Fleet, endpoints: list[Entry], traffic: Traffic) -> Lists:
 def _targets(fleet: Fleet, host: Host, ends: dict[str, Entry], plan: dict[str, list[str]]) -> Iterator[Target]:
     for peer in plan.get(host.name, ()):
         yield Target(ends[peer]["address"], "tunnel", peer)
-    config = host.section("agent").get("config") or {}
     for purpose in ("zookeeper", "cassandra"):
-        for server in config.get(f"{purpose}_servers") or ():
+        for server in host.servers(purpose):
             address = host_of(server)
             yield Target(address, purpose, fleet.named(address))
 
@@ -178,38 +177,37 @@ def _is_usual(way: Entry) -> bool:
 
 
 def _ways(host: Host, targets: Iterable[Target], own: Entry | None, traffic: Traffic) -> list[Entry]:
-    routes = host.get("routes")
     table = RouteTable.of(host)
     mine = {row.get("address") for row in host.rows("addresses")}
+    # A route that was cut off may have been the better one.
+    whole = host.facts["routes"] is not None and host.is_complete("routes")
+    tunnel_end = (own["address"] or "", own["link"] or "") if own else ("", "")
+    tunnel_link = own["link"] if own and _has_address(host, own) else None
     entries = []
-    for target in dict.fromkeys(targets):
-        if target.address in mine or not is_ipv4(target.address):
+    for address, purpose, peer in dict.fromkeys(targets):
+        if address in mine or not is_ipv4(address):
             continue
-        source, link = (str(own["address"] or ""), str(own["link"] or "")) if own and target.purpose == "tunnel" else ("", "")
-        route, sure = table.decide(target.address, source, link)
-        # A route that was cut off may have been the better one.
-        known = routes is not None and host.is_complete("routes") and sure
+        route, sure = table.decide(address, *tunnel_end) if purpose == "tunnel" else table.decide(address)
+        known = whole and sure
         usable = route is not None and route.get("type") == "unicast" and not route.get("linkdown")
-        measured = UNMEASURED if usable else traffic.reached(host.name, target.address)
-        entries.append({**_way(host, target, route if known else None, own, known), "measured": measured})
+        found = route if route and known else {}
+        entries.append(
+            {
+                "host": host.name,
+                "peer": peer,
+                "address": address,
+                "purpose": purpose,
+                "found": route is not None if known else None,
+                "type": found.get("type"),
+                "link": found.get("link"),
+                "gateway": found.get("gateway"),
+                "linkdown": found.get("linkdown", False) if known else None,
+                "tunnel_link": tunnel_link if purpose == "tunnel" else None,
+                "reason": None if known else _OTHER_TABLES if whole else host.why("routes"),
+                "measured": UNMEASURED if usable else traffic.reached(host.name, address),
+            }
+        )
     return entries
-
-
-def _way(host: Host, target: Target, route: Facts | None, own: Entry | None, known: bool) -> Entry:
-    found = route or {}
-    return {
-        "host": host.name,
-        "peer": target.peer,
-        "address": target.address,
-        "purpose": target.purpose,
-        "found": route is not None if known else None,
-        "type": found.get("type"),
-        "link": found.get("link"),
-        "gateway": found.get("gateway"),
-        "linkdown": found.get("linkdown", False) if known else None,
-        "tunnel_link": own["link"] if own and target.purpose == "tunnel" and _has_address(host, own) else None,
-        "reason": None if known else _OTHER_TABLES if host.is_complete("routes") and host.get("routes") is not None else host.why("routes"),
-    }
 
 
 def _has_address(host: Host, own: Entry) -> bool:
@@ -239,7 +237,7 @@ def _routing(host: Host) -> Entry:
         if not route.get("multipath"):
             metrics.setdefault(route.get("metric") or 0, set()).add(route.get("link"))
     links = sorted({str(route.get("link")) for route in defaults if route.get("link")})
-    known = host.links or {}
+    known = {name: link for name in links if (link := host.link(name))}
     down = [
         name for name in links if (name in known or (host.links is not None and host.is_complete("links"))) and _is_down(known.get(name))
     ]
@@ -268,10 +266,11 @@ def _actual_macs(fleet: Fleet) -> dict[str, str]:
     return found
 
 
-def _neighbours(host: Host, ways: list[Entry], macs: dict[str, str]) -> list[Entry]:
+def _neighbours(host: Host, ways: list[Entry], macs: Callable[[], dict[str, str]]) -> list[Entry]:
     table = host.get("neighbours")
+    whole = table is not None and host.is_complete("neighbours")
     known = {row.get("address"): row for row in table or ()}
-    outdated = {address for address, row in known.items() if row["state"] == "PERMANENT" and row["mac"] != macs.get(address)}
+    outdated = {address for address, row in known.items() if row["state"] == "PERMANENT" and row["mac"] != macs().get(address)}
     hops: dict[str, tuple[str, str, str]] = {}
     for way in ways:
         if not way["found"] or not way["link"]:
@@ -285,10 +284,10 @@ def _neighbours(host: Host, ways: list[Entry], macs: dict[str, str]) -> list[Ent
             "address": hop,
             "link": link,
             "purpose": purpose,
-            "listed": True if hop in known else None if table is None or not host.is_complete("neighbours") else False,
+            "listed": True if hop in known else False if whole else None,
             "state": lower(known[hop].get("state")) if hop in known else None,
-            "actual_mac": macs.get(hop) if hop in outdated else None,
-            "reason": host.why("neighbours") if table is None or not host.is_complete("neighbours") else None,
+            "actual_mac": macs().get(hop) if hop in outdated else None,
+            "reason": None if whole else host.why("neighbours"),
         }
         for hop, (link, purpose, peer) in hops.items()
     ]
@@ -299,17 +298,15 @@ def _uplinks(fleet: Fleet) -> dict[str, list[str]]:
     if fleet.rows("bindings") is None:
         return {host.name: ports for host in fleet.hosts if (ports := _plugged(host))}
     found: dict[str, list[str]] = {}
-    for row in fleet.rows("bindings") or ():
-        name = str(row.get("interface") or "").strip()
-        host = fleet.member(str(row.get("host_id")))
-        if host and name and not name.startswith("tap"):
+    for host, name, _port, _id in fleet.bindings:
+        if host and not name.startswith("tap"):
             found.setdefault(host, []).append(name)
     return found
 
 
 def _plugged(host: Host) -> list[str]:
     """Uplinks according to the datapath, for when NSDB is unavailable: ports that are neither taps nor MidoNet's own."""
-    return sorted(name for name in host.port_names or () if name in (host.links or {}) and not name.startswith(_NO_UPLINKS))
+    return sorted(name for name in host.port_names or () if host.link(name) and not name.startswith(_NO_UPLINKS))
 
 
 def _ways_out(fleet: Fleet, uplinks: dict[str, list[str]]) -> list[Entry]:
@@ -332,7 +329,7 @@ _NO_WAY_OUT: Entry = dict.fromkeys(("name", "mtu", "common_mtu", "uplinks", "mer
 
 def _may_exist(host: Host, name: str) -> bool:
     """Not what a whole list of interfaces lacks: that is no uplink with a wrong setting."""
-    return host.links is None or name in host.links or not host.is_complete("links")
+    return host.links is None or host.link(name) is not None or not host.is_complete("links")
 
 
 def _way_out(host: Host, name: str) -> Entry:
@@ -384,7 +381,7 @@ def _used_links(host: Host, ways: list[Entry], own: Entry | None, uplinks: Itera
             if row.get("address") in addresses and row.get("link"):
                 uses.setdefault(str(row["link"]), set()).add(purpose)
     _add_lower_links(host, uses)
-    return [_used_link(host, name, sorted(uses[name])) for name in sorted(uses) if name in host.links and name != "lo"]
+    return [_used_link(host, name, sorted(uses[name])) for name in sorted(uses) if host.link(name) and name != "lo"]
 
 
 def _served(host: Host) -> Iterator[tuple[str, set[str]]]:
@@ -408,7 +405,7 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 
 def _used_link(host: Host, name: str, used_for: list[str]) -> Entry:
-    link = (host.links or {})[name]
+    link: Facts = host.link(name) or {}
     return {
         **{key: link.get(key) for key in _LINK_FIELDS},
         "oper_state": lower(link.get("oper_state")),

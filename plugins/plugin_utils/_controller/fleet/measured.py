@@ -13,11 +13,13 @@ An entry that is deduced from configuration carries `measured`, and the checks l
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from itertools import chain
+from sys import intern
 
 from . import agents, tunnels
 from .entry import UNMEASURED, Measured
-from .hosts import Fleet, Host, Lists, host_of
+from .hosts import Entry, Facts, Fleet, Host, Lists, host_of
 
 # How an attempt fails when a packet filter is to blame.
 _FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
@@ -32,22 +34,24 @@ _WORDS = {
 class Traffic:
     """New connections, packets of tunnels and live sessions by receiving host and service ("tcp/2181")."""
 
-    def __init__(self, fleet: Fleet, lists: Lists) -> None:
-        """`lists` holds the fleet's probe results: zookeeper_clients, cassandra_clients and tunnel_pairs."""
+    def __init__(self, fleet: Fleet, pairs: Iterable[Entry], lists: Lists) -> None:
+        """pairs: the tunnel pairs; lists: zookeeper_clients, cassandra_clients and tunnel_traffic."""
         self._fleet = fleet
         self._tried: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
-        self._arrived: dict[tuple[str, str], tuple[int, float]] = {}
-        self._unsent: dict[tuple[str, str], str] = {}
         self._live: dict[tuple[str, str], str] = {}
-        self._reached: dict[tuple[str, str], str] = {}
+        self._pinged: dict[str, list[str]] = defaultdict(list)
+        self._connected: dict[str, list[str]] = defaultdict(list)
         self._answering: set[str] = set()
-        for row in lists["tunnel_pairs"][0] or ():
-            if row.get("received"):
-                self._reached[row["host"], str(row["to_address"])] = f"{row['to_address']} answers pings"
+        self.unanswered: list[tuple[str, str]] = []  # (host, peer) of the pairs that lost every ping
+        for row in pairs:
+            if row["received"]:
+                self._pinged[row["host"]].append(intern(row["to_address"]))
                 self._answering.add(row["peer"])
-        for row in (*(lists["zookeeper_clients"][0] or ()), *(lists["cassandra_clients"][0] or ())):
-            if row.get("result") and row.get("server"):
-                self._try(row["host"], row["peer"], str(row["server"]), row["result"])
+            elif row["received"] == 0:
+                self.unanswered.append((row["host"], row["peer"]))
+        for row in chain(lists["zookeeper_clients"][0] or (), lists["cassandra_clients"][0] or ()):
+            if row["result"] and row["server"]:
+                self._try(intern(row["host"]), row["peer"], intern(row["server"]), intern(row["result"]))
         for row in lists["tunnel_traffic"][0] or ():
             there = fleet.by_name.get(row["peer"])
             if there is not None and row["arrived"] is not None:
@@ -56,28 +60,22 @@ class Traffic:
         for host in fleet.hosts:
             for row in host.section("zookeeper").get("peers") or ():
                 self._try(host.name, fleet.named(host_of(str(row.get("server")))), str(row.get("server")), str(row.get("result")))
-            self._tunnels(host)
             self._sessions(host)
-        unanswered = [row for row in lists["tunnel_pairs"][0] or () if row["received"] == 0]
-        self._filtered = {row["peer"] for row in unanswered if self._tunnels_from(row["peer"]).get(row["host"]) == "open"}
+        self._filtered = {peer for host, peer in self.unanswered if self._tunnels_from(peer).get(host) == "open"}
 
     def _try(self, client: str, host: str, server: str, result: str) -> None:
         port = server.rpartition(":")[2]
         if result in ("open", "refused"):
-            self._reached.setdefault((client, host_of(server)), f"{host_of(server)} answers on port {port}")
+            self._connected[client].append(server)
         self._tried[host, f"tcp/{port}"][client] = result
-        self._tried[client, f"tcp/{port} out"][server] = result
+        self._tried[client, intern(f"tcp/{port} out")][server] = result
 
-    def _tunnels(self, host: Host) -> None:
-        for key, name in zip(_tunnel_keys(host), tunnels.PORT_OF_TYPE.values(), strict=True):
-            port = host.tunnel_ports.get(name)
-            delta = port and port["delta"]
-            if delta is None:
-                continue
-            if delta["rx_packets"]:
-                self._arrived[host.name, key] = delta["rx_packets"], delta["seconds"]
-            if lost := (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0):
-                self._unsent[host.name, f"{key} out"] = f"{lost} tunnel packets could not be sent in {delta.get('seconds') or 0:.0f} s"
+    def _growth(self, name: str, key: str) -> Facts:
+        """How the counters grew of the host's tunnel port for a key ("udp/6677"); empty when it has none."""
+        host = self._fleet.by_name[name]
+        ports = dict(zip(_tunnel_keys(host), tunnels.PORT_OF_TYPE.values(), strict=True))
+        port = host.tunnel_ports.get(ports[key]) if key in ports else None
+        return (port and port["delta"]) or {}
 
     def _sessions(self, host: Host) -> None:
         told = host.section("zookeeper")
@@ -91,8 +89,10 @@ class Traffic:
 
     def reached(self, host: str, address: str) -> Measured:
         """Whether anything came back from an address."""
-        seen = self._reached.get((host, address))
-        return {"outcome": "works", "seen": seen} if seen else UNMEASURED
+        if address in self._pinged.get(host, ()):
+            return {"outcome": "works", "seen": f"{address} answers pings"}
+        port = next((server.rpartition(":")[2] for server in self._connected.get(host, ()) if host_of(server) == address), None)
+        return UNMEASURED if port is None else {"outcome": "works", "seen": f"{address} answers on port {port}"}
 
     def tunnelled(self, host: str, peer: str) -> Measured:
         """Whether tunnel packets reach a peer that does not answer pings, which means that only pings are filtered.
@@ -137,11 +137,12 @@ class Traffic:
             return {"outcome": "fails", "seen": f"{_some(failed)} {_WORDS[mine[failed[0]]]}"}
         if worked:
             return {"outcome": "works", "seen": f"{_some(worked)} got through"}
-        if stopped_by and (host, key) in self._unsent:
-            return {"outcome": "fails", "seen": self._unsent[host, key]}
-        if clients is None and (host, key) in self._arrived:
-            packets, seconds = self._arrived[host, key]
-            return {"outcome": "works", "seen": f"{packets} tunnel packets arrived in {seconds:.0f} s"}
+        outgoing = key.endswith(" out")
+        grown = self._growth(host, key.removesuffix(" out")) if (stopped_by if outgoing else clients is None) else {}
+        if outgoing and (lost := (grown.get("tx_dropped") or 0) + (grown.get("tx_errors") or 0)):
+            return {"outcome": "fails", "seen": f"{lost} tunnel packets could not be sent in {grown.get('seconds') or 0:.0f} s"}
+        if not outgoing and grown.get("rx_packets"):
+            return {"outcome": "works", "seen": f"{grown['rx_packets']} tunnel packets arrived in {grown['seconds']:.0f} s"}
         if (host, key) in self._live:
             return {"outcome": "live", "seen": self._live[host, key]}
         return UNMEASURED

@@ -64,7 +64,7 @@ def _obstacle(neutron: Neutron, copy: NeutronObjects | None) -> str:
 
 
 def _compare(fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> Iterator[NeutronDifference]:
-    running = {name: host.name for host in fleet.agents for name, link in (host.links or {}).items() if link["carrier"]}
+    running = {name: host.name for host in fleet.agents for name, link in host.all_links.items() if link["carrier"]}
     relevant, changing = _relevant(neutron, copy, running), set(neutron["changing"] or ())
     # Other users see neither bindings nor the objects of other projects.
     is_admin = any(port["host"] for port in neutron["ports"] or ())

@@ -12,7 +12,6 @@ import ipaddress
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
@@ -25,6 +24,7 @@ _LIMITS = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|l
 _STOPS = {"DROP": "drop", "REJECT": "reject"}
 # What else ends a chain; the packet goes on to the next one.
 _PASSES = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
+_HOOKS = {False: ("ingress", "prerouting", "input", "forward"), True: ("output", "postrouting")}  # incoming, outgoing
 _DEEPEST = 32  # jumps; the kernel refuses loops, evidence may not
 _MOST_MARKS = 16
 _EPHEMERAL = (32768, 60999)
@@ -32,8 +32,7 @@ _EPHEMERAL = (32768, 60999)
 _GUESTS = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
 
 
-@dataclass(frozen=True)
-class Packet:
+class Packet(NamedTuple):
     """The first packet of a connection, whole and unmarked: from another host to this one, or the other way round.
 
     An empty source, destination or link is not known.
@@ -51,7 +50,7 @@ class Packet:
 
     def turned(self) -> Packet:
         """The packet that the host sends in turn."""
-        return replace(self, source=self.destination, destination=self.source, outgoing=not self.outgoing)
+        return self._replace(source=self.destination, destination=self.source, outgoing=not self.outgoing)
 
 
 class Verdict(NamedTuple):
@@ -86,7 +85,7 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
         return Verdict("accept", "no firewall is loaded")
     walk = _Walk(chains, networks)
     packets, stops, passed = {packet}, [], Verdict("accept", "no rule matches")
-    for hook in ("output", "postrouting") if packet.outgoing else ("ingress", "prerouting", "input", "forward"):
+    for hook in _HOOKS[packet.outgoing]:
         for chain in sorted(bases[hook], key=lambda one: one.get("priority") or 0):
             ends = [end for one in packets for end in walk.base(chain, one, hook)]
             stops += [end for end in ends if end.outcome != "accept"]
@@ -99,6 +98,13 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
     # What may concern the packet, and has never concerned any, does not.
     possible = next((end for end in stops if end.packets != 0), None)
     return Verdict("undecidable", possible.rule, possible.packets, possible.outcome) if possible else passed
+
+
+def is_open(firewall: Facts, outgoing: bool) -> bool:
+    """Whether a packet in this direction meets no rule at all, and no policy other than ACCEPT."""
+    chains = [one for rules in (firewall, firewall.get("nftables") or {}) for one in rules.get("chains") or ()]
+    policies = {chain["name"]: chain.get("policy") for chain in chains if chain.get("hook") in _HOOKS[outgoing]}
+    return _STOPS.keys().isdisjoint(policies.values()) and not any(rule["chain"] in policies for rule in _rules(firewall))
 
 
 def stopped_pings(host: Host | None, source: str, address: str, state: str = "NEW") -> Stopped:
@@ -162,7 +168,7 @@ class _Walk:
                     ends += found
                     after |= on
                     out |= returned
-            here = after if len(after) <= _MOST_MARKS else {replace(one, mark=None) for one in after}
+            here = after if len(after) <= _MOST_MARKS else {one._replace(mark=None) for one in after}
             if not here:
                 break
         self._known[name, packet] = ends, here | out
@@ -185,9 +191,9 @@ class _Walk:
         if target in ("DNAT", "REDIRECT"):
             return [_End("accept", text, packets, self._redirected(packet, str(option or "")))], set(), set()
         if target == "MARK":
-            packet = replace(packet, mark=_marked(packet.mark, option))
+            packet = packet._replace(mark=_marked(packet.mark, option))
         elif target == "NOTRACK" or (target == "CT" and "--notrack" in text):
-            packet = replace(packet, state="UNTRACKED")
+            packet = packet._replace(state="UNTRACKED")
         return [], {packet}, set()
 
     def _redirected(self, packet: Packet, to: str) -> Packet:
@@ -195,9 +201,9 @@ class _Walk:
         address, _colon, port = to.rpartition(":") if ":" in to or to.isdigit() else (to, "", "")
         number = int(port) if port.isdigit() else packet.port
         if not address or packet.outgoing:
-            return replace(packet, port=number, destination=address or packet.destination, state="DNAT")
+            return packet._replace(port=number, destination=address or packet.destination, state="DNAT")
         link = next((link for network, link in self._networks if _in(address, network)), "")
-        return replace(packet, port=number, destination=address, state="DNAT", forwarded_by=link)
+        return packet._replace(port=number, destination=address, state="DNAT", forwarded_by=link)
 
 
 def _marked(mark: int | None, option: object) -> int | None:

@@ -65,14 +65,9 @@ def _probes(own: Entry | None, peers: list[str]) -> dict[str, Any]:
     return {**params, "tunnel_payload": str(size)} if size else params
 
 
-def _configured(host: Host, service: str) -> list[str]:
-    config = host.agent_config
-    return (config["zookeeper_servers"] if service == "zookeeper" else config["cassandra_servers"]) or []
-
-
 def _usual(fleet: Fleet, service: str) -> list[str]:
     """The list of servers that most agents have."""
-    return list(most_common(tuple(servers) for host in fleet.hosts if (servers := _configured(host, service))) or ())
+    return list(most_common(tuple(servers) for host in fleet.hosts if (servers := host.servers(service))) or ())
 
 
 def _own_addresses(fleet: Fleet, group: str) -> list[str]:
@@ -100,9 +95,9 @@ def _first_address(host: Host) -> str:
 def _servers_of(host: Host, fallback: Mapping[str, list[str]]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     if host.is_in("compute", "gateway", "api"):
-        found["zookeeper_servers"] = _configured(host, "zookeeper") or fallback["zookeeper"]
+        found["zookeeper_servers"] = host.servers("zookeeper") or fallback["zookeeper"]
     if host.is_in("compute", "gateway"):
-        found["cassandra_servers"] = _configured(host, "cassandra") or fallback["cassandra"]
+        found["cassandra_servers"] = host.servers("cassandra") or fallback["cassandra"]
     return {name: servers for name, servers in found.items() if servers}
 
 

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.facts.probes import PING_HEADERS
@@ -126,13 +127,12 @@ def _entry(fleet: Fleet, host: Host, row: ServerPing) -> ServerPath:
     }
 
 
-def note_filtered(fleet: Fleet, pairs: list[Entry] | None, paths: list[ServerPath] | None, traffic: Traffic) -> None:
-    """Note at tunnel pairs that something between their networks drops pings: no server there answers any, and one takes connections.
+def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerPath] | None, traffic: Traffic) -> Iterator[Entry]:
+    """The tunnel pairs, where those without an answer to their pings also show what other traffic does.
 
-    Where no host answers any ping at all, and servers take connections, that holds for every pair.
+    Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
+    any ping at all while servers accept connections, that holds for every pair.
     """
-    if not any(pair["received"] == 0 for pair in pairs or ()):
-        return
     known = Networks(f"{row['address']}/{row['prefix_length']}" for host in fleet.hosts for row in host.facts["addresses"] or ())
 
     def networks(row: Mapping[str, Any]) -> frozenset[str]:
@@ -146,10 +146,12 @@ def note_filtered(fleet: Fleet, pairs: list[Entry] | None, paths: list[ServerPat
         for row in paths or ()
         if row["received"] == 0 and row["filtered"] == "none" and traffic.reached(row["host"], row["address"])["outcome"]
     }
-    if not only_tcp:
-        return
-    answering = {networks(row) for row in [*(paths or ()), *(pairs or ())] if row["received"]}
+    probes: Iterable[Mapping[str, Any]] = chain(paths or (), pairs) if only_tcp else ()
+    answering = {networks(row) for row in probes if row["received"]}
     apart = {ends for ends in only_tcp - answering if len(ends) > 1}
-    for pair in pairs or ():
-        if pair["received"] == 0 and (not answering or networks(pair) in apart):
-            pair["filtered"] = "all"
+    for pair in pairs:
+        if pair["received"] == 0:
+            filtered = "all" if only_tcp and (not answering or networks(pair) in apart) else pair["filtered"]
+            yield {**pair, "filtered": filtered, "measured": traffic.tunnelled(pair["host"], pair["peer"])}
+        else:
+            yield pair

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Annotated, Any, Literal, TypedDict
 
 from .entry import HostEntry, PairEntry
@@ -370,34 +371,38 @@ def _age(log: Facts | None, signature: str) -> float | None:
 # --- clients
 
 
-def _clients_with_source(fleet: Fleet, service: str, groups: tuple[str, ...]) -> tuple[list[Entry] | None, Entry]:
+def _clients_with_source(fleet: Fleet, service: str, groups: tuple[str, ...]) -> tuple[Iterable[Entry] | None, Entry]:
     evidence = (f"nsdb.{service}_connect",)
     if not any(host.section("nsdb").get(service) is not None for host in fleet.hosts):
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
     return _clients(fleet, service, groups), about("known", "", evidence)
 
 
-def _clients(fleet: Fleet, service: str, groups: tuple[str, ...]) -> list[Entry]:
-    entries = []
+def _clients(fleet: Fleet, service: str, groups: tuple[str, ...]) -> Iterable[Entry]:
+    entries = fleet.new_list()
+    reached: set[str] = set()
+    all_open = True
     for host in fleet.hosts:
         if not host.is_in(*groups):
             continue
-        config = host.section("agent").get("config") or {}
         rows = host.section("nsdb").get(service)
-        wanted = [str(server) for server in config.get(f"{service}_servers") or ()]
+        wanted = host.servers(service)
         results = {str(row.get("server")): row.get("result") for row in rows or ()}
         # Without an agent's own list there is no telling whom a host without answers should have reached.
         if service == "cassandra" and not wanted and not results:
             continue
-        entries += _client(fleet, host, service, dict.fromkeys([*wanted, *results]), None if rows is None else results)
-    reached = {entry["key"] for entry in entries if entry["result"] == "open"}
-    remote = [entry for entry in entries if entry["serves_itself"] and entry["peer"] != entry["host"]]
-    missed = Counter(entry["peer"] for entry in remote if entry["result"] in ("timeout", "unreachable"))
-    cut_off = {peer for peer, clients in missed.items() if clients > 1} - {entry["peer"] for entry in remote if entry["result"] == "open"}
-    return [
+        mine = _client(fleet, host, service, dict.fromkeys([*wanted, *results]), None if rows is None else results)
+        entries.extend(mine)
+        reached.update(name for name, result in results.items() if result == "open")
+        all_open = all_open and mine[0]["open"] == len(mine)
+    if all_open:
+        return entries
+    remote = Counter((entry["peer"], entry["result"]) for entry in entries if entry["serves_itself"] and entry["peer"] != entry["host"])
+    cut_off = {peer for peer, _result in remote if remote[peer, "timeout"] + remote[peer, "unreachable"] > 1 and not remote[peer, "open"]}
+    return fleet.new_list(
         {**entry, "accepts_others": entry["result"] != "open" and entry["key"] in reached, "cut_off": entry["peer"] in cut_off}
         for entry in entries
-    ]
+    )
 
 
 def _client(fleet: Fleet, host: Host, service: str, names: dict[str, None], told: dict[str, Any] | None) -> list[Entry]:
@@ -409,14 +414,16 @@ def _client(fleet: Fleet, host: Host, service: str, names: dict[str, None], told
     return [
         {
             "host": host.name,
-            "peer": fleet.named(host_of(name)),
+            "peer": (peer := fleet.named(host_of(name))),
             "key": name,
+            "accepts_others": False,
+            "cut_off": False,
             "service": service,
             "server": name or None,
             "result": results.get(name),
             "servers": len(results) if results else None,
             "open": opened if results else None,
-            "serves_itself": _serves(fleet, fleet.named(host_of(name)), service),
+            "serves_itself": _serves(fleet, peer, service),
             "reason": reason,
         }
         for name in names or {"": None}

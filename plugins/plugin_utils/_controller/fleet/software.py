@@ -149,12 +149,12 @@ def _levels(fleet: Fleet) -> list[LogLevel]:
 
 
 def _of_agent(host: Host) -> LogLevel:
-    settings, file = host.agent["settings"], host.agent["config"]
+    settings, file = host.facts["agent_settings"], host.facts["agent_config"]
     return _level(host, "agent", settings and settings["log_level"], file and file["log_level"], settings or file)
 
 
 def _of_server(host: Host) -> LogLevel:
-    settings, api = host.agent["settings"], host.facts["api"]
+    settings, api = host.facts["agent_settings"], host.facts["api"]
     file = api and api["config"]
     # The API of the old generation is configured by its files alone.
     alone = file is not None and any(path.endswith("web.xml") for path in file["files"])

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Annotated, TypedDict
 
 from ....module_utils._host.facts.links import Link
@@ -37,32 +37,26 @@ _Bound = dict[str, list[tuple[str, str]]]
 def build(fleet: Fleet) -> Lists:
     state = "known" if fleet.topology["bindings"] is not None else "unknown"
     shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
-    return {"taps": (_taps(fleet), about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
+    return {"taps": (_taps(fleet) if state == "known" else None, about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
 
 
-def _taps(fleet: Fleet) -> list[Entry] | None:
+def _taps(fleet: Fleet) -> Iterator[Entry]:
     """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
-    rows = fleet.topology["bindings"]
-    if rows is None:
-        return None
     bound: _Bound = {}
-    for row in rows:
-        name = str(row["interface"] or "").strip()
+    for _host, name, port, identity in fleet.bindings:
         # A tap of any other name may exist on several hosts.
-        if name == _tap_of(row["port"]):
-            bound.setdefault(name, []).append((str(row["port"] or ""), str(row["host_id"] or "")))
+        if name == _tap_of(port):
+            bound.setdefault(name, []).append((port, identity))
     # What a list that was cut lacks may be bound after all.
     free = _free(fleet, bound) if fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details") else {}
-    entries: list[Entry] = []
     for host in fleet.agents:
         if host.links is None:
-            entries.append({**_EMPTY, "host": host.name, "reason": host.why("links")})
-        for name, link in sorted((host.links or {}).items()):
+            yield {**_EMPTY, "host": host.name, "reason": host.why("links")}
+        for name, link in sorted(host.facts["taps"].items()):
             if name in bound:
-                entries.append(_bound_tap(fleet, host, link, bound[name]))
+                yield _bound_tap(fleet, host, link, bound[name])
             elif name in free:
-                entries.append({**_tap(host, link, free[name]), "bound": False, "bound_here": False, "works_there": False})
-    return entries
+                yield {**_tap(host, link, free[name]), "bound": False, "bound_here": False, "works_there": False}
 
 
 _EMPTY: Entry = dict.fromkeys(("interface", "key", "carrier", "bound", "bound_here", "bound_host", "works_there", "reason"))
@@ -102,7 +96,7 @@ def _bound_tap(fleet: Fleet, host: Host, link: Link, rows: list[tuple[str, str]]
 
 def _works(host: Host, name: str) -> bool | None:
     """Whether a host has a tap to which a machine is attached."""
-    link = None if host.links is None else host.links.get(name)
+    link = host.link(name)
     if link is None:
         return False if host.links is not None and host.is_complete("links") else None
     carrier: bool | None = link["carrier"]

@@ -6,8 +6,10 @@ from __future__ import annotations
 
 import math
 import statistics
+from array import array
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache
 from typing import Annotated, Literal, TypedDict
 
 from ....module_utils._host.facts.links import Growth as LinkGrowth
@@ -118,7 +120,6 @@ class TunnelFacts(TypedDict):
 OVERHEAD = {"vxlan": 50, "gre": 46}
 PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
 FULL_MESH = 30  # up to so many hosts, each probes all others
-_PINGS = (("sent", "received"), ("full_size_sent", "full_size_received"))
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
@@ -140,7 +141,7 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _overlay(fleet: Fleet) -> Entry:
-    zones = fleet.rows("zones")
+    zones = fleet.topology["zones"]
     if zones is None:
         return {"zones": None, "overlay_zones": None, "zone_names": None, "reason": fleet.topology_reason}
     overlay = [zone for zone in zones if str(zone.get("type") or "").lower() in OVERHEAD]
@@ -216,7 +217,7 @@ def _below_its_network(host: Host, most: Mapping[str, tuple[int, int] | None]) -
 def _towards_zookeeper(host: Host) -> str | None:
     """The interface by which the agent's ZooKeeper servers are reached; of several the first."""
     table = RouteTable.of(host)
-    servers = (host.section("agent").get("config") or {}).get("zookeeper_servers") or ()
+    servers = host.agent_config.get("zookeeper_servers") or ()
     ways = (table.lookup(address) for server in servers if is_ipv4(address := host_of(server)))
     return next((str(way["link"]) for way in ways if way and way.get("link")), None)
 
@@ -300,7 +301,7 @@ def _in_company(address: str | None, others: Sequence[str], shared: Networks) ->
 def _subnet(address: str | None, length: int | None) -> str:
     if not address or length is None:
         return ""
-    return str(ip.network(f"{address}/{length}") or "")
+    return ip.subnet(address, length)
 
 
 def _ports(fleet: Fleet, endpoints: list[Entry]) -> list[Entry]:
@@ -381,19 +382,18 @@ def payload(entry: Entry) -> int | None:
     return mtu - PING_HEADERS if isinstance(mtu, int) and mtu > PING_HEADERS else None
 
 
-def _pairs_with_source(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> tuple[list[Entry] | None, Entry]:
+def _pairs_with_source(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> tuple[Iterable[Entry] | None, Entry]:
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if not any(host.facts["probes"] or (plan and host.facts["server_pings"]) for host in fleet.agents):
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    return _pairs(fleet, ends, plan), about("known", "", evidence, fleet.shared("overlay.tunnel_zones"))
+    return _WithBothWays(fleet, _pairs(fleet, ends, plan)), about("known", "", evidence, fleet.shared("overlay.tunnel_zones"))
 
 
-def _pairs(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> list[Entry]:
+def _pairs(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> Iterator[Entry]:
     owners = {entry["address"]: name for name, entry in ends.items()}
     shares = plan_fleet_probes(fleet)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
     outsiders = {address for share in shares.values() for address in share} - owners.keys()
-    entries = []
     for host in fleet.agents:
         own = ends.get(host.name)
         if own is None or not plan.get(host.name):
@@ -409,49 +409,64 @@ def _pairs(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> 
             peer = planned.get(address) or fleet.named(str(address))
             path = traced.get(address) or {}
             entry = _pair(host, own, (str(address), peer), small.get(address) or {}, full.get(address) or {}, path)
-            entries.append({**entry, "filtered": _filtered(host, fleet.by_name.get(peer), entry)})
-    _count_both_ways(entries)
-    return entries
+            entry["filtered"] = _filtered(host, fleet.by_name.get(peer), entry)
+            yield entry
 
 
 def _filtered(host: Host, peer: Host | None, entry: Entry) -> Stopped:
     """Which pings the peer's packet filter drops, or which answers that of the host."""
-    if all((entry[sent] or 0) <= (entry[received] or 0) for sent, received in _PINGS):
+    if (entry["sent"] or 0) <= (entry["received"] or 0) and (entry["full_size_sent"] or 0) <= (entry["full_size_received"] or 0):
         return "none"
     own, other = str(entry["from_address"]), entry["to_address"]
     found = {stopped_pings(peer, own, other), stopped_pings(host, other, own, "ESTABLISHED")}
     return "all" if "all" in found else "some" if "some" in found else "none"
 
 
-def _count_both_ways(entries: list[Entry]) -> None:
-    """Add up the packet loss between two hosts, over the directions that got any reply.
+class _WithBothWays:
+    """The pairs, with the packet loss between their two hosts added up over the directions that got any reply.
 
     Each packet and its answer cross the way in both directions, so that it does not matter who asked; together they tell a small loss
     from a single packet. A probe of which nothing was answered tells of another fault, and one that was filtered tells nothing.
     """
-    counts: dict[frozenset[str], Entry] = {}
-    for entry in entries:
-        both = counts.setdefault(_ends(entry), {"both_ways_sent": 0, "both_ways_lost": 0})
+
+    def __init__(self, fleet: Fleet, entries: Iterable[Entry]) -> None:
+        self._counts: dict[str, dict[str, tuple[int, int]]] = {}  # by the two ends in order: sent and lost
+        self._times = array("d")
+        self._entries = fleet.new_list(map(self._count, entries))
+        self._usual = statistics.median(self._times) if self._times else None
+
+    def _count(self, entry: Entry) -> Entry:
+        if entry["rtt_avg_ms"] is not None:
+            self._times.append(entry["rtt_avg_ms"])
         if entry["sent"] and entry["received"] and entry["filtered"] == "none":
-            both["both_ways_sent"] += entry["sent"]
-            both["both_ways_lost"] += max(0, entry["sent"] - entry["received"])
-    usual = _median([entry["rtt_avg_ms"] for entry in entries if entry["rtt_avg_ms"] is not None])
-    for entry in entries:
-        both = counts[_ends(entry)]
-        entry.update(both, usual_rtt_ms=usual)
-        entry["both_ways_loss_ratio"] = both["both_ways_lost"] / both["both_ways_sent"] if both["both_ways_sent"] else None
+            one, other = _ends(entry)
+            sent, lost = self._counts.setdefault(one, {}).get(other, (0, 0))
+            self._counts[one][other] = _shared((sent + entry["sent"], lost + max(0, entry["sent"] - entry["received"])))
+        return entry
+
+    def __iter__(self) -> Iterator[Entry]:
+        for entry in self._entries:
+            one, other = _ends(entry)
+            sent, lost = self._counts.get(one, {}).get(other, (0, 0))
+            entry.update(
+                both_ways_sent=sent, both_ways_lost=lost, both_ways_loss_ratio=lost / sent if sent else None, usual_rtt_ms=self._usual
+            )
+            yield entry
+
+
+@lru_cache(maxsize=256)
+def _shared(counts: tuple[int, int]) -> tuple[int, int]:
+    """One object for equal counts, of which a large fleet has over 100,000."""
+    return counts
 
 
 def _probed_others(host: Host) -> bool:
     return host.state("probes") == "known" and bool(host.probes["ping"])
 
 
-def _ends(entry: Entry) -> frozenset[str]:
-    return frozenset((entry["host"], entry["peer"] or entry["to_address"]))
-
-
-def _median(values: list[float]) -> float | None:
-    return statistics.median(values) if values else None
+def _ends(entry: Entry) -> tuple[str, str]:
+    one, other = entry["host"], entry["peer"] or entry["to_address"]
+    return (one, other) if one < other else (other, one)
 
 
 def _pair(host: Host, own: Entry, to: tuple[str, str], small: Facts, full: Facts, traced: Facts) -> Entry:

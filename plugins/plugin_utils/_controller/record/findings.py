@@ -1,217 +1,158 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the checks came to, as the record keeps it: findings/<role>.json, one finding a line, so that grep finds them.
+"""The results of one role's checks, and their file in the record: findings/<role>.json. PRIVATE to the collection.
 
-What passed is only counted, or named on one line for each check, unless every finding was asked for. Lines are written as they come
-and read one at a time; only what somebody asks for is made into objects. PRIVATE to the collection: may change without notice.
+The first findings of each check have one line each, so that grep finds them. When a fault affects thousands of hosts the others are
+compressed, as are the quiet subjects (passed or skipped) that causes and pictures need. All other quiet subjects are only counted.
 """
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import json
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, suppress
-from dataclasses import dataclass
-from operator import attrgetter
-from typing import IO, Any
+import zlib
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import lru_cache
+from sys import intern
+from typing import Any, cast
 
-from ..model import LAYERS, Evidence, Finding, Status, Subject, Waiver
+from ..model import QUIET, Evidence, Finding, Layer, Quiet, Status, Subject, Waiver
+from ..packed import chunks
 from .names import safe_name
-from .record import Record
+from .record import JSON_CAP, Record
 
-Counts = Mapping[str, Mapping[str, int]]
-
-_LONGEST_HEAD = 10_000  # bytes; an honest one has two hundred
-
-_ENCODE = json.JSONEncoder(sort_keys=True).encode
-_BLANK: list[Any] = ["", "", "", "", "", "", {}]  # a member: status, host, name, peer, key, reason and values
-_NAMES = attrgetter("host", "name", "peer", "key")
-_TAIL = b"], "
-_FIRST_KEY = b'{"check": "'  # of every line: its keys are sorted
+_READABLE = 50  # findings of one check that are not compressed
+_CHUNK = 500
+_ENCODE = json.JSONEncoder(sort_keys=True, check_circular=False, separators=(",", ":")).encode
 
 
-class Findings:
-    """Findings in memory."""
-
-    def __init__(self, found: Iterable[Finding] = ()) -> None:
-        self._found = list(found)
-
-    def __iter__(self) -> Iterator[Finding]:
-        return iter(self._found)
-
-    def of(self, wanted: Callable[[str], bool]) -> Iterator[Finding]:
-        """The findings of the checks that are wanted."""
-        return (finding for finding in self._found if wanted(finding.check))
-
-
-@dataclass(frozen=True)
+@dataclass
 class CheckResults:
-    """What one role's checks came to.
+    """The results of one role's checks. report.types.RoleFindings describes the fields."""
 
-    findings     what did not pass; what did in full only when every one was asked for. Iterating reads them anew
-    counts       check id → status → how many
-    hosts        about how many hosts something was found
-    asserts      check id → what the check asserts
-    tool_errors  what failed in our own code
-    """
-
-    findings: Findings
-    counts: Counts
-    hosts: int
+    role: str
     asserts: Mapping[str, str]
-    tool_errors: list[str]
+    every: bool = False
+    tool_errors: list[str] = field(default_factory=list)
+    hosts: int = 0
+    counts: dict[str, dict[str, int]] = field(default_factory=dict)
+    findings: list[dict[str, Any]] = field(default_factory=list)
+    more: dict[str, list[str]] = field(default_factory=dict)
+    quiet: dict[str, dict[str, Any]] = field(default_factory=dict)
 
+    def not_quiet(self, *checks: str) -> Iterator[Finding]:
+        """The findings that neither passed nor were skipped: of these checks, or of all."""
+        yield from (from_json(one, self.asserts) for one in self.findings if not checks or one["check"] in checks)
+        for check in checks or self.more:
+            yield from (from_json(one, self.asserts) for one in _unpacked(self.more.get(check, ())))
 
-class _KeptFindings(Findings):
-    """Findings in the record."""
+    def quiet_of(self, check: str) -> Iterator[Finding]:
+        """The quiet findings of a check, if they were kept. They are complete only if `every` is set."""
+        stored = self.quiet.get(check)
+        if stored and self.every:
+            yield from (from_json(one, self.asserts) for one in _unpacked(stored["subjects"]))
+        elif stored:
+            kind, layer, message = stored["kind"], stored["layer"], self.asserts[check]
+            for status, reason, host, name, peer, key, values in _unpacked(stored["subjects"]):
+                subject = tuple.__new__(Subject, (kind, intern(host), name, intern(peer), key))
+                yield Finding(check, subject, status, layer, message, "", reason, values or {})
 
-    def __init__(self, record: Record, role: str, asserts: Mapping[str, str]) -> None:
-        self._record, self._role, self._asserts = record, role, asserts
+    def quiet_counts(self) -> Iterator[Quiet]:
+        """How many quiet subjects each check has, without the subjects themselves."""
+        for check, one in self.quiet.items():
+            yield Quiet(check, one["kind"], one["layer"], {tuple(row[:3]): row[3] for row in one["counts"]}, (), ())
 
     def __iter__(self) -> Iterator[Finding]:
-        return self.of(lambda _check: True)
-
-    def of(self, wanted: Callable[[str], bool]) -> Iterator[Finding]:
-        known: dict[bytes, bool] = {}
-        with self._record.files.reading("findings", _file(self._role)) as stream:
-            for line in _lines(stream):
-                # The check's id is seen without reading the line as JSON.
-                check = line[len(_FIRST_KEY) : line.find(b'"', len(_FIRST_KEY))]
-                asked = known.get(check)
-                if asked is None:
-                    asked = known[check] = wanted(json.loads(b'"' + check + b'"'))
-                if asked:
-                    one = json.loads(line[:-2] if line.endswith(b",\n") else line)
-                    yield from _members(one, self._asserts) if "members" in one else [from_json(one, self._asserts)]
+        yield from self.not_quiet()
+        for check in self.quiet:
+            yield from self.quiet_of(check)
 
 
-class FindingsWriter:
-    """Findings on their way: counted, and kept in the record or, where it cannot be written, in memory."""
+class Collector:
+    """Fills CheckResults. roles: the role of each host."""
 
-    def __init__(self, role: str, stamp: str, asserts: Mapping[str, str], every: bool = False) -> None:
-        self.role, self.stamp, self.asserts, self.every = role, stamp, asserts, every
-        self._counts: dict[str, dict[str, int]] = {check: {} for check in asserts}
+    def __init__(self, results: CheckResults, roles: Mapping[str, str]) -> None:
+        self.results, self._roles = results, roles
+        results.counts.update((check, {}) for check in results.asserts)
         self._hosts: set[str] = set()
-        self._stack = ExitStack()
-        self._stream: IO[bytes] | None = None
-        self._digest = hashlib.sha256()
-        self._memory: list[Finding] = []
-        self._first = True
-
-    def open(self, record: Record) -> None:
-        """Write to the record from now on. Raises OSError."""
-        self._stream = self._stack.enter_context(record.files.writing("findings", _file(self.role)))
-        self._stream.write(f'{{"role": {_ENCODE(self.role)}, "stamp": {_ENCODE(self.stamp)}, "findings": [\n'.encode())
+        self._listed: Counter[str] = Counter()
+        self._pending: dict[tuple[str, bool], list[Finding]] = {}
 
     def add(self, finding: Finding) -> None:
-        """Raises OSError where the record cannot be written further."""
-        self._count(finding.check, {finding.status: 1}, (finding.subject.host,))
-        if self._stream is None:
-            self._memory.append(finding)
+        check, quiet = finding.check, finding.status in QUIET
+        if not quiet:
+            self._count(check, finding.status, 1)
+            self._hosts.add(finding.subject.host)
+        if not quiet and self._listed[check] < _READABLE:
+            self._listed[check] += 1
+            self.results.findings.append(json.loads(_ENCODE(to_json(finding, self.results.asserts))))
             return
-        self._write_line(to_json(finding, self.asserts))
+        self._pending.setdefault((check, quiet), []).append(finding)
+        if len(self._pending[check, quiet]) >= _CHUNK:
+            self._flush(check, quiet)
 
-    def add_quiet(self, check: str, counts: Mapping[Status, int], hosts: Collection[str], findings: Sequence[Finding]) -> None:
-        """Subjects of a check that pass or are skipped; `findings` of all of them, or of some. Raises OSError, too."""
-        self._count(check, counts, hosts)
-        if self._stream is None:
-            self._memory += findings
-        elif findings:
-            self._write_line(_group(findings))
+    def add_quiet(self, quiet: Quiet, subjects: Iterable[Any]) -> None:
+        """Count quiet subjects, and keep `subjects` for them."""
+        stored = self.results.quiet.setdefault(quiet.check, {"kind": quiet.kind, "layer": quiet.layer, "counts": [], "subjects": []})
+        counts = Counter({tuple(row[:3]): row[3] for row in stored["counts"]})
+        for (role, status, reason), number in quiet.counts.items():
+            self._count(quiet.check, status, number)
+            counts[role, status, reason] += number
+        stored["counts"] = sorted([*key, number] for key, number in counts.items())
+        stored["subjects"] += _packed(subjects)
+        self._hosts.update(quiet.hosts)
 
-    def _count(self, check: str, told: Mapping[Status, int], hosts: Iterable[str]) -> None:
-        counts = self._counts.setdefault(check, {})
-        for status, number in told.items():
-            counts[status] = counts.get(status, 0) + number
-        self._hosts.update(hosts)
+    def finish(self) -> CheckResults:
+        for check, quiet in list(self._pending):
+            self._flush(check, quiet)
+        self.results.hosts = len(self._hosts - {""})
+        return self.results
 
-    def _write_line(self, content: Mapping[str, Any]) -> None:
-        self._write(("" if self._first else ",\n") + _ENCODE(content))
-        self._first = False
+    def _count(self, check: str, status: Status, number: int) -> None:
+        counts = self.results.counts.setdefault(check, {})
+        counts[status] = counts.get(status, 0) + number
 
-    def _write(self, text: str) -> None:
-        if self._stream is None:
-            raise ValueError("findings are written within the block that opens their file")
-        data = text.encode("utf-8", "surrogatepass")
-        self._digest.update(data)
-        self._stream.write(data)
-
-    def close(self, record: Record, tool_errors: list[str]) -> CheckResults:
-        """All was added. Raises OSError."""
-        hosts = len(self._hosts - {""})
-        found = Findings(self._memory)
-        if self._stream is not None:
-            self._write("" if self._first else "\n")
-            tail = {"asserts": self.asserts, "counts": self._counts, "hosts": hosts, "tool_errors": tool_errors, "every": self.every}
-            tail["digest"] = self._digest.hexdigest()
-            self._stream.write(f"], {_ENCODE(tail)[1:]}\n".encode("utf-8", "surrogatepass"))
-            self._stack.close()
-            found = _KeptFindings(record, self.role, self.asserts)
-        return CheckResults(found, self._counts, hosts, self.asserts, tool_errors)
-
-    def abort(self, error: BaseException) -> None:
-        """Leave nothing of it. What a full disk still says while it is closed is known already."""
-        with suppress(OSError):
-            self._stack.__exit__(type(error), error, error.__traceback__)
+    def _flush(self, check: str, quiet: bool) -> None:
+        found = self._pending.pop((check, quiet))
+        stored = (to_json(one, self.results.asserts) for one in found)
+        if quiet:
+            counts = Counter((self._roles.get(one.subject.host, "fleet"), one.status, one.reason) for one in found)
+            self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (one.subject.host for one in found), ()), stored)
+        else:
+            self.results.more.setdefault(check, []).extend(_packed(stored))
 
 
-def read(record: Record, role: str, stamp: str, every: bool = False) -> CheckResults | None:
-    """The judgement of a role as the record keeps it; None when it was made from something else, is damaged, or has not every finding."""
+def write(record: Record, results: CheckResults, stamp: str) -> None:
+    """Keep results in the record. stamp: identifies everything that they were made from. Raises RecordError."""
+    lines = ",\n".join(json.dumps(one, sort_keys=True) for one in results.findings)
+    rest = {name: value for name, value in vars(results).items() if name != "findings"}
+    body = f'"findings": [\n{lines}\n], {_ENCODE(rest)[1:]}\n'
+    record.write_text(f"findings/{safe_name(results.role)}.json", f"{_head(stamp, body)}\n{body}")
+
+
+def read(record: Record, role: str, stamp: str) -> CheckResults | None:
+    """The results that write() kept with this stamp; None if there are none, or if the file was changed."""
     try:
-        with record.files.reading("findings", _file(role)) as stream:
-            head = stream.readline(_LONGEST_HEAD)
-            if json.loads(head + b"]}").get("stamp") != stamp:
-                return None
-            digest, last = hashlib.sha256(), b""
-            for line in stream:
-                if line.startswith(_TAIL):
-                    last = line
-                    break
-                digest.update(line)
-        tail = json.loads(b"{" + last[len(_TAIL) :])
-        if tail["digest"] != digest.hexdigest() or (every and not tail["every"]):
-            return None
-        asserts = {str(check): str(text) for check, text in tail["asserts"].items()}
-        counts = {str(check): {str(status): int(count) for status, count in told.items()} for check, told in tail["counts"].items()}
-        errors = [str(one) for one in tail["tool_errors"]]
-        return CheckResults(_KeptFindings(record, role, asserts), counts, int(tail["hosts"]), asserts, errors)
-    except (OSError, KeyError, TypeError, ValueError, AttributeError):
+        head, _newline, body = record.files.read("findings", f"{safe_name(role)}.json", cap=JSON_CAP)[0].decode().partition("\n")
+        return CheckResults(**json.loads("{" + body)) if head == _head(stamp, body) else None
+    except (OSError, TypeError, ValueError):
         return None
 
 
-def _lines(stream: Iterable[bytes]) -> Iterator[bytes]:
-    """The lines that hold a finding."""
-    lines = iter(stream)
-    next(lines, None)
-    for line in lines:
-        if line.startswith(_TAIL):
-            return
-        yield line
+def _head(stamp: str, body: str) -> str:
+    return f'{{"stamp": "{hashlib.sha256((stamp + body).encode()).hexdigest()}",'
 
 
-def _file(role: str) -> str:
-    return f"{safe_name(role)}.json"
+def _packed(entries: Iterable[Any]) -> Iterator[str]:
+    return (base64.b64encode(zlib.compress(_ENCODE(chunk).encode(), 1)).decode() for chunk in chunks(entries))
 
 
-def _group(findings: Sequence[Finding]) -> dict[str, Any]:
-    """Findings of one check that say no more than whom they are about, on one line."""
-    first = findings[0]
-    members = [(one.status, *_NAMES(one.subject), one.reason, one.values) for one in findings]
-    return {"check": first.check, "kind": first.subject.kind, "layer": first.layer, "members": [_trimmed(one) for one in members]}
-
-
-def _trimmed(member: Sequence[Any]) -> Sequence[Any]:
-    while not member[-1]:
-        member = member[:-1]
-    return member
-
-
-def _members(group: Mapping[str, Any], asserts: Mapping[str, str]) -> Iterator[Finding]:
-    check, kind, layer = group["check"], group["kind"], group["layer"]
-    for member in group["members"]:
-        status, host, name, peer, key, reason, values = member + _BLANK[len(member) :]
-        yield Finding(check, Subject(kind, host, name, peer, key), status, layer, asserts.get(check, ""), reason=reason, values=values)
+def _unpacked(texts: Iterable[str]) -> Iterator[Any]:
+    for text in texts:
+        yield from json.loads(zlib.decompress(base64.b64decode(text)))
 
 
 def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
@@ -234,20 +175,22 @@ def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
 
 
 def from_json(one: Mapping[str, Any], asserts: Mapping[str, str]) -> Finding:
-    """A finding as it was. Raises KeyError, TypeError or ValueError on what never was one."""
-    if one["layer"] not in LAYERS:
-        raise ValueError(one["layer"])
-    waiver = one.get("waiver")
-    check = one["check"]
+    """The reverse of to_json(). Findings share their texts, which repeat from host to host."""
+    check, waiver = intern(one["check"]), one.get("waiver")
     return Finding(
         check=check,
-        subject=Subject(**one["subject"]),
-        status=one["status"],
-        layer=one["layer"],
-        message=one.get("message") or asserts.get(check, ""),
-        remedy=one.get("remedy", ""),
-        reason=one.get("reason", ""),
-        values=one.get("values", {}),
-        evidence=tuple(Evidence(place["host"], place["item"]) for place in one.get("evidence", ())),
+        subject=Subject(**{name: intern(value) for name, value in one["subject"].items()}),
+        status=cast(Status, intern(one["status"])),
+        layer=cast(Layer, intern(one["layer"])),
+        message=intern(one.get("message") or asserts.get(check, "")),
+        remedy=intern(one.get("remedy", "")),
+        reason=intern(one.get("reason", "")),
+        values={name: intern(value) if isinstance(value, str) else value for name, value in one.get("values", {}).items()},
+        evidence=tuple(_evidence(place["host"], place["item"]) for place in one.get("evidence", ())),
         waiver=Waiver(waiver["reason"], waiver["until"]) if waiver else None,
     )
+
+
+@lru_cache(maxsize=1024)
+def _evidence(host: str, item: str) -> Evidence:
+    return Evidence(intern(host), intern(item))

@@ -17,7 +17,9 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Literal, cast
@@ -78,7 +80,6 @@ class Record:
         self._single = False
         self._manifest: dict[str, Any] | None = None
         self._directories: dict[str, str] | None = None
-        self._entries: dict[str, HostEntry] = {}
         self._problems: dict[str, None] = {}
 
     # ---- making one
@@ -156,7 +157,7 @@ class Record:
         manifest["format"] = FORMAT
         manifest["hosts"] = {name: {**entry, "directory": safe_name(name)} for name, entry in _dict_of_dicts(manifest.get("hosts")).items()}
         self.write_json("manifest.json", manifest)
-        self._manifest, self._directories, self._entries = manifest, None, {}
+        self._manifest, self._directories = manifest, None
 
     @property
     def problems(self) -> list[str]:
@@ -176,15 +177,10 @@ class Record:
 
     def host(self, name: str) -> HostEntry:
         """How `name` answered. KeyError for a name that is not in hosts()."""
-        if name not in self._entries:
-            self._entries[name] = self._entry(name)
-        return self._entries[name]
-
-    def _entry(self, name: str) -> HostEntry:
         directory = self._directory(name)
         planned = {} if self._single else self._planned(name)
-        here = self.files.names("hosts", directory)
-        answer = self.read_json(f"hosts/{directory}/host.json") if "host.json" in here else None
+        answer = self.read_json(f"hosts/{directory}/host.json")
+        here = [] if isinstance(answer, dict) and answer.get("groups") else self.files.names("hosts", directory)
         if isinstance(answer, dict):
             state, reason = _state(answer)
         elif any(file.endswith(_SUFFIX) for file in here):
@@ -205,6 +201,11 @@ class Record:
             directory=directory,
             generation=_generation(answer.get("generation")),
         )
+
+    def planned_groups(self, name: str) -> list[Any]:
+        """The groups that the manifest has a host in. Unlike host(), this reads no file."""
+        groups = self._planned(name).get("groups")
+        return groups if isinstance(groups, list) else []
 
     def _planned(self, name: str) -> dict[str, Any]:
         """What the manifest says of a host; {} when it says nothing."""
@@ -237,7 +238,6 @@ class Record:
     ) -> None:
         """Add what `host` answered in one round. Each host has one writer at a time; different hosts may have different ones."""
         directory = safe_name(host)
-        self._entries.pop(host, None)
         by_role: dict[str, list[Output]] = {}
         for output in outputs:
             by_role.setdefault(output.item.partition(".")[0], []).append(output)
@@ -262,6 +262,13 @@ class Record:
             "generation": generation or before.get("generation"),
         }
         self.write_json(f"hosts/{directory}/host.json", answer)
+        with suppress(OSError):
+            os.utime(self.path / "hosts", follow_symlinks=False)
+
+    def stamp_of_run(self) -> str:
+        """Changes whenever a run writes the manifest or an answer. Unlike stamp(), it misses evidence that is edited by hand."""
+        found = self.files.stamps()
+        return f"{found.get('manifest.json')} {found.get('hosts')}"
 
     def stamp(self, name: str) -> str:
         """What the facts of `name` are made of, by size and time of the files: cheap, but it differs between copies of a record."""

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from html import escape
 from typing import Any
 
-from ..model import LAYERS, Finding
+from ..model import LAYERS, Finding, Quiet, Subject
 from ..texts import t, translated
 from .plain import perhaps_from, plain
 
@@ -43,8 +43,8 @@ class _Case:
     counts: Counter[str] = field(default_factory=Counter)
     lines: dict[str, list[str]] = field(default_factory=dict)
 
-    def add(self, kind: str, line: str) -> None:
-        self.counts[kind] += 1
+    def add(self, kind: str, line: str, number: int = 1) -> None:
+        self.counts[kind] += number
         lines = self.lines.setdefault(kind, [])
         if len(lines) < _MOST_LINES and line not in lines:
             lines.append(line)
@@ -54,10 +54,16 @@ class _Case:
         return next(kind for kind in _ELEMENTS if self.counts[kind])
 
 
-def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str]) -> Iterator[str]:
-    """JUnit XML of `findings`, all of them, with what the diagnosis says about their causes. `roles` has that of each host."""
+def junit(
+    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet] = ()
+) -> Iterator[str]:
+    """JUnit XML of `findings` and `quiet`, with what the diagnosis says about their causes. `roles` has that of each host."""
     causes, doubts = _explained(diagnosis), _doubts(diagnosis)
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in LAYERS}
+    for some in quiet:
+        for (role, status, reason), number in some.counts.items():
+            example = Finding(some.check, Subject(some.kind), status, some.layer, "", reason=reason)
+            suites[some.layer][some.check, role].add(*_outcome(example, causes, doubts), number)
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
         suites[finding.layer][finding.check, role].add(*_outcome(finding, causes, doubts))

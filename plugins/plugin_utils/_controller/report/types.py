@@ -37,7 +37,7 @@ class StoredSubject(TypedDict, total=False):
 
 
 class StoredFinding(TypedDict, total=False):
-    """The outcome of one check on one subject, or on all subjects that pass or are skipped. What is empty is left out."""
+    """The outcome of one check on one subject. What is empty is left out."""
 
     check: Annotated[str, "ID of the check."]
     status: Annotated[
@@ -51,11 +51,6 @@ class StoredFinding(TypedDict, total=False):
     evidence: Annotated[list[Source], "Where the values were read."]
     waiver: Annotated[Waiver | None, "The waiver that covers it."]
     subject: Annotated[StoredSubject, "The subject of the finding. What is empty is left out."]
-    kind: Annotated[str, "What sort of thing the members are."]
-    members: Annotated[
-        list[list[Any]],
-        "In place of a subject: status, host, name, peer, key, reason and values of each of several. What is empty at the end is left out.",
-    ]
 
 
 class RoleFindings(TypedDict):
@@ -65,11 +60,12 @@ class RoleFindings(TypedDict):
     stamp: Annotated[str, "By what it can be told whether the findings still hold: everything that they were created of."]
     asserts: Annotated[dict[str, str], "By check id the sentence that is true when the check passes; all checks that were checked."]
     tool_errors: Annotated[list[str], "What failed in this program, one line each."]
-    findings: Annotated[list[StoredFinding], "The findings; unless `every` is true, without most of those that passed."]
+    findings: Annotated[list[StoredFinding], "The first 50 findings of each check that neither passed nor were skipped."]
+    more: Annotated[dict[str, list[str]], "By check ID, the other such findings: JSON lists, compressed with zlib, in base64."]
+    quiet: Annotated[dict[str, Any], "By check ID, counts of the subjects that passed or were skipped, and some subjects, compressed."]
     counts: Annotated[dict[str, dict[str, int]], "By check id how many findings of each status there are; all checks that were checked."]
     hosts: Annotated[int, "About how many hosts something was found."]
     every: Annotated[bool, "Whether the findings are all there are."]
-    digest: Annotated[str, "By what it can be told whether the lines of the findings are those that were written."]
 
 
 class Tool(TypedDict):
