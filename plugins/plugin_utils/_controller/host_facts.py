@@ -16,13 +16,14 @@ import pickle
 import tempfile
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 from typing import IO, Any, NamedTuple
 
 from ...module_utils._host import facts as host_facts
 from . import fleet
 from .model import crash_text
-from .packed import Packer
+from .packed import PackedList, Packer
 from .record.record import Record, RecordError
 
 LARGE_FLEET = 1200  # hosts above which facts are compressed
@@ -41,8 +42,8 @@ class Batch(NamedTuple):
     problems: list[str]
 
 
-def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.HostFacts:
-    """The facts of one host. topology: include the virtual topology, which is as large as the cloud."""
+def facts_of(record: Record, host: str, topology: bool = True, pack: bool = False) -> host_facts.HostFacts:
+    """The facts of one host. topology: include the virtual topology, which is as large as the cloud; pack: compress its lists."""
     entry = record.host(host)
     about = {
         "name": host,
@@ -53,6 +54,7 @@ def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.Hos
         "clock": dict(entry.clock),
         "generation": entry.generation,
         "skip": () if topology else ("topology",),
+        "pack": partial(PackedList, always=True) if pack else list,
     }
     return host_facts.build(record.outputs(host), about)
 
@@ -115,7 +117,7 @@ def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: b
     topology = True
     for name in names:
         try:
-            host = fleet.read_host(facts_of(record, name, topology), parts, packer)
+            host = fleet.read_host(facts_of(record, name, topology, pack and "topology" not in parts), parts, packer)
         except RecordError:
             raise
         except Exception as error:

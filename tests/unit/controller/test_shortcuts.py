@@ -8,7 +8,17 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import mm_dpctl, ping
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
+    _json,
+    ip_addr,
+    ip_link,
+    mm_dpctl,
+    nstat,
+    ping,
+    proc_stat,
+    rest_ports,
+)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 
 ROOT = Path(__file__).parents[3]
@@ -29,14 +39,29 @@ def with_damage(texts: list[str]) -> Iterator[str]:
     [
         (text, "_WRITTEN_PREAMBLE", text.load, ""),
         (ping, "_USUAL", ping.parse, "underlay.ping"),
+        (ip_addr, "_USUAL", ip_addr.parse, "underlay.ip_addr"),
+        (ip_link, "_USUAL", ip_link.parse, "underlay.ip_link"),
+        (nstat, "_USUAL", nstat.parse, "underlay.activity:/proc/net/snmp"),
+        (proc_stat, "_PROCESSOR", proc_stat.parse, "underlay.activity:/proc/stat"),
         (mm_dpctl, "_USUAL_PORT", mm_dpctl.parse_show, "overlay.datapath"),
     ],
 )
 def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, item: str) -> None:
+    item, _colon, path = item.partition(":")
     recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.item.startswith(item)] if item else EVIDENCE
-    assert any(map(getattr(module, pattern).search, recorded)), "real hosts never print the usual form"
+    recorded = [files(one)[path] for one in recorded] if path else recorded
+    assert any(map(getattr(module, "_parse_usual", getattr(module, pattern).search), recorded)), "real hosts never print the usual form"
     fixtures = sorted((ROOT / "tests/fixtures" / module.__name__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))
     quickly = list(map(read, texts))
     monkeypatch.setattr(module, pattern, re.compile("(?!)"))
     assert list(map(read, texts)) == quickly
+
+
+def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
+    lists = [line + "\n" for file in EVIDENCE for line in file.splitlines() if line.startswith("[{") and '"adminStateUp"' in line]
+    assert any(len(list(_json.each_object(one))) > 1 for one in lists)
+    texts = list(with_damage(lists * 5))
+    quickly = list(map(rest_ports.parse, texts))
+    monkeypatch.setattr(_json, "each_object", lambda _text: ())
+    assert list(map(rest_ports.parse, texts)) == quickly

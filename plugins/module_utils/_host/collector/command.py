@@ -43,7 +43,7 @@ class Command:
     cost: Literal["light", "heavy"] = "light"
 
 
-@dataclass(frozen=True)
+@dataclass
 class Output:
     """The output of one command in one round.
 

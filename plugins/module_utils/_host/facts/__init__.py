@@ -125,6 +125,7 @@ class HostFacts(TypedDict):
 
 # Name -> the module that builds it. The imports above name each one, because Ansible packs what it finds there.
 SUBSYSTEMS: Dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
+_KEYS = {module: [(item, number) for item in module.ITEMS for number in (1, 2)] for module in SUBSYSTEMS.values()}
 
 __all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "not_collected"]
 
@@ -134,7 +135,7 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 
     outputs  what its commands said, by (item id, round)
     host     what the record knows of it: name, groups, state (complete, partial, not_reached, failed), reason, clock;
-             and under "skip", subsystems to leave unknown
+             optionally "skip" (subsystems to leave unknown) and "pack" (makes the topology's long lists)
     """
     absent = groups_without_agent(outputs, host)
     if absent:
@@ -148,9 +149,9 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
     """(data or None, about) of one subsystem."""
     evidence = Evidence(outputs, host)
+    if module.GROUPS and _not_asked(module, outputs, evidence):
+        return None, _about(evidence, "not_applicable", f"only collected from hosts in {', '.join(module.GROUPS)}")
     try:
-        if _not_asked(module, outputs, evidence):
-            raise NotApplicable(f"only collected from hosts in {', '.join(module.GROUPS)}")
         data = module.build(evidence)
     except NotApplicable as why:
         return None, _about(evidence, "not_applicable", str(why))
@@ -174,11 +175,10 @@ def _about(evidence: Evidence, state: str, reason: str, crash: Any = None) -> Di
 
 def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:
     """Whether the subsystem was skipped because the host is in none of its groups."""
-    wanted = getattr(module, "GROUPS", ())
     has_a_group = evidence.groups or evidence.host.get("without_agent")
-    if not wanted or not has_a_group or set(wanted) & set(evidence.groups):
+    if not has_a_group or set(module.GROUPS).intersection(evidence.groups):
         return False
-    return not any(item in module.ITEMS for item, number in outputs)
+    return outputs.keys().isdisjoint(_KEYS[module])
 
 
 def _unreached(host: Mapping[str, Any]) -> str:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import re
 from datetime import datetime
+from functools import lru_cache
 from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Tuple, TypeVar
 
-from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, PARTIAL, TOOL_ERROR, Parsed
+from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
 
 T = TypeVar("T")
 
@@ -75,6 +76,8 @@ class Evidence:
         if output is None:
             raise Missing(not_collected(item) if number == 1 else f"{item} was not collected in round {number}")
         text: str = output.stdout or ""
+        if output.state == "ok" and output.exit_code == 0 and not output.truncated:
+            return text
         problem = _problem(item, output, accept)
         if problem and not text.strip():
             raise Missing(problem)
@@ -93,6 +96,8 @@ class Evidence:
         """
         self._asked(item)
         self.unread += len(parsed.unread)
+        if parsed.state == OK:
+            return parsed.data
         if parsed.state == TOOL_ERROR:
             raise Missing(f"{item}: {parsed.error or 'the command printed an error'}")
         if parsed.state == NOT_UNDERSTOOD:
@@ -177,7 +182,13 @@ class Evidence:
 
     def not_obtained(self) -> List[str]:
         """Ids of the items whose command was not run, could not be started, or did not come to its own end; sorted."""
-        return sorted({item for (item, _number), output in self._outputs.items() if _not_obtained(output)})
+        return sorted(
+            {
+                item
+                for (item, _number), output in self._outputs.items()
+                if (output.exit_code or output.state != "ok") and _not_obtained(output)
+            }
+        )
 
     @property
     def generation(self) -> Optional[str]:
@@ -194,6 +205,7 @@ def not_collected(item: str) -> str:
     return f"{item} was not collected"
 
 
+@lru_cache(maxsize=64)
 def instant(text: Optional[str]) -> Optional[float]:
     """Seconds since the epoch of an ISO time in UTC ("2026-11-22T03:14:07.25Z"); None for anything else."""
     match = _ISO.match(text or "")

@@ -8,6 +8,7 @@ import re
 from typing import Callable, Dict, Optional, TypeVar
 
 from ..parsers._grep import files
+from ..parsers._memo import memoised
 from ..parsers._parsed import Parsed
 from ..parsers._sections import Section, placed, sections
 from ._context import Evidence, Missing
@@ -22,7 +23,17 @@ _WITHOUT_PATH = re.compile(r"\n(?!/)[^\S\n]*\S.*\n")
 
 def parts(evidence: Evidence, item: str) -> Dict[str, Section]:
     """Sections by name, with "" for the text before the first. Ignores the exit code, which only reflects the last command."""
-    return {part.name: part for part in sections(evidence.text(item, accept=None))}
+    return _by_name(evidence.text(item, accept=None))
+
+
+@memoised
+def _by_name(text: str) -> Dict[str, Section]:
+    return {part.name: part for part in sections(text)}
+
+
+@memoised
+def _lacks_path(text: str) -> bool:
+    return _WITHOUT_PATH.search("\n" + text) is not None
 
 
 def read(evidence: Evidence, item: str, part: Optional[Section], parse: Callable[[str], Parsed[T]]) -> Optional[T]:
@@ -32,8 +43,8 @@ def read(evidence: Evidence, item: str, part: Optional[Section], parse: Callable
 
 def resources(evidence: Evidence) -> Dict[str, str]:
     """The kernel's files that underlay.resources printed, by path."""
-    first = next((part.text for part in sections(evidence.text(RESOURCES, accept=None)) if not part.name), "")
-    printed = _files(evidence, RESOURCES, first)
+    first = parts(evidence, RESOURCES).get("")
+    printed = _files(evidence, RESOURCES, first.text if first else "")
     if not printed:
         raise Missing(f"{RESOURCES} contains no kernel files")
     return printed
@@ -41,7 +52,7 @@ def resources(evidence: Evidence) -> Dict[str, str]:
 
 def _files(evidence: Evidence, item: str, text: str) -> Dict[str, str]:
     """Group lines by path. Lines without a path are reported, because they may hold missing data."""
-    if _WITHOUT_PATH.search("\n" + text):
+    if _lacks_path(text):
         evidence.note_missing(f"{item}: a line has no file name")
     return files(text)
 

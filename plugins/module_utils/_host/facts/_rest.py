@@ -18,7 +18,7 @@ from typing import Any, Callable, Dict, List, NamedTuple, Optional
 
 from ..parsers import http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
-from ..parsers._sections import Section, placed, sections
+from ..parsers._sections import Section, placed, spans, without_codes
 from ._context import Evidence, Missing, first_line
 
 LISTS = "topology.rest"
@@ -26,6 +26,7 @@ DETAILS = "topology.rest_details"
 _ITEMS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", DETAILS)
 # What the details are asked of at most, of each kind.
 _AT_MOST = 100
+_LONGEST_HEAD = 65536
 _OK = 200
 _UNAUTHORIZED = 401
 _SERVER_ERROR = 500
@@ -43,7 +44,14 @@ _NO_SUCH = (404, 405)
 class _Answer(NamedTuple):
     item: str
     status: Optional[int]
-    body: Section
+    path: str
+    line: int
+    text: str  # of the whole item; the body, which can have tens of megabytes, is only copied while it is parsed
+    span: slice
+
+    @property
+    def body(self) -> Section:
+        return Section(self.path, self.line, self.text[self.span])
 
 
 class Answers:
@@ -69,11 +77,14 @@ class Answers:
         complaint = first_line(output.stderr)
         if complaint:
             self._evidence.note_missing(f"{item}: {complaint}")
-        for part in sections(text, is_name=lambda name: name.startswith("/") or name == "login"):
-            if part.name:
-                status, body, line = http_response.split(part.text)
-                answer = _Answer(item, status, Section(part.name, part.first_line + line - 1, body))
-                self._answers.setdefault(part.name, answer)
+        text = without_codes(text)
+        for path, first, start, end in spans(text, is_name=lambda name: name.startswith("/") or name == "login"):
+            if path:
+                head = text[start : min(end, start + _LONGEST_HEAD)]
+                status, body, line = http_response.split(head)
+                self._answers.setdefault(
+                    path, _Answer(item, status, path, first + line - 1, text, slice(start + len(head) - len(body), end))
+                )
         login = self._answers.get("login")
         if login is not None and login.status != _OK:
             self._evidence.note_missing(f"{item}: API login failed ({login.status or 'no answer'})")
@@ -135,7 +146,7 @@ class Answers:
             if rows is not None:
                 owner = {name: value for name, value in match.groupdict().items() if value}
                 found = found or []
-                found += [{**row, **owner} for row in rows]
+                found += [{**row, **owner} for row in rows] if owner else rows
         if asked >= _AT_MOST:
             kind = re.findall(r"[a-z_]+", pattern)[0]
             self._evidence.note_missing(f"{DETAILS} is limited to {_AT_MOST} {kind}")
@@ -149,11 +160,12 @@ class Answers:
     def _take(self, answer: _Answer, parse: Callable[[str], Parsed[Any]]) -> Optional[Any]:
         if answer.status in _NO_SUCH:
             return None
-        parsed = parse(answer.body.text)
+        body = answer.body
+        parsed = parse(body.text)
         if answer.status == _OK:
-            return self._evidence.try_take(answer.item, placed(parsed, answer.body), empty_is_known=False)
+            return self._evidence.try_take(answer.item, placed(parsed, body), empty_is_known=False)
         said = parsed.error if parsed.state == TOOL_ERROR else None
         self._evidence.note_missing(
-            f"{answer.item}: {answer.body.name}: " + (said or (f"status {answer.status}" if answer.status else "no answer"))
+            f"{answer.item}: {answer.path}: " + (said or (f"status {answer.status}" if answer.status else "no answer"))
         )
         return None

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..parsers import logback_xml, logs, midolman_conf, mn_conf, modinfo, ps, shell_variables, system
+from ..parsers import logback_xml, logs, midolman_conf, mn_conf, modinfo, packages, ps, shell_variables, system
 from ..parsers._memo import memoised
 
 parse_logback_xml = memoised(logback_xml.parse)
@@ -12,6 +12,7 @@ parse_logs = memoised(logs.parse)
 parse_midolman_conf = memoised(midolman_conf.parse)
 parse_mn_conf = memoised(mn_conf.parse)
 parse_modinfo = memoised(modinfo.parse)
+parse_packages = memoised(packages.parse)
 parse_ps = memoised(ps.parse)
 parse_shell_variables = memoised(shell_variables.parse)
 parse_system = memoised(system.parse)

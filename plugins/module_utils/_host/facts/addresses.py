@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple
+from typing import List, Tuple
 
 from ..parsers import ip_addr
 from ._context import Evidence
@@ -18,6 +18,6 @@ ITEMS: Tuple[str, ...] = ("underlay.ip_addr",)
 GROUPS: Tuple[str, ...] = ()
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
+def build(evidence: Evidence) -> List[ip_addr.Address]:
     """One object per address."""
-    return [dict(address) for address in evidence.read("underlay.ip_addr", ip_addr.parse, empty_is_known=False)]
+    return evidence.read("underlay.ip_addr", ip_addr.parse, empty_is_known=False)

@@ -16,10 +16,10 @@ from ..parsers import (
     mm_ctl,
     mm_meter,
     mm_trace,
-    packages,
     shell_variables,
     watchdog_log,
 )
+from ..parsers._memo import memoised
 from ..parsers._parsed import Parsed
 from ..parsers._sections import placed, sections
 from . import _daemons, _log, _shared
@@ -203,9 +203,10 @@ def _processes(evidence: Evidence) -> Dict[str, Any]:
 
 def _is_watchdog(command: str) -> bool:
     """A program of its own in 5.x, a Python script before: the first or the second word."""
-    return any(word.rsplit("/", 1)[-1] == "wdog" for word in command.split()[:2])
+    return any(word.rsplit("/", 1)[-1] == "wdog" for word in command.split(None, 2)[:2])
 
 
+@memoised
 def _is_agent(command: str) -> bool:
     """The virtual machine that runs the agent; the watchdog has the agent's class in its command line too."""
     return _MIDOLMAN.search(command) is not None and not _is_watchdog(command)
@@ -217,7 +218,7 @@ def _version(installed: Optional[List[Dict[str, Any]]]) -> Optional[str]:
 
 
 def _packages(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    found = evidence.read_optional("agent.packages", packages.parse, accept=(0, 1))
+    found = evidence.read_optional("agent.packages", _shared.parse_packages, accept=(0, 1))
     return None if found is None else [{"name": one["name"], "version": one["version"]} for one in found if one["installed"]]
 
 

@@ -193,7 +193,8 @@ def _says(evidence: Evidence, pattern: Pattern[str], number: int = 1) -> bool:
     output = evidence.output("overlay.datapath", number)
     if output is None or output.state not in ("ok", "failed"):
         return False
-    return pattern.search((output.stdout or "") + (output.stderr or "")) is not None
+    said = (output.stdout or "") + (output.stderr or "")
+    return ("No such" in said or "Could not" in said) and pattern.search(said) is not None
 
 
 def _is_empty(shown: Mapping[str, Any]) -> bool:
@@ -228,4 +229,4 @@ _NAMES = {name: re.sub(r"([A-Z])", lambda found: "_" + found.group(1).lower(), n
 def _counters(port: Mapping[str, Any]) -> Dict[str, Any]:
     """rxPackets as rx_packets; None where the tool printed none, or one above 2^63, which Java prints negative."""
     stats = port["stats"] or {}
-    return {ours: stats.get(theirs) if (stats.get(theirs) or 0) >= 0 else None for theirs, ours in _NAMES.items()}
+    return {ours: None if (count := stats.get(theirs)) and count < 0 else count for theirs, ours in _NAMES.items()}

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
@@ -91,6 +92,7 @@ def _file(one: file_status.File, now: Optional[int]) -> Dict[str, Any]:
     }
 
 
+@lru_cache(maxsize=256)
 def _first(table: Tuple[Tuple[str, str], ...], path: str) -> Optional[str]:
     return next((name for name, pattern in table if re.search(pattern, path)), None)
 

@@ -53,8 +53,11 @@ def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], second
         # /proc/net/dev adds the two up as well.
         grown["rx_dropped"] = _sum(grown["rx_dropped"], max(0, after["rx_missed"] - before["rx_missed"]))
     packets = _sum(grown["rx_packets"], grown["tx_packets"])
-    grown["error_ratio"] = ratio(_sum(grown["rx_errors"], grown["tx_errors"]), packets)
-    grown["drop_ratio"] = ratio(_sum(grown["rx_dropped"], grown["tx_dropped"]), packets)
+    if packets is not None and grown["rx_errors"] == grown["tx_errors"] == grown["rx_dropped"] == grown["tx_dropped"] == 0:
+        grown["error_ratio"] = grown["drop_ratio"] = 0.0
+    else:
+        grown["error_ratio"] = ratio(_sum(grown["rx_errors"], grown["tx_errors"]), packets)
+        grown["drop_ratio"] = ratio(_sum(grown["rx_dropped"], grown["tx_dropped"]), packets)
     return grown
 
 

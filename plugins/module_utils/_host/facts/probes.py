@@ -143,4 +143,4 @@ def _read(evidence: Evidence, item: str, names: Sequence[str]) -> Optional[List[
     found = evidence.read_optional(item, ping.parse, _ROUND, accept=None)
     if found is None:
         return None
-    return [{name: value for name, value in probe.items() if name in names} for probe in found]
+    return [{name: probe[name] for name in names} for probe in found]  # type: ignore[literal-required]

@@ -8,6 +8,7 @@ import re
 from typing import Any, Dict, List, Optional, Pattern, Tuple, TypedDict
 
 from ..annotated import Annotated
+from ..parsers._memo import memoised
 from . import _daemons
 from ._context import Evidence, Missing
 
@@ -60,6 +61,7 @@ def build(evidence: Evidence) -> List[Dict[str, Any]]:
     return [{"program": name, "pid": one["pid"], "parent_pid": one["parent_pid"], "age_s": one["age_s"]} for name, one in named if name]
 
 
+@memoised
 def program(command: str) -> Optional[str]:
     """Which of the programs a command line is of."""
     words = command.split(None, 3)[:3]

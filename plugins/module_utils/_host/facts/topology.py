@@ -223,10 +223,6 @@ _ZONE = ("id", "name", "type")
 _MEMBER = ("zone", "host:host_id", "address")
 _BINDING = ("host:host_id", "interface", "port")
 _ROUTER = ("id", "name", "admin_up", "asn")
-_PORT = (
-    *("id", "kind", "device", "host:host_id", "interface", "peer", "vif", "admin_up", "active", "mac", "address", "network", "vlan"),
-    *("in_filter", "out_filter", "tunnel_key"),
-)
 _LISTED_PORT = ("id", "device", "admin_up", "plugged", "mac", "address", "network", "peer")
 _ROUTER_PORT = tuple("active:plugged" if name == "plugged" else name for name in _LISTED_PORT)
 # Which item of midonet-cli has a list.
@@ -259,18 +255,20 @@ _Parse = Callable[[str], Parsed[List[Dict[str, Any]]]]
 def build(evidence: Evidence) -> Dict[str, Any]:
     """Build the topology from the REST API, falling back to midonet-cli's listings."""
     answers = Answers(evidence)
-    all_ports = _all_ports(answers.rows(r"/ports", rest_ports.parse))
+    all_ports = _long(evidence, _all_ports(answers.rows(r"/ports", rest_ports.parse)))
     data: Dict[str, Any] = {
-        "hosts": _renamed(answers.rows(r"/hosts", rest_hosts.parse), _HOST),
+        "hosts": _long(evidence, _renamed(answers.rows(r"/hosts", rest_hosts.parse), _HOST)),
         "zones": _renamed(answers.rows(r"/tunnel_zones", rest_tunnel_zones.parse), _ZONE),
-        "members": _renamed(answers.rows(r"/tunnel_zones/(?P<zone>[^/]+)/hosts", rest_tunnel_zones.parse_members), _MEMBER),
-        "bindings": _bindings(all_ports, answers),
-        "host_bindings": _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING),
+        "members": _long(
+            evidence, _renamed(answers.rows(r"/tunnel_zones/(?P<zone>[^/]+)/hosts", rest_tunnel_zones.parse_members), _MEMBER)
+        ),
+        "bindings": _long(evidence, _bindings(all_ports, answers)),
+        "host_bindings": _long(evidence, _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING)),
         "routers": _renamed(answers.rows(r"/routers", rest_routers.parse), _ROUTER),
         "ports": _of_routers(all_ports),
         "all_ports": all_ports,
         "bridges": answers.rows(r"/bridges", rest_bridges.parse),
-        "chains": answers.rows(r"/chains", rest_chains.parse),
+        "chains": _long(evidence, answers.rows(r"/chains", rest_chains.parse)),
         "traces": answers.rows(r"/traces", rest_traces.parse),
         "bgp_peers": answers.rows(r"/(?:routers/(?P<router>[^/]+)/bgp_peers|ports/(?P<port>[^/]+)/bgps)", rest_bgp.parse),
         "bgp_networks": answers.rows(
@@ -290,6 +288,11 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         hangs = evidence.output("topology.rest") is None and silence(evidence, "api.http") is not None
         raise Missing("the API does not answer" if hangs else "; ".join(evidence.gaps) or "the API returned nothing")
     return data
+
+
+def _long(evidence: Evidence, rows: Rows) -> Rows:
+    """A list that grows with the fleet. The caller may want it compressed, and then it can only be iterated."""
+    return evidence.host.get("pack", list)(rows) if rows else rows
 
 
 def _bindings(ports: Rows, answers: Answers) -> Rows:
@@ -324,7 +327,7 @@ def _listed(evidence: Evidence, data: Dict[str, Any]) -> None:
         output = evidence.output(_ITEM_OF[name])
         is_whole = _ITEM_OF[name] not in evidence.cut and output is not None and output.exit_code in (0, None)
         if data[name] is None or (rows is not None and is_whole):
-            data[name] = rows
+            data[name] = _long(evidence, rows) if name in ("hosts", "members", "bindings") else rows
 
 
 def _neutron(evidence: Evidence) -> Dict[str, Any]:
@@ -368,12 +371,11 @@ def _neutron_rows(name: str, text: str) -> Rows:
 
 def _all_ports(rows: Rows) -> Rows:
     """All ports, with the BGP session status of each (5.x)."""
-    ports = _renamed(rows, _PORT)
-    for port, row in zip(ports or (), rows or ()):
-        said = row["bgp_status"]
+    for port in rows or ():
+        port["host_id"], said = port.pop("host"), port.pop("bgp_status")
         sessions = vtysh_neighbors.parse(said if said.endswith("\n") else said + "\n").data if said else None
         port["bgp_sessions"] = None if sessions is None else [{"address": one["address"], "state": one["state"]} for one in sessions]
-    return ports
+    return rows
 
 
 def _renamed(rows: Rows, names: Tuple[str, ...], **absent: Any) -> Rows:

@@ -14,15 +14,13 @@ from typing import Dict, List
 from ._memo import memoised
 from ._sections import without_codes
 
-_LINE = re.compile(r"(/[^:\n]{1,300}):(.*)")
+_LINE = re.compile(r"\n(/[^:\n]{1,300}):(.*)(?=\n)")
 
 
 @memoised
 def files(text: str) -> Dict[str, str]:
     """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
     found: Dict[str, List[str]] = {}
-    for line in without_codes(text).split("\n")[:-1]:
-        match = _LINE.match(line)
-        if match:
-            found.setdefault(match.group(1), []).append(match.group(2).rstrip("\r"))
+    for path, line in _LINE.findall("\n" + without_codes(text)):
+        found.setdefault(path, []).append(line.rstrip("\r"))
     return {path: "\n".join(lines) + "\n" for path, lines in found.items()}

@@ -126,7 +126,7 @@ _DECODER = json.JSONDecoder(
 def is_json(text: str) -> bool:
     """Whether there is a document in the first lines of a text."""
     head = text[:_WARNINGS]
-    return _START.search(without_codes(head) if "\x1b" in head else head) is not None
+    return ("[" in head or "{" in head) and _START.search(without_codes(head) if "\x1b" in head else head) is not None
 
 
 def read(text: str) -> Text:
@@ -153,6 +153,22 @@ def read(text: str) -> Text:
         if not document.closed:
             not_read.append(places.at(min(at, len(text) - 1)))
             return Text(text, documents, not_read)
+
+
+def each_object(text: str) -> Iterator[Dict[str, Any]]:
+    """The objects of a flawless list, one at a time, so that a long one is never held in memory. Raises ValueError on any other text."""
+    at, sign = 0, "["
+    while text.startswith(sign, at):
+        try:
+            value, at = _DECODER.raw_decode(text, at + 1 + text.startswith(" ", at + 1))
+        except RecursionError as error:
+            raise ValueError("nested too deeply") from error
+        if not isinstance(value, dict):
+            raise ValueError("not an object")
+        yield value
+        sign = ","
+    if not at or text[at:].rstrip("\r\n") != "]" or "\x1b" in text:
+        raise ValueError("not a complete list")
 
 
 def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:

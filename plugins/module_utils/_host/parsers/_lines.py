@@ -84,6 +84,8 @@ def outcome(text: str, data: T, anything: bool, not_read: List[Unread], error: O
     error     the tool's own message; looked for in a text of which nothing was understood, whose lines are then not unread
     cut       the text ends inside a record, which data therefore does not hold
     """
+    if anything and not not_read and error is None and not cut and text[:1] > " ":
+        return Parsed(OK, data, not_read)
     if not anything and (error is None or error == TRACEBACK):
         error = complaint(plain(text)) or error
         not_read = [] if error else not_read

@@ -25,7 +25,7 @@ def integer(text: str) -> int:
 
 def maybe_integer(text: str) -> Optional[int]:
     """A decimal number, or None for anything else."""
-    return int(text) if _INTEGER.fullmatch(text) else None
+    return int(text) if (text.isdigit() and text.isascii() and len(text) <= 20) or _INTEGER.fullmatch(text) else None
 
 
 def maybe_integers(text: str) -> Optional[List[int]]:

@@ -9,12 +9,14 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 
 from __future__ import annotations
 
+import contextlib
+import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from . import _json
 from ._json import number, word
 from ._lines import first, outcome, unread
-from ._parsed import Parsed, Unread
+from ._parsed import OK, Parsed, Unread
 
 T = TypeVar("T")
 Record = Dict[str, Any]
@@ -22,6 +24,10 @@ Record = Dict[str, Any]
 
 def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:
     """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
+    with contextlib.suppress(ValueError):
+        every: List[Any] = list(map(convert, _json.each_object(text)))
+        if len(every) > 1 and None not in every:  # a single object may be an error
+            return Parsed(OK, every)
     records, not_read = _records(text)
     said = _error(records)
     if said is not None:

@@ -10,7 +10,7 @@ what the second said
 from __future__ import annotations
 
 import re
-from typing import Callable, List, NamedTuple, Optional, TypeVar
+from typing import Callable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
 
 from ._lines import lines
 from ._parsed import Parsed, Unread
@@ -34,20 +34,21 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
     is_name  tells headers from comments of the same look in a file that was printed; without it every "### " is a header
     """
     text = without_codes(text)
-    found: List[Section] = []
+    return [Section(name, line, text[start:end]) for name, line, start, end in spans(text, is_name)]
+
+
+def spans(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Iterator[Tuple[str, int, int, int]]:
+    """Like sections(), without copying: (name, first line, start, end) of each part of a text that has no colour codes."""
     name, start, first_line = "", 0, 1
     for match in _HEADER.finditer(text):
-        heading = match.group(1).rstrip(" \t\r")
-        if is_name is not None and not is_name(heading):
-            continue
-        body = text[start : match.start()]
-        if name or body:
-            found.append(Section(name, first_line, body))
-        first_line += body.count("\n") + 1
-        name, start = heading, min(match.end() + 1, len(text))
-    if name or text[start:]:
-        found.append(Section(name, first_line, text[start:]))
-    return found
+        heading, end = match[1].rstrip(" \t\r"), match.start()
+        if is_name is None or is_name(heading):
+            if name or start < end:
+                yield name, first_line, start, end
+            first_line += text.count("\n", start, end) + 1
+            name, start = heading, min(match.end() + 1, len(text))
+    if name or start < len(text):
+        yield name, first_line, start, len(text)
 
 
 def without_codes(text: str) -> str:

@@ -33,11 +33,11 @@ class FileSystem(TypedDict):
     block_bytes: Optional[int]  # bytes of one unit by the heading; None for inodes or another heading
 
 
-_TOKEN = re.compile(r"\S+")
-_NUMBER = re.compile(r"-|-?[0-9]{1,20}")
+# From the end of the device to the start of the mount point: three sizes and a percentage.
+_SIZES = r"\s+(-?[0-9]{1,20}|-|[0-9]{1,7}(?:[.,][0-9]{1,2})?[KMGTPEZY])" * 3 + r"\s+(-|[0-9]{1,4}%)\s+(?=\S)"
+_ROW, _TYPED_ROW = re.compile(rf"(?<=\S){_SIZES}"), re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
 _HUMAN = re.compile(r"([0-9]{1,7}(?:[.,][0-9]{1,2})?)([KMGTPEZY])")
 _TYPE = re.compile(r"\S+(?: de \S+)? +(?:Type|Typ|Tipo)\b")
-_PERCENT = re.compile(r"-|[0-9]{1,4}%")
 _ROUNDED = 0.0100001  # by how much a percentage may be above the numbers beside it
 _BLOCKS = re.compile(r"(?:^|\s)([0-9]{1,7})(K)?-")
 
@@ -86,25 +86,21 @@ def _unit(heading: str) -> Optional[int]:
 
 def _entry(line: str, block_bytes: Optional[int], typed: bool) -> Optional[FileSystem]:
     """Read a line from its percentage outwards, because both names may hold blanks."""
-    tokens = list(_TOKEN.finditer(line))
-    for at in range(5 if typed else 4, len(tokens) - 1):
-        numbers = [token.group() for token in tokens[at - 3 : at]]
-        if not _PERCENT.fullmatch(tokens[at].group()):
-            continue
-        rounded = any(_HUMAN.fullmatch(number) for number in numbers)
-        if all(_NUMBER.fullmatch(number) or _HUMAN.fullmatch(number) for number in numbers):
-            total, used, available = (_size(number) if rounded else maybe_integer(number) for number in numbers)
-            block_bytes = 1 if rounded else block_bytes
-            return FileSystem(
-                device=line[tokens[0].start() : tokens[at - (5 if typed else 4)].end()],
-                mount=line[tokens[at + 1].start() :].rstrip(),
-                total=total,
-                used=used,
-                available=available,
-                used_ratio=_ratio(used, available, tokens[at].group()),
-                block_bytes=block_bytes,
-            )
-    return None
+    row = (_TYPED_ROW if typed else _ROW).search(line)
+    if row is None:
+        return None
+    numbers = row.group(1, 2, 3)
+    rounded = "".join(numbers).isupper()
+    total, used, available = map(_size if rounded else maybe_integer, numbers)
+    return {
+        "device": line[: row.start()].lstrip(),
+        "mount": line[row.end() :].rstrip(),
+        "total": total,
+        "used": used,
+        "available": available,
+        "used_ratio": _ratio(used, available, row[4]),
+        "block_bytes": 1 if rounded else block_bytes,
+    }
 
 
 def _size(text: str) -> Optional[int]:

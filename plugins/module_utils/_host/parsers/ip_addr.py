@@ -17,7 +17,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 from ..annotated import Annotated
 from . import _json, ip_link
 from ._lines import nonblank, outcome, unread
-from ._parsed import Parsed
+from ._parsed import OK, Parsed
 
 
 class Address(TypedDict):
@@ -35,11 +35,29 @@ _OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
 # With -o: one address, its interface before it, and a backslash where the line was folded.
 _FOLDED = re.compile(r"[0-9]{1,10}: +(\S{1,64}) +(inet6? .*)")
+# An interface, an address, or the rest of a text that is unusual.
+_USUAL = re.compile(
+    r"[0-9]{1,9}: ([\w.-]+)(?:@[\w.-]+)?: <[\w,-]*> .*\n    link/\w.*\n(?:    altname .*\n)*"
+    r"|    (inet6?) ([0-9a-f:.]{2,45})/([0-9]{1,3}) (?:brd [0-9.]+ )?scope ([a-z]+)(?: .*)?\n(?:       valid_lft .*\n)?|((?s:.+))"
+)
 
 
 def parse(text: str) -> Parsed[List[Address]]:
     """The addresses in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
+    return _parse_usual(text) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
+
+
+def _parse_usual(text: str) -> Optional[Parsed[List[Address]]]:
+    """Read the usual output several times as fast as _parse_plain(); None for anything else."""
+    found: List[Address] = []
+    link = ""
+    for name, family, address, length, scope, other in _USUAL.findall(text):
+        link = name or link
+        if other or not link or (family and int(length) > (32 if family == "inet" else 128)):
+            return None
+        if family:
+            found.append({"link": link, "family": family, "address": address, "prefix_length": int(length), "scope": scope})
+    return Parsed(OK, found) if found and "\x1b" not in text else None
 
 
 def _parse_plain(text: str) -> Parsed[List[Address]]:

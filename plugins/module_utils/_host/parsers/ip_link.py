@@ -16,14 +16,14 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, NamedTuple, Optional, Sequence, TypedDict
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Tuple, TypedDict
 
 from ..annotated import Annotated
 from . import _json
 from ._lines import lines, outcome, unread
 from ._memo import memoised
 from ._numbers import maybe_integer, maybe_integers
-from ._parsed import Parsed, blank
+from ._parsed import OK, Parsed, blank
 
 
 class Link(TypedDict):
@@ -107,7 +107,8 @@ _ELSEWHERE = re.compile(r"if[0-9]+|NONE")
 _BROKEN_OFF = re.compile(r"ad_(?:actor|partner)_oper_port_state [0-9]{1,3} *")
 _OPER_STATES = ("UNKNOWN", "NOTPRESENT", "DOWN", "LOWERLAYERDOWN", "TESTING", "DORMANT", "UP")
 
-_row = memoised(maybe_integers)
+# One interface: the lines that describe it, then its tables of counters.
+_USUAL = re.compile(r"([0-9].*\n(?:    (?!vf\b)[a-z].*\n)*)((?:    [RT]X.*\n [ 0-9]{1,200}\n){2,4})(?:    altname \S+\n)*")
 
 
 class Header(NamedTuple):
@@ -120,12 +121,61 @@ class Header(NamedTuple):
     words: Dict[str, str]
 
 
+_BLANK = blank(Link)
+
+
 def parse(text: str) -> Parsed[List[Link]]:
     """The interfaces in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
+    return _parse_usual(text) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
+
+
+def _parse_usual(text: str) -> Optional[Parsed[List[Link]]]:
+    """Read the usual output of `ip -s link` three times as fast as _parse_plain(); None for anything else."""
+    links, at = [], 0
+    while at < len(text):
+        block = _USUAL.match(text, at)
+        if block is None or "\x1b" in block[1]:
+            return None
+        at, rows = block.end(), block[2].split("\n")
+        link, columns, values = _described(block[1]), _counted("\n".join(rows[::2])), " | ".join(rows[1::2]).split()
+        if link is None or columns is None or len(values) != columns.width or values[columns.first_end] != "|":
+            return None
+        link = link.copy()
+        for place, name in columns.names:
+            value = values[place]
+            if len(value) > 20 or value == "|":
+                return None
+            link[name] = int(value)  # type: ignore[literal-required]
+        links.append(link)
+    return Parsed(OK, links) if links else None
 
 
 @memoised
+def _described(text: str) -> Optional[Link]:
+    """An interface from the lines above its counters, which are the same in both rounds."""
+    first, *details = text[:-1].split("\n")
+    link = _start(first)
+    return link if link and all(_detail(link, line) for line in details) else None
+
+
+class _Columns(NamedTuple):
+    """The rows of counters joined by "|": how many words that makes, where the first row ends, and where the counters that we keep are."""
+
+    width: int
+    first_end: int
+    names: List[Tuple[int, str]]
+
+
+@memoised
+def _counted(headings: str) -> Optional[_Columns]:
+    names: List[str] = []
+    for table in map(_columns, headings[:-1].split("\n")):
+        if table is None:
+            return None
+        names += [*table, "|"]
+    return _Columns(len(names) - 1, names.index("|"), [(place, name) for place, name in enumerate(names) if name not in ("", "|")])
+
+
 def header(line: str) -> Optional[Header]:
     """Read "2: eth0@if348: <UP> mtu 1500 …"; None for any other line."""
     start, found, rest = line.partition(": <")
@@ -141,7 +191,12 @@ def header(line: str) -> Optional[Header]:
         del attributes[2]
     known = dict(zip(attributes[::2], attributes[1::2]))
     elsewhere = not parent or _ELSEWHERE.fullmatch(parent)
-    return Header(number, name, None if elsewhere else parent, [flag for flag in flags.split(",") if flag], known)
+    return Header(number, name, None if elsewhere else parent, _flags(flags), known)
+
+
+@memoised
+def _flags(text: str) -> List[str]:
+    return [flag for flag in text.split(",") if flag]
 
 
 def is_broken_off(line: str) -> bool:
@@ -162,7 +217,7 @@ def carrier(flags: Sequence[str]) -> Optional[bool]:
 
 
 def _link(name: str, index: Optional[int], flags: List[str]) -> Link:
-    return {**blank(Link), "name": name, "index": index, "flags": flags, "admin_up": admin_up(flags), "carrier": carrier(flags)}
+    return {**_BLANK, "name": name, "index": index, "flags": flags, "admin_up": admin_up(flags), "carrier": carrier(flags)}
 
 
 def _parse_plain(text: str) -> Parsed[List[Link]]:
@@ -181,12 +236,12 @@ def _parse_plain(text: str) -> Parsed[List[Link]]:
             if link is not None and is_broken_off(said):
                 continue
             start = _start(said)
-            link, table, functions, understood = start and start.copy(), None, False, start is not None
+            link, table, functions, understood = start, None, False, start is not None
             links += [link] if link else []
         elif link is None:
             understood = False
         elif table is not None:
-            values = _row(said) or ()
+            values = maybe_integers(said) or ()
             understood = len(values) == len(table)
             if understood and not functions:
                 for name, value in zip(table, values):
@@ -202,7 +257,6 @@ def _parse_plain(text: str) -> Parsed[List[Link]]:
     return outcome(text, links, bool(links), not_read)
 
 
-@memoised
 def _start(line: str) -> Optional[Link]:
     head = header(line)
     if head is None:

@@ -139,7 +139,7 @@ def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
     prefix = _PREFIX.match(text)
     at = prefix.end() if prefix else 0
     seen = at > 0
-    wall = _wall(text, at, clock)
+    wall = None if _UPTIME.match(text, at) else _wall(text, at, clock)
     if wall is not None:
         epoch_s, at = wall
         seen = True
@@ -148,8 +148,8 @@ def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
     since = _UPTIME.match(text, at)
     if since is not None:
         uptime_s, at, seen = float(since.group(1)), since.end(), True
-        sender = _SENDER.match(text, at)
-        at = sender.end() if sender and "kernel:" in text[at : at + 300] else at
+        sender = _SENDER.match(text, at) if "kernel:" in text else None
+        at = sender.end() if sender else at
     if not seen:
         # A message of several lines goes on indented.
         return bool(data["lines"]) and text[:1] in (" ", "\t")
@@ -157,7 +157,7 @@ def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
     if epoch_s is None and uptime_s is not None and clock.now is not None and clock.uptime_s is not None:
         epoch_s = round(clock.now.epoch_s - clock.uptime_s + uptime_s, 3)
     message = text[at : at + _LONGEST]
-    if whole and _HINT.search(message):
+    if whole:
         _classify(data, message, uptime_s, epoch_s)
     return True
 
@@ -204,7 +204,7 @@ def _classify(data: Log, message: str, uptime_s: Optional[float], epoch_s: Optio
 @memoised
 def _signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
     """Return a message's signature and subject."""
-    for name, pattern in _SIGNATURES:
+    for name, pattern in _SIGNATURES if _HINT.search(message) else ():
         match = pattern.search(message)
         if match:
             return name, next((group for group in match.groups() if group), None)

@@ -64,10 +64,10 @@ _CHATTER = re.compile(
 _LONGEST = 400
 # A whole run of iputils' ping that got its answers. A large fleet has hundreds of thousands; anything else is read line by line.
 _USUAL = re.compile(
-    r"PING ([0-9.]{7,15}) \(\1\) (?:from [0-9.]{7,15} : )?([0-9]{1,6})\([0-9]{1,6}\) bytes of data\.\n"
+    r"### ([0-9.]{7,15})\nPING \1 \(\1\) (?:from [0-9.]{7,15} : )?([0-9]{1,6})\([0-9]{1,6}\) bytes of data\.\n"
     r"(?:[0-9]{1,6} bytes from \1: icmp_seq=[0-9]+ ttl=[0-9]+ time=[0-9.]+ ms\n)*\n--- \1 ping statistics ---\n"
     r"([1-9][0-9]{0,8}) packets transmitted, \3 received, 0% packet loss, time [0-9]+ms\n"
-    r"rtt min/avg/max/mdev = [0-9.]{1,16}/([0-9]{1,9}\.[0-9]{1,6})/[0-9./]+ ms\nrc=0\n"
+    r"rtt min/avg/max/mdev = [0-9.]{1,16}/([0-9]{1,9}\.[0-9]{1,6})/[0-9./]+ ms\nrc=0\n|((?s:.+))"
 )
 
 
@@ -76,6 +76,22 @@ def parse(text: str) -> Parsed[List[Ping]]:
 
     A section whose name has a second word is what another program said of that peer, and is skipped.
     """
+    return _parse_usual(text) or _parse_sections(text)
+
+
+def _parse_usual(text: str) -> Optional[Parsed[List[Ping]]]:
+    runs = _USUAL.findall(text)
+    if not runs or runs[-1][-1]:
+        return None
+    answered: Ping = {**blank(Ping), "loss_ratio": 0.0, "exit_code": 0}
+    found: List[Ping] = [
+        {**answered, "peer": peer, "payload_bytes": int(size), "sent": int(sent), "received": int(sent), "rtt_avg_ms": float(rtt)}
+        for peer, size, sent, rtt, _rest in runs
+    ]
+    return Parsed(OK, found)
+
+
+def _parse_sections(text: str) -> Parsed[List[Ping]]:
     found: List[Ping] = []
     not_read: List[Unread] = []
     stray = False
@@ -103,12 +119,6 @@ def parse(text: str) -> Parsed[List[Ping]]:
 def parse_one(text: str) -> Parsed[Ping]:
     """Parse one run of ping. `peer` is the target as ping printed it."""
     ping = blank(Ping)
-    usual = _USUAL.fullmatch(text)
-    if usual:
-        peer, size, sent, rtt = usual.groups()
-        ping.update({"peer": peer, "payload_bytes": int(size), "sent": int(sent), "received": int(sent)})
-        ping.update({"loss_ratio": 0.0, "rtt_avg_ms": float(rtt), "exit_code": 0})
-        return Parsed(OK, ping)
     not_read = []
     anything = False
     for line, _stripped in nonblank(text):

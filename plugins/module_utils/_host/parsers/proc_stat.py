@@ -45,6 +45,7 @@ class Stat(TypedDict):
 _NAMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal", "guest", "guest_nice")
 _SOFTIRQ = _NAMES.index("softirq")
 _LINE = re.compile(r"([a-z]+)([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
+_PROCESSOR = re.compile("cpu[0-9]{1,6}" + " [0-9]{1,20}" * _SOFTIRQ + " ([0-9]{1,20})" + " [0-9]{1,20}" * 3)  # most lines
 _FIELDS = {"btime": "boot_epoch_s", "procs_running": "running", "procs_blocked": "blocked"}
 _OTHERS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
 
@@ -56,6 +57,10 @@ def parse(text: str) -> Parsed[Stat]:
     anything = False
     not_read = []
     for line, stripped in nonblank(text):
+        if line.terminated and (one := _PROCESSOR.fullmatch(line.text)):
+            anything, data["processors"] = True, (data["processors"] or 0) + 1
+            data["softirq_ticks"].append(int(one[1]))
+            continue
         name, _blank, rest = stripped.partition(" ")
         match = _LINE.fullmatch(stripped) if line.terminated and not name.startswith(("intr", "softirq", "procs")) else None
         if match and match.group(1) == "cpu":

@@ -108,9 +108,7 @@ def _guarded(context: Context) -> Iterator[Finding]:
 
 
 def _broken(check: Check, subject: Subject, error: Exception) -> Finding:
-    return Finding(
-        check.id, subject, "error", check.layer, check.asserts, reason=f"the check crashed: {type(error).__name__}: {error}"
-    )
+    return Finding(check.id, subject, "error", check.layer, check.asserts, reason=f"the check crashed: {type(error).__name__}: {error}")
 
 
 _Places = dict[tuple[str, str], tuple[Evidence, ...]]

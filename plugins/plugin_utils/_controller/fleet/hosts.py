@@ -216,8 +216,6 @@ _KEPT = {
     "about", "host", "routes", "routing_rules", "neighbours", "filesystems", "clock", "firewall", "agent", "nsdb", "zookeeper", "cassandra",
     "api", "bgp", "topology", "probes", "server_pings", "tunnels", "security", "link_settings", "kernel_log", "names",
 }  # fmt: skip
-# Lists of the topology that grow with the fleet. They may be packed, so only iterate over them.
-_LONG = ("hosts", "members", "bindings", "host_bindings", "all_ports", "chains")
 
 
 def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | None = None) -> Host:
@@ -243,9 +241,6 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         "addresses": facts["addresses"] and [row for row in facts["addresses"] if not str(row["address"]).startswith(("fe80:", "::1"))],
         **{name: value for name, value in facts.items() if name in _KEPT or name in also},
     }
-    if packer and share["topology"] and "topology" not in also:
-        long = {name: PackedList(rows, always=True) for name in _LONG if (rows := share["topology"][name])}
-        share["topology"] = {**share["topology"], **long}
     kept = cast(Share, packer.pack(share) if packer else share)
     return Host(info["name"] or "", tuple(map(intern, info["groups"] or ())), kept, tuple(_sources(facts)))
 

@@ -9,11 +9,12 @@ PRIVATE to the collection: may change without notice.
 
 from __future__ import annotations
 
+import io
 import os
 import secrets
 import stat
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from pathlib import Path
 from typing import IO, Protocol
 
@@ -33,6 +34,7 @@ class Directory:
 
     def __init__(self, root: Path) -> None:
         self.root = root
+        self._held: dict[tuple[str, ...], int] = {}
 
     def names(self, *directory: str) -> list[str]:
         try:
@@ -42,21 +44,32 @@ class Directory:
             return []
 
     def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
-        with self.reading(*path) as stream:
-            # Python allocates as much as it is asked to read.
-            data = stream.read(min(cap + 1, os.fstat(stream.fileno()).st_size))
-        return data[:cap], len(data) > cap
+        file, size = self._open(path)
+        with io.FileIO(file) as stream:
+            data = b""
+            while len(data) < min(size, cap) and (more := stream.read(min(size, cap) - len(data))):
+                data += more
+        return data, size > cap
 
-    @contextmanager
-    def reading(self, *path: str) -> Iterator[IO[bytes]]:
-        """A regular file as a stream, for what is too large to be held."""
+    def _open(self, path: tuple[str, ...]) -> tuple[int, int]:
+        """The descriptor and size of a regular file."""
         with self._opened(path[:-1]) as handle:
             # O_NONBLOCK: opening a named pipe must not wait for a writer.
             file = os.open(_component(path[-1]), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=handle)
-        with os.fdopen(file, "rb") as stream:
-            if not stat.S_ISREG(os.fstat(stream.fileno()).st_mode):
-                raise OSError(f"{path[-1]} is not a regular file")
-            yield stream
+        found = os.fstat(file)
+        if not stat.S_ISREG(found.st_mode):
+            os.close(file)
+            raise OSError(f"{path[-1]} is not a regular file")
+        return file, found.st_size
+
+    @contextmanager
+    def holding(self, *directory: str) -> Iterator[None]:
+        """Keep a directory open while several of its files are read, which saves most of the system calls."""
+        with ExitStack() as stack:
+            with suppress(OSError):  # each read will report it
+                self._held[directory] = stack.enter_context(self._walk(directory))
+                stack.callback(self._held.pop, directory)
+            yield
 
     def stamps(self, *directory: str) -> dict[str, str]:
         """Size and time of the files in a directory by their names: by these a change can be told without reading.
@@ -94,8 +107,11 @@ class Directory:
                 os.unlink(temporary, dir_fd=handle)
                 raise
 
+    def _opened(self, directory: tuple[str, ...], create: bool = False) -> AbstractContextManager[int]:
+        return nullcontext(self._held[directory]) if directory in self._held else self._walk(directory, create)
+
     @contextmanager
-    def _opened(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
+    def _walk(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
         """A descriptor of a directory; with `create`, the missing steps are made with mode 0700."""
         flags = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
         handle = os.open(self.root, flags)  # the record itself may be reached by a link: the user gave its path

@@ -41,6 +41,7 @@ MOST_PROBLEMS = 200
 AnswerState = Literal["complete", "partial", "not_reached", "failed"]
 ANSWER_STATES: tuple[AnswerState, ...] = ("complete", "partial", "not_reached", "failed")
 
+_DECODER = json.JSONDecoder(parse_constant=lambda _word: None)
 _SUFFIX = ".evidence"
 
 
@@ -188,7 +189,6 @@ class Record:
         else:
             answer, state, reason = {}, "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
         groups = answer.get("groups") or planned.get("groups") or _groups_from_files(here)
-        labels = planned.get("labels")
         return HostEntry(
             name=name,
             groups=tuple(sorted(group for group in groups if isinstance(group, str))) if isinstance(groups, list) else (),
@@ -196,11 +196,16 @@ class Record:
             reason=reason,
             rounds={one["round"]: one["reason"] for one in _rounds(answer) if one["state"] in ("complete", "partial")},
             clock=_clock(answer.get("clock")),
-            labels={key: str(value) for key, value in labels.items()} if isinstance(labels, dict) else {},
+            labels={} if self._single else self.labels(name),
             address=str(planned.get("address") or ""),
             directory=directory,
             generation=_generation(answer.get("generation")),
         )
+
+    def labels(self, name: str) -> dict[str, str]:
+        """What the inventory says about a host's place: rack, role, …"""
+        labels = self._planned(name).get("labels")
+        return {key: str(value) for key, value in labels.items()} if isinstance(labels, dict) else {}
 
     def planned_groups(self, name: str) -> list[Any]:
         """The groups that the manifest has a host in. Unlike host(), this reads no file."""
@@ -217,12 +222,13 @@ class Record:
         """What `name` said, by item and round; of several sections for the same, the last."""
         found: dict[tuple[str, int], Output] = {}
         directory = self._directory(name)
-        for file in self._evidence_files(directory):
-            path = f"hosts/{directory}/{file}"
-            evidence = text.load(self.read_text(path))
-            for problem in evidence.problems:
-                self._problem(f"{path}: {problem}")
-            found.update({(output.item, output.round): output for output in evidence.outputs})
+        with self.files.holding("hosts", directory):
+            for file in self._evidence_files(directory):
+                path = f"hosts/{directory}/{file}"
+                evidence = text.load(self.read_text(path))
+                for problem in evidence.problems:
+                    self._problem(f"{path}: {problem}")
+                found.update({(output.item, output.round): output for output in evidence.outputs})
         return found
 
     def write_answer(
@@ -280,7 +286,7 @@ class Record:
     def read_json(self, name: str, derived: bool = False) -> Any:
         """The content of a JSON file, or None: with an entry in problems, unless it just is not there or is derived anyway."""
         try:
-            return json.loads(self._read(name, JSON_CAP).decode("utf-8", "surrogateescape"), parse_constant=lambda _: None)
+            return _DECODER.decode(self._read(name, JSON_CAP).decode("utf-8", "surrogateescape"))
         except FileNotFoundError:
             return None
         except (OSError, ValueError, RecursionError) as error:

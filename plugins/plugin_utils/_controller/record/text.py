@@ -43,9 +43,10 @@ _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
 _HEADER_LINE = re.compile(r"^====[^\n]*", re.MULTILINE)
 _HEADER = re.compile(r"====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)(?:[ \t]+(.*?))?[ \t\r]*\Z", re.DOTALL)
 _NO_FINAL_NEWLINE = "no-final-newline"
-_WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"')
+_WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"\n')
 _WRITTEN_HEADER = re.compile(
-    r" ([a-z]+\.[a-z0-9_]+) round=([1-9]) state=(ok|failed) rc=([0-9]{1,3}) ms=([0-9]{1,9}) at=([0-9TZ:.-]+)(?: reason=([^\\]*[^\\\s]))?"
+    r"==== stderr\n|==== ([a-z]+\.[a-z0-9_]+) round=([1-9]) state=(ok|failed) rc=([0-9]{1,3}) ms=([0-9]{1,9}) at=([0-9TZ:.-]+)"
+    r"(?: reason=([^\\\n]*[^\\\s]))?\n"
 )
 
 
@@ -83,18 +84,21 @@ def load(text: str) -> EvidenceText:
 
 def _load_as_written(text: str) -> EvidenceText | None:
     """Read a file that is just as append() wrote it, several times faster; None for any other."""
-    head, *sections = text.split("\n====")
-    host = _WRITTEN_PREAMBLE.fullmatch(head)
-    if host is None or not sections or sections.pop() != " end\n":
+    host = _WRITTEN_PREAMBLE.match(text)
+    if host is None or not text.endswith(f"\n{END}"):
         return None
     outputs: list[Output] = []
-    for section in sections:
-        line, newline, content = section.partition("\n")
-        said = _unescaped(content) + newline
-        if header := _WRITTEN_HEADER.fullmatch(line):
-            item, number, state, code, ms, started, reason = header.groups("")
+    at, last = host.end(), len(text) - len(END)
+    while at < last:
+        header = _WRITTEN_HEADER.match(text, at)
+        if header is None:
+            return None
+        at = text.find("\n====", header.end() - 1) + 1
+        said = _unescaped(text[header.end() : at])
+        item, number, state, code, ms, started, reason = header.groups("")
+        if item:
             outputs.append(Output(item, int(number), cast(State, state), int(code), int(ms), said, "", False, reason, started))
-        elif line == " stderr" and newline and outputs and not outputs[-1].stderr:
+        elif said and outputs and not outputs[-1].stderr:
             outputs[-1] = replace(outputs[-1], stderr=said)
         else:
             return None
@@ -142,7 +146,7 @@ def _lines(content: str) -> str:
 
 
 def _unescaped(content: str) -> str:
-    return _ESCAPED.sub(r"\1", content) if "\\" in content else content
+    return _ESCAPED.sub(r"\1", content) if "\\" in content and "\\====" in content else content
 
 
 def _one_word(text: str) -> str:

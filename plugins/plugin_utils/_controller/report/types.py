@@ -40,9 +40,7 @@ class StoredFinding(TypedDict, total=False):
     """The outcome of one check on one subject. What is empty is left out."""
 
     check: Annotated[str, "ID of the check."]
-    status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."
-    ]
+    status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
     message: Annotated[str, "What was found, one sentence; left out when it is what the check asserts."]
     remedy: Annotated[str, "What to do about it; may be empty."]
@@ -157,9 +155,7 @@ class FindingEntry(TypedDict):
 
     check: Annotated[str, "ID of the check."]
     subject: Annotated[Subject, "The subject of the finding."]
-    status: Annotated[
-        Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."
-    ]
+    status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
     layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
     message: Annotated[str, "The result in one sentence."]
     remedy: Annotated[str, "What to do about it; may be empty."]
@@ -302,9 +298,7 @@ class Diagnosis(TypedDict):
     ]
     warnings: Annotated[list[WarningGroup], "Warnings by check, except those that a cause explains."]
     waived: Annotated[list[FindingEntry], "Waived findings."]
-    waived_causes: Annotated[
-        list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."
-    ]
+    waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
