@@ -26,11 +26,11 @@ def broken(fault: dict[str, Any], base: list[Finding] | None = None) -> list[Fin
     findings = ruin(findings, **{status: fault[status] for status in STATUSES if status in fault})
     keys, peers = fault.get("key", {}), fault.get("peer", {})
     findings = [with_key(one, keys[one.check]) if one.check in keys and one.status == "fail" else one for one in findings]
-    return [replace(one, subject=replace(one.subject, peer=peers.get(one.check, one.subject.peer))) for one in findings]
+    return [replace(one, subject=one.subject._replace(peer=peers.get(one.check, one.subject.peer))) for one in findings]
 
 
 def with_key(one: Finding, key: str) -> Finding:
-    return replace(one, subject=replace(one.subject, key=key))
+    return replace(one, subject=one.subject._replace(key=key))
 
 
 def wanted(entry: str | list[str], findings: list[Finding]) -> frozenset[tuple[str, str]]:
