@@ -17,6 +17,7 @@ import tempfile
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 from typing import IO, Any, NamedTuple
 
@@ -28,6 +29,7 @@ from .record.record import Record, RecordError
 
 LARGE_FLEET = 1200  # hosts above which facts are compressed
 _BATCH = 100
+_TOGETHER = 20  # hosts whose evidence is in memory at the same time
 
 
 class Batch(NamedTuple):
@@ -42,8 +44,12 @@ class Batch(NamedTuple):
     problems: list[str]
 
 
-def facts_of(record: Record, host: str, topology: bool = True, pack: bool = False) -> host_facts.HostFacts:
-    """The facts of one host. topology: include the virtual topology, which is as large as the cloud; pack: compress its lists."""
+def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.HostFacts:
+    """The facts of one host. topology: include the virtual topology, which is as large as the cloud."""
+    return host_facts.build(*_answer(record, host, topology, pack=False))
+
+
+def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any, dict[str, Any]]:
     entry = record.host(host)
     about = {
         "name": host,
@@ -56,7 +62,7 @@ def facts_of(record: Record, host: str, topology: bool = True, pack: bool = Fals
         "skip": () if topology else ("topology",),
         "pack": partial(PackedList, always=True) if pack else list,
     }
-    return host_facts.build(record.outputs(host), about)
+    return record.outputs(host), about
 
 
 def batches(record: Record, parts: Collection[str] = (), prepared: Path | None = None) -> Iterator[Batch]:
@@ -71,13 +77,15 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
         with contextlib.suppress(OSError, EOFError, pickle.UnpicklingError):
             kept, stamps, batch = pickle.loads(path.read_bytes())
             path.unlink()
-            if set(kept) >= set(parts) and all(host in left and record.stamp(host) == stamp for host, stamp in stamps.items()):
-                for host in stamps:
-                    del left[host]
-                yield batch
+            valid = [
+                one for one in batch.hosts if one.name in left and set(kept) >= set(parts) and record.stamp(one.name) == stamps[one.name]
+            ]
+            for host in valid:
+                del left[host.name]
+            yield Batch(valid, [], batch.problems)
     # API hosts go first, because reading their answers takes the most memory.
     apis = [host for host in left if "api" in record.planned_groups(host)]
-    yield _batch(record, apis, parts, pack)
+    yield _batch(record, apis, parts, pack, together=1)
     hosts = [host for host in left if host not in apis]
     work = [hosts[start : start + _BATCH] for start in range(0, len(hosts), _BATCH)]
     shares = max(1, min(_processors(), len(work)))
@@ -112,20 +120,27 @@ def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alon
         pickle.dump((parts, stamps, _batch(record, hosts, parts, pack=True)), stream)
 
 
-def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool) -> Batch:
-    packer, hosts, errors = Packer() if pack else None, [], []
-    topology = True
-    for name in names:
+def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool, together: int = _TOGETHER) -> Batch:
+    packer, errors = Packer() if pack else None, []
+    hosts: list[fleet.Host] = []
+    # The fleet uses only the first complete topology, but an operator's check may want each of them, unpacked.
+    topology, for_checks = True, "topology" in parts
+    for start in range(0, len(names), together):
         try:
-            host = fleet.read_host(facts_of(record, name, topology, pack and "topology" not in parts), parts, packer)
+            some = names[start : start + together]
+            made = host_facts.build_each([_answer(record, name, topology, pack and not for_checks) for name in some])
+            for before, facts in pairwise(made):
+                if facts["about"] == before["about"]:
+                    facts["about"] = before["about"]  # a fifth of the memory
+            hosts += [fleet.read_host(facts, parts, packer) for facts in made]
         except RecordError:
             raise
         except Exception as error:
-            errors.append(f"facts of {name}: {crash_text(error)}")
-            continue
-        hosts.append(host)
-        if host.is_in("api") and host.state("topology") == "known" and "topology" not in parts:
-            topology = False  # the fleet uses only the first complete one
+            if together > 1:
+                return _batch(record, names, parts, pack, together=1)
+            errors.append(f"facts of {names[start]}: {crash_text(error)}")
+        else:
+            topology = for_checks or (topology and not (hosts[-1].is_in("api") and hosts[-1].state("topology") == "known"))
     return Batch(hosts, errors, record.problems)
 
 

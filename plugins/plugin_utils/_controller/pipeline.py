@@ -33,7 +33,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from . import COLLECTION, causes, fleet, host_facts, texts
-from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_limits, load_waivers
+from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_waivers
 from .host_facts import facts_of
 from .model import QUIET, Cause, Finding, Quiet, Subject, crash_text
 from .record import findings as stored
@@ -346,9 +346,7 @@ def _checks_of(role: str, checks: Sequence[Check]) -> list[Check]:
 
 def _limits_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, and over them what the manifest says."""
-    defaults = load_limits(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
-    given = record.rules.get("limits")
-    return {**defaults, **given} if isinstance(given, dict) else defaults
+    return {**{name: value for check in collection_checks() for name, value in check.limits.items()}, **_dict(record.rules.get("limits"))}
 
 
 def _day_of(record: Record) -> datetime.date:
@@ -627,7 +625,7 @@ def _quotes(record: Record) -> Quote:
     def quote(host: str, item: str) -> tuple[str, str]:
         if host not in known:
             return "", ""
-        return f"hosts/{record.host(host).directory}/{safe_name(item.partition('.')[0])}.evidence", outputs(host).get(item, "")
+        return f"hosts/{record.directory(host)}/{safe_name(item.partition('.')[0])}.evidence", outputs(host).get(item, "")
 
     return quote
 

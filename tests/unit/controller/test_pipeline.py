@@ -94,7 +94,7 @@ def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp
     monkeypatch.setattr(record, "outputs", lambda host: read.append(host) or outputs(host))
     found = pipeline.judge(record, "underlay", tmp_path / "prepared").not_quiet("underlay.resource.disk")
     assert {one.subject.host for one in found if one.status == "fail"} == {"compute1", "zk1"}
-    assert read == ["compute1", "compute2"]
+    assert read == ["compute1"]
 
 
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
@@ -232,8 +232,8 @@ def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.Mo
             raise ZeroDivisionError("division by zero")
         return real(outputs, host)
 
-    real = host_facts.host_facts.build
-    monkeypatch.setattr(host_facts.host_facts, "build", broken)
+    real = host_facts.host_facts.groups_without_agent
+    monkeypatch.setattr(host_facts.host_facts, "groups_without_agent", broken)
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["verdict"]["tool_failed"]
     (error,) = diagnosis["tool_errors"]

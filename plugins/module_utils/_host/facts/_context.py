@@ -51,17 +51,24 @@ class Evidence:
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
         self._outputs = outputs
         self.host = host
-        self.name: str = str(host.get("name", ""))
-        self.groups: Tuple[str, ...] = tuple(host.get("groups") or ())
         self.items: List[str] = []
         self.unread = 0
         self.gaps: List[str] = []
         # Items of the first round whose lists may lack entries: what is not in them may still exist.
         self.cut: List[str] = []
 
+    @property
+    def name(self) -> str:
+        return str(self.host.get("name", ""))
+
+    @property
+    def groups(self) -> Tuple[str, ...]:
+        return tuple(self.host.get("groups") or ())
+
     def output(self, item: str, number: int = 1) -> Optional[Output]:
         """The raw output of an item in one round, or None when it was not collected."""
-        self._asked(item)
+        if item not in self.items:
+            self.items.append(item)
         return self._outputs.get((item, number))
 
     def text(self, item: str, number: int = 1, accept: Optional[Collection[int]] = (0,)) -> str:
@@ -94,7 +101,7 @@ class Evidence:
 
         empty_is_known   an empty answer means "there are none"; when it is False, an empty answer tells nothing
         """
-        self._asked(item)
+        self.output(item)
         self.unread += len(parsed.unread)
         if parsed.state == OK:
             return parsed.data
@@ -194,10 +201,6 @@ class Evidence:
     def generation(self) -> Optional[str]:
         """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
         return generation(self._outputs, self.host)
-
-    def _asked(self, item: str) -> None:
-        if item not in self.items:
-            self.items.append(item)
 
 
 def not_collected(item: str) -> str:

@@ -8,7 +8,7 @@ import re
 from typing import Any, Callable, Dict, List, Literal, Optional, Pattern, Tuple, TypedDict, TypeVar
 
 from ..annotated import Annotated
-from ..parsers import connect, listening, ps
+from ..parsers import listening, ps
 from ..parsers._parsed import Parsed
 from . import _parts, _shared
 from ._context import Evidence, Missing, first_line
@@ -145,7 +145,7 @@ def attempts(evidence: Evidence, item: str) -> Optional[List[Dict[str, Any]]]:
     if evidence.output(item, _SECOND_ROUND) is None:
         evidence.items.remove(item)
         return None
-    found = evidence.read_optional(item, connect.parse, _SECOND_ROUND, accept=None, empty_is_known=False)
+    found = evidence.read_optional(item, _shared.parse_connect, _SECOND_ROUND, accept=None, empty_is_known=False)
     if found is None:
         return None
     return [

@@ -8,9 +8,10 @@ import re
 from typing import Any, Dict, List, Literal, Mapping, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ..parsers import chronyc, chronyc_sources, date, ntpq, timedatectl
+from ..parsers import chronyc, chronyc_sources, date, ntpq
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, placed, sections
+from . import _shared
 from ._context import Evidence, Missing, instant
 
 
@@ -138,7 +139,7 @@ def _discipline(evidence: Evidence) -> Dict[str, Any]:
     refused = refused or "ntpq: read: Connection refused" in ((output.stderr or "") if output is not None else "")
     status = parts.get("timedatectl")
     if status is not None and status.text.strip():
-        systemd = evidence.try_take(_ITEM, placed(timedatectl.parse(status.text), status))
+        systemd = evidence.try_take(_ITEM, placed(_shared.parse_timedatectl(status.text), status))
         silent = parts["running"].text.split() if "running" in parts else []
         if systemd is not None and systemd["synchronized"] is False and silent:
             # systemd looks at a flag of the kernel, which not every daemon sets.

@@ -8,7 +8,7 @@ import re
 from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ..parsers import modinfo, proc_modules
+from ..parsers import modinfo
 from ..parsers._sections import placed, sections
 from . import _shared
 from ._context import Evidence, Missing
@@ -41,7 +41,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     stderr = (output.stderr or "") if output is not None else ""
     parts = {part.name: part for part in sections(text)}
     listed = parts.get("")
-    modules = evidence.try_take(_ITEM, placed(proc_modules.parse(listed.text), listed), empty_is_known=False) if listed else None
+    modules = evidence.try_take(_ITEM, placed(_shared.parse_proc_modules(listed.text), listed), empty_is_known=False) if listed else None
     asked = parts.get("modinfo")
     file: Optional[modinfo.ModuleFile] = None
     if asked and asked.text.strip():

@@ -8,7 +8,7 @@ from typing import Any, Dict, List, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ..parsers import ethtool
-from ..parsers._memo import memoised
+from . import _shared
 from ._context import Evidence
 
 
@@ -41,12 +41,9 @@ _OFFLOADS = (
 _LRO = "large-receive-offload"
 
 
-_parse = memoised(ethtool.parse)
-
-
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object per physical interface. An empty list where there is none (containers, some clouds)."""
-    found = evidence.read("underlay.link_settings", _parse, accept=(0, 1, 75, 80, 81, 82))
+    found = evidence.read("underlay.link_settings", _shared.parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
     return [_settings(device) for device in found if device["name"] is not None]
 
 

@@ -8,6 +8,7 @@ from typing import Any, Dict, List, Literal, Optional, Set, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ..parsers import logs, midolman_conf, sockets
+from ..parsers._memo import memoised
 from ..parsers._sections import sections
 from . import _daemons, _log, _shared
 from ._context import Evidence, Missing, first_line
@@ -75,7 +76,8 @@ def _sessions(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
         if complaint:
             evidence.note_missing(f"nsdb.sessions: {complaint}")
         return None
-    ports = _ports(evidence)
+    config = evidence.output("agent.config")
+    ports = _ports((config and config.stdout) or "")
     return [
         {
             "server": f"[{one['peer_address']}]:{one['peer_port']}"
@@ -89,11 +91,11 @@ def _sessions(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
     ]
 
 
-def _ports(evidence: Evidence) -> Set[int]:
+@memoised
+def _ports(config: str) -> Set[int]:
     """The ports of the configured servers; where the configuration is not known, the usual one."""
-    output = evidence.output("agent.config")
     ports: Set[int] = set()
-    for part in sections(output.stdout or "", is_name=lambda name: name.startswith("/")) if output is not None else ():
+    for part in sections(config, is_name=lambda name: name.startswith("/")):
         servers = _shared.parse_midolman_conf(part.text).data.get("zookeeper.zookeeper_hosts")
         for server in midolman_conf.servers(servers, _PORT) if servers else ():
             port = server.rsplit(":", 1)[-1]

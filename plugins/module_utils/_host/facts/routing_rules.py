@@ -9,7 +9,7 @@ from typing import Any, Dict, List, Optional, Tuple
 from ..annotated import Annotated
 from ..parsers import ip_route, ip_rule
 from ..parsers._sections import Section
-from . import _parts, routes
+from . import _parts, _shared, routes
 from ._context import Evidence, Missing
 
 
@@ -28,7 +28,7 @@ _USUAL = ((0, "local"), (32766, "main"), (32767, "default"))
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object per rule."""
     parts = _parts.parts(evidence, _ITEM)
-    found = _parts.read(evidence, _ITEM, parts.get("rules"), ip_rule.parse)
+    found = _parts.read(evidence, _ITEM, parts.get("rules"), _shared.parse_ip_rule)
     if found is None:
         raise Missing(f"{_ITEM} does not list the rules")
     return [{**rule, "usual": _is_usual(rule), "routes": _routes(evidence, parts.get(f"table {rule['table']}"))} for rule in found]

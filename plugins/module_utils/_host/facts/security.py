@@ -7,8 +7,8 @@ from __future__ import annotations
 from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ..parsers import _logtime, access_denials, apparmor, selinux
-from . import _parts
+from ..parsers import _logtime, access_denials, apparmor
+from . import _parts, _shared
 from ._context import Evidence, Missing, first_line
 
 
@@ -57,8 +57,8 @@ _LOG = "underlay.kernel_log"
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     parts = _parts.parts(evidence, _ITEM)
-    status = _parts.read(evidence, _ITEM, parts.get("selinux"), selinux.parse)
-    profiles = _parts.read(evidence, _ITEM, parts.get("apparmor"), apparmor.parse)
+    status = _parts.read(evidence, _ITEM, parts.get("selinux"), _shared.parse_selinux)
+    profiles = _parts.read(evidence, _ITEM, parts.get("apparmor"), _shared.parse_apparmor)
     if status is None and profiles is None:
         raise Missing(f"{_ITEM} mentions neither SELinux nor AppArmor")
     _note_complaints(evidence)

@@ -34,7 +34,7 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
     is_name  tells headers from comments of the same look in a file that was printed; without it every "### " is a header
     """
     text = without_codes(text)
-    return [Section(name, line, text[start:end]) for name, line, start, end in spans(text, is_name)]
+    return [tuple.__new__(Section, (name, line, text[start:end])) for name, line, start, end in spans(text, is_name)]
 
 
 def spans(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Iterator[Tuple[str, int, int, int]]:

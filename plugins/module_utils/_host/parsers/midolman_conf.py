@@ -11,6 +11,7 @@ root_key = /midonet/v1                       }
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Dict, List, Optional
 
 from ._errors import complaint
@@ -76,6 +77,7 @@ def _value(text: str) -> str:
     return value
 
 
+@lru_cache(maxsize=8)
 def servers(value: str, port: int) -> List[str]:
     """ "10.0.0.1, zk2:2182/midonet" as ["10.0.0.1:2181", "zk2:2182"]; the port is added where there is none."""
     found = []

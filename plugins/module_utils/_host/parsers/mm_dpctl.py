@@ -95,6 +95,9 @@ def parse_show(text: str) -> Parsed[Datapath]:
             anything = True
             number, name, kind, *counters = usual.groups()
             data["ports"].append({"no": int(number), "name": name, "type": kind, "stats": dict(zip(COUNTERS, map(int, counters)))})
+        elif _header(line.text, data, line.terminated):
+            anything = True
+            cut = cut or not line.terminated
         elif _is_noise(line):
             continue
         elif _PORT_START.match(line.text):
@@ -105,9 +108,6 @@ def parse_show(text: str) -> Parsed[Datapath]:
                 data["ports"].append(port)
             elif not short:
                 not_read.append(unread(line, problem))
-        elif _header(line.text, data, line.terminated):
-            anything = True
-            cut = cut or not line.terminated
         elif _error(line):
             error = error or _error(line)
         elif not line.terminated and anything and at == len(every):

@@ -10,6 +10,8 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ansible import constants
+
 from ....module_utils._host.collector.command import Command
 from ..commands import load_commands
 from ..record.record import Record
@@ -75,3 +77,8 @@ def file_option(name: str, value: str) -> Path:
     if not path.exists():
         raise UserError(f"{name}={value}: there is no such file")
     return path
+
+
+def prepared_facts(number: int) -> Path:
+    """Where workers leave the facts of a round: in Ansible's private directory for this run, which it removes on exit."""
+    return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-facts-{number}"

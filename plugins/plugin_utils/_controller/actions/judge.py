@@ -36,7 +36,9 @@ class ActionModule(FleetAction):
             raise UserError(f"judge: {role!r} is not a role of this collection{public.did_you_mean(role, layers.ROLES)}")
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
-        judgement = common.as_user_error(lambda: pipeline.judge(record, role))
+        judgement = common.as_user_error(
+            lambda: pipeline.judge(record, role, common.prepared_facts(2 if common.prepared_facts(2).exists() else 1))
+        )
         counts = sum((Counter(told) for told in judgement.counts.values()), Counter[str]())
         if not arguments.get("silent") and (judgement.hosts or _told(counts)):
             self.say(progress(role, judgement.hosts, counts))

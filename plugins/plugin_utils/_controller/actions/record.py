@@ -225,7 +225,7 @@ class ActionModule(FleetAction):
         explain_silence(record, task_vars)
         gather = record.manifest.get("kind") == "gather"
         servers = record_of_servers(public.read(task_vars, self.template, ("midonet_plan",))["plan"]) if gather else None
-        plan = pipeline.plan(record, servers)
+        plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(translated(title)))}")
         count = 0
@@ -277,7 +277,7 @@ def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
     hosts = record.manifest.get("hosts", {})
     reasons: dict[str, str] = {}
     for host in hosts:
-        if "host.json" in record.files.names("hosts", record.host(host).directory):
+        if "host.json" in record.files.names("hosts", record.directory(host)):
             continue
         said: Any = None
         with contextlib.suppress(Exception):  # this host's variables are invalid
@@ -293,8 +293,8 @@ def explain_silence(record: Record, task_vars: Mapping[str, Any]) -> None:
 
 def doubt_ourselves(record: Record) -> None:
     """Raise RuntimeError if the collector ran on no host and also fails locally."""
-    answers = [record.host(host) for host in record.hosts()]
-    if not answers or not all(one.state == "failed" and one.reason.startswith(NOT_RUN) for one in answers):
+    answers = map(record.host, record.hosts())
+    if not record.hosts() or not all(one.state == "failed" and one.reason.startswith(NOT_RUN) for one in answers):
         return
     said = try_collector()
     if said:

@@ -200,7 +200,7 @@ class Host:
         return bool(items) and set(items).isdisjoint(about["cut"])
 
     def is_in(self, *groups: str) -> bool:
-        return not set(groups).isdisjoint(self.groups)
+        return groups[0] in self.groups if len(groups) == 1 else not set(groups).isdisjoint(self.groups)
 
     @property
     def is_plain_router(self) -> bool:

@@ -40,10 +40,11 @@ def number_secrets(record: Record) -> None:
     numbers = Numbers()
     with contextlib.suppress(RecordError):
         for host in record.hosts():
-            directory = record.host(host).directory
-            for file in record.files.names("hosts", directory):
-                if file == "host.json" or file.endswith(".evidence"):
-                    text = record.read_text(f"hosts/{directory}/{file}")
-                    if (numbered := numbers.put(text)) != text:
-                        record.write_text(f"hosts/{directory}/{file}", numbered)
+            directory = record.directory(host)
+            with record.files.holding("hosts", directory):
+                for file in record.files.names("hosts", directory):
+                    if file == "host.json" or file.endswith(".evidence"):
+                        text = record.read_text(f"hosts/{directory}/{file}")
+                        if (numbered := numbers.put(text)) != text:
+                            record.write_text(f"hosts/{directory}/{file}", numbered)
         record.update_manifest({"secrets": "numbered"})

@@ -178,7 +178,7 @@ class Record:
 
     def host(self, name: str) -> HostEntry:
         """How `name` answered. KeyError for a name that is not in hosts()."""
-        directory = self._directory(name)
+        directory = self.directory(name)
         planned = {} if self._single else self._planned(name)
         answer = self.read_json(f"hosts/{directory}/host.json")
         here = [] if isinstance(answer, dict) and answer.get("groups") else self.files.names("hosts", directory)
@@ -221,7 +221,7 @@ class Record:
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """What `name` said, by item and round; of several sections for the same, the last."""
         found: dict[tuple[str, int], Output] = {}
-        directory = self._directory(name)
+        directory = self.directory(name)
         with self.files.holding("hosts", directory):
             for file in self._evidence_files(directory):
                 path = f"hosts/{directory}/{file}"
@@ -278,7 +278,7 @@ class Record:
 
     def stamp(self, name: str) -> str:
         """What the facts of `name` are made of, by size and time of the files: cheap, but it differs between copies of a record."""
-        found = self.files.stamps("hosts", self._directory(name))
+        found = self.files.stamps("hosts", self.directory(name))
         return " ".join(f"{file}:{stamp}" for file, stamp in found.items() if file == "host.json" or file.endswith(_SUFFIX))
 
     # ---- files
@@ -336,7 +336,8 @@ class Record:
 
     # ---- which directory is which host
 
-    def _directory(self, name: str) -> str:
+    def directory(self, name: str) -> str:
+        """The name of a host's directory under hosts/."""
         return safe_name(name) if self._single else self._index()[name]
 
     def _index(self) -> dict[str, str]:
