@@ -10,7 +10,6 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 from __future__ import annotations
 
 import contextlib
-import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from . import _json
