@@ -266,7 +266,7 @@ checks:
     none_reason: no interface in use has an IPv4 network
     # Harmless as long as routes or proxy ARP make up for it.
     info_when: prefix_length != common_prefix_length
-    message: "{link} has {address}/{prefix_length}, but the other hosts in its network use /{common_prefix_length}"
+    message: "{link} has {address}/{prefix_length}, but the other hosts in its network use the netmask /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
 
   - id: underlay.route.default
@@ -311,15 +311,15 @@ checks:
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy: Correct the route to {address} on {host}.
 
-  - id: underlay.route.gateway
-    asserts: Routes to the fleet's networks use a gateway that other hosts in the subnet use, too.
+  - id: underlay.route.unusual
+    asserts: Routes to the fleet's networks are like those of other hosts.
     layer: underlay
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
     none_reason: no interface in use has an IPv4 network
-    # A second router may do just as well.
+    # A route of its own may do just as well.
     info_when: len(odd_routes) > 0
-    message: the route {odd_routes} on {link} uses a gateway that no other host in the subnet uses
+    message: no other host has the route {odd_routes}, which covers hosts of the fleet
     remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
 
   - id: underlay.route.rp_filter
@@ -673,6 +673,8 @@ checks:
         text: "{daemon} cannot synchronise the clock: its sources ({disagreeing}) are {disagree_s} s apart"
       - when: len(disagreeing) > 0
         text: "{daemon} cannot synchronise the clock: its sources ({disagreeing}) disagree"
+      - when: any(one.state == 'selected' and (startswith(one.name, '127.127.1.') or startswith(one.name, 'LOCAL')) for one in sources)
+        text: "the clock is not synchronised: {daemon} follows the host's own clock"
       - the clock is not synchronised ({daemon})
       - the clock is not synchronised
     remedy:

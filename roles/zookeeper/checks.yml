@@ -235,7 +235,7 @@ checks:
     layer: simulation
     guide: [G44]
     subjects: fleet.zookeeper_loads
-    subject: {kind: server, peer: peer}
+    subject: {kind: server, peer: peer, key: client}
     none_reason: the inventory has no ZooKeeper server
     skip_when: not serving
     skip_reason: the server is not serving
@@ -299,6 +299,8 @@ checks:
     skip_reason: there is no log in the default location
     # Older problems may have been resolved.
     warns_when: signature != '' and age_s < limit('zookeeper_log_recent_s')
+    # Agents that lost their session then may still be down.
+    info_when: signature == 'zookeeper_slow_disk' and age_s < 3600
     message: "ZooKeeper on {host} logged {age_s:.0f} s ago ({count} in total): {message}"
     remedy: >-
       Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to dataDir or

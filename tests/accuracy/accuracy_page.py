@@ -65,6 +65,18 @@ expected cause was written down before the first run, but by somebody who knew t
 
 {grades}
 
+## Blind trials
+
+These faults and their expected causes were written before the author had read any check. Only first tries count. The misses were fixed
+afterwards, and [test_mechanisms.py](../tests/unit/controller/causes/test_mechanisms.py) keeps their kinds.
+
+| commit | known kinds: named | other kinds: named or listed | right host | alarms in healthy fleets |
+| --- | ---: | ---: | ---: | ---: |
+| 7071485 | 21 of 30 | 4 of 15 | 41 of 45 | 2 of 11 |
+
+Three more rounds, written after reading the checks and aimed at their gaps, had 8 of 39, 11 of 22 and 6 of 22 faults of known kinds named
+at first try. Most misses showed the true cause next to one of its effects, instead of above it.
+
 ## Healthy fleets
 
 An alarm is a cause, a warning or an incomplete run. All fleets contain the generator's traps; those of 14 hosts also have one each of the

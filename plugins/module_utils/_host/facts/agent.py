@@ -404,7 +404,7 @@ def _session_lost(log: Optional[Dict[str, Any]], is_cut: bool) -> Optional[bool]
     """Whether the agent ended within the last hour because ZooKeeper was lost."""
     if log is None:
         return None
-    ages = [one["age_s"] for one in log["signatures"] if one["signature"] == "zookeeper_exit"]
+    ages = [one["age_s"] for one in log["signatures"] if one["signature"] == "zookeeper_exit" or "KeeperState is Expired" in one["message"]]
     if any(age is None or age <= _HOUR_S for age in ages):
         return True
     back = log["reaches_back_s"]

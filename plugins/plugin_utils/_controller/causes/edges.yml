@@ -57,9 +57,9 @@ rules:
   # nothing else explains. Where they could not be checked, they cast no doubt on other causes.
   circumstantial: [
     underlay.link.speed, underlay.link.bond, underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
-    underlay.route.gateway, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
+    underlay.route.unusual, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
-    agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files,
+    agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors,
   ]
   # One object that several servers make up: what takes it down is shown as one cause.
   sets:
@@ -89,6 +89,7 @@ rules:
     agent.host_id.unique: key
     agent.bindings.unique: key
     overlay.zone.address: name
+    zookeeper.connections: key
     bgp.neigh: key
     bgp.session: key
     bgp.prefixes: key
@@ -154,8 +155,11 @@ mechanisms:
     - explains: [cassandra.ring]    # it alone sees the other nodes as down
       join: all
       when: [{member: cassandra.process, where: cause.host}, {effect: down_views, in: [1]}]
+    - explains: [zookeeper.peer_ports]
+      join: all
+      when: [{member: zookeeper.process, where: cause.host}, {effect: closed_count, in: [1]}]
   packet_loss:
-    - explains: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped]
+    - explains: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped, overlay.tunnel.errors]
       join: centre
   uplink_loss:
     - explains: [bgp.session, bgp.session.stable]
@@ -180,13 +184,20 @@ mechanisms:
     - explains: [agent.process.midolman]
       join: all
       when: [{effect: session_lost, in: [true]}]
+  no_local_answer:
+    - explains: [zookeeper.ruok]
+      join: same
+      when: [{effect: ruok, in: [silent, timeout]}]
+    - explains: [api.http]
+      join: same
+      when: [{effect: answers, in: [false]}]
+    - explains: [cassandra.native_port]
+      join: same
+      when: [{effect: native_transport, in: [true], or_missing: true}]
   # Its services do not get to run.
   stall:
     - explains: [overlay.datapath.lost]
       join: same
-    - explains: [zookeeper.ruok]
-      join: same
-      when: [{effect: ruok, in: [silent, timeout]}]
     - explains: [agent.process.uptime]    # killed by its watchdog
       join: same
       when: [{effect: last_exit_code, in: [137], or_missing: true}]
@@ -364,9 +375,12 @@ edges:
       because: The remaining members have to carry all traffic.
       from_warning: true
       source: &any_loss lost packets show in whichever probe meets them
+    - through: *loss
+      because: The switch may still send traffic to the dead member.
+      when: [{cause: status, in: [warn]}]
 
   underlay.link.speed:
-    - through: [packet_loss, timeouts]
+    - through: *loss
       because: The link is too slow for its traffic.
       # A faster card that is merely older has to show drops.
       when: [*underlay_card, &slow {any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}]
@@ -407,16 +421,16 @@ edges:
     - through: [isolation, timeouts]
       because: *wrong_mask
 
-  underlay.route.gateway:
+  underlay.route.unusual:
     - through: [isolation, timeouts]
-      because: The route leads to a next hop that does not forward the packets.
+      because: The route discards packets or sends them the wrong way.
 
   underlay.route.rp_filter:
     - through: *loss
       because: The host drops packets whose return route uses a different interface.
 
   underlay.kernel.conntrack:
-    - through: [packet_loss, isolation, timeouts, lost_keepalives]
+    - through: [packet_loss, isolation, timeouts, lost_keepalives, no_local_answer]
       because: The connection tracking table is full, so the host drops the packets of new connections.
     - explains: [underlay.kernel.messages]
       join: same
@@ -427,7 +441,7 @@ edges:
           contains_any: [conntrack_full]
 
   underlay.kernel.reassembly:
-    - explains: [overlay.tunnel.large]
+    - explains: [overlay.tunnel.large, overlay.tunnel.delivery]
       join: centre
       because: Large tunnel packets arrive in fragments, which the host fails to reassemble.
       from_warning: true
@@ -442,13 +456,19 @@ edges:
       when: [{cause: what, in: [host name]}]
 
   underlay.resource.memory:
-    - through: &stalls [stall, timeouts, lost_keepalives]
+    - through: &stalls [stall, timeouts, lost_keepalives, no_local_answer]
       because: A service stalls while its memory is read back from disk.
     - explains: [underlay.kernel.messages]
       join: same
       because: Tasks hang and allocations fail while memory is short.
       source: &any_stall a stalled service misses its deadlines
       when: [{effect: signatures, contains_any: [hung_task, allocation_failed]}]
+    - explains: *congestion
+      join: centre
+      because: The kernel drops packets when it has no memory for them.
+      from_warning: true
+      source: *any_loss
+      when: [{failed: overlay.datapath.lost, where: cause.host}]
 
   underlay.resource.cpu:
     - through: *stalls
@@ -488,7 +508,7 @@ edges:
       source: a counter sees only one end of the cable
       when: [{cause: status, in: [warn]}]
     - &many_counted
-      through: [timeouts]
+      through: [isolation, timeouts]
       because: The interface loses many packets.
       when: [*underlay_card, &failing {cause: status, in: [fail]}]
     - {<<: *bad_uplink, when: [*failing]}
@@ -963,9 +983,14 @@ edges:
       because: Without the module there is no datapath, and the agent exits when it cannot open one.
 
   underlay.port.conflict:
-    - explains: [overlay.datapath.base_ports, agent.process.uptime]
+    - explains: [overlay.datapath.base_ports, agent.process.uptime, agent.process.midolman, agent.log.errors]
       join: same
+      source: the agent logs the failure, and may exit
       because: The kernel cannot open the UDP port, so the agent cannot create its tunnel port.
+    - explains: [overlay.tunnel.delivery]
+      join: centre
+      because: The other program receives the tunnel packets.
+      source: one socket owns a UDP port
 
   underlay.conflict.ovs_vswitchd:
     - explains: [overlay.datapath.bound_ports, vm.tap.datapath]
@@ -1069,7 +1094,7 @@ edges:
       source: as with bgpd
       when: [{cause: signatures, contains_any: [agent_crashed]}]
     - explains: [zookeeper.process, zookeeper.mode, cassandra.process, api.process, agent.process.midolman, agent.process.uptime,
-                 zookeeper.ruok, zookeeper.log.errors, cassandra.native_port, cassandra.log.errors, agent.log.files]
+                 zookeeper.ruok, zookeeper.log.errors, cassandra.native_port, cassandra.log.errors, agent.log.files, bgp.process]
       join: same
       because: A service stops when it can no longer write to its disk.
       from_warning: true
@@ -1130,6 +1155,12 @@ edges:
           in: [warn]
         - effect: used_for
           contains_any: [log]
+    - explains: [overlay.datapath.lost]
+      join: same
+      because: An agent that logs every packet cannot keep up.
+      from_warning: true
+      source: *any_stall
+      when: [{cause: status, in: [warn]}]
 
   underlay.resource.disk:
     - explains: [zookeeper.disk, zookeeper.process, zookeeper.mode]
@@ -1139,7 +1170,7 @@ edges:
         - cause: used_for
           contains_any: [zookeeper, log]
           or_missing: true
-    - explains: [zookeeper.quorum]
+    - explains: [zookeeper.quorum, zookeeper.ruok]
       join: same
       because: A voter that cannot write its transaction log stops serving.
       source: a voter that runs without serving is missing like one whose process is stopped
@@ -1156,7 +1187,7 @@ edges:
         - cause: used_for
           contains_any: [cassandra, log]
           or_missing: true
-    - explains: [agent.process.uptime, agent.process.midolman]
+    - explains: [agent.process.uptime, agent.process.midolman, bgp.process]
       join: same
       because: The agent cannot write its logs and state.
       source: without a watchdog it stays down
@@ -1181,9 +1212,9 @@ edges:
           or_missing: true
         - effect: signature
           in: [disk_full, zookeeper_shutdown, zookeeper_slow_disk, zookeeper_corrupt_data]
-    - explains: [cassandra.log.errors]
+    - explains: [cassandra.log.errors, cassandra.native_port]
       join: same
-      because: Cassandra logs write errors.
+      because: Cassandra logs write errors and stops serving.
       source: cassandra.disk judges the same file system with other limits
       when:
         - cause: used_for
@@ -1331,6 +1362,8 @@ edges:
       because: An agent that runs out of memory stalls and then exits.
       from_warning: true
       source: *any_stall
+    - through: [lost_keepalives]
+      because: BGP packets pass through the stalled agent.
 
   agent.host_id.unique:
     - explains: [underlay.identity.unique]
@@ -1529,6 +1562,11 @@ edges:
     - explains: [nsdb.zookeeper.session]
       join: pair
       because: The server accepts no more connections from this client's address.
+    - explains: [agent.process.uptime, overlay.host.alive, nsdb.events.expired, agent.bindings.port_active]
+      join: pair
+      because: The agent gets no session while other connections from its host use up the limit.
+      source: those connections make the host look connected
+      when: [*failing, {effect: last_exit_code, in: [29], or_missing: true}]
 
   zookeeper.disk:
     - explains: [zookeeper.process, zookeeper.mode, zookeeper.latency]
@@ -1719,7 +1757,7 @@ edges:
         - *of_the_session
 
   zookeeper.log.errors:
-    - explains: [zookeeper.latency, zookeeper.outstanding]
+    - explains: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers]
       join: all
       because: ZooKeeper writes each change to disk before replying.
       from_warning: true
@@ -1730,6 +1768,12 @@ edges:
     - through: [expired_sessions]
       because: Sessions end when the server waits for its disk, or rejects a request as too large.
       when: [{cause: signature, in: [zookeeper_slow_disk, zookeeper_frame_too_long]}]
+    - explains: [zookeeper.ruok, zookeeper.mode]
+      join: same
+      because: A server that waits too long for its disk drops out of the ensemble.
+      from_warning: true
+      source: *any_stall
+      when: [{cause: signature, in: [zookeeper_slow_disk]}]
 
   zookeeper.latency:
     - explains: [zookeeper.outstanding]
@@ -1775,9 +1819,10 @@ edges:
     - explains: [cassandra.process]
       join: same
       because: Cassandra stops when it cannot write its commit log.
-    - explains: [cassandra.log.errors]
+    - explains: [cassandra.log.errors, cassandra.native_port]
       join: same
-      because: Cassandra logs write errors.
+      because: Cassandra logs write errors and stops serving.
+      source: disk_failure_policy stop, the default
 
   cassandra.process:
     - explains: [cassandra.native_port]
@@ -1820,6 +1865,13 @@ edges:
       because: The listen queue of a hung server fills up.
       source: *any_stall
       when: [{effect: result, in: [timeout]}]
+
+  cassandra.ring:
+    - explains: [cassandra.log.errors, agent.log.errors]
+      join: all
+      because: Requests fail on a node that has another schema.
+      source: a node rejects tables that it does not know
+      when: [{cause: other_schema, in: [true]}]
 
   api.config.files:
     - explains: [api.process]

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import socket
+from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable
 from typing import Annotated, TypedDict
@@ -33,7 +34,7 @@ class Netmask(HostEntry):
     address: Annotated[str | None, "The address."]
     prefix_length: Annotated[int | None, "Its prefix length, in bits."]
     common_prefix_length: Annotated[int | None, "Prefix length of the most used network that contains the address, in bits."]
-    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks through a gateway that nobody else in the subnet uses."]
+    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."]
 
 
 class CardFacts(TypedDict):
@@ -129,32 +130,27 @@ def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry
                     numbered.append((int.from_bytes(socket.inet_aton(row["address"]), "big"), length, entry))
     members = Counter((number >> (_BITS - length), length) for number, length, _entry in numbered)
     lengths = Counter(length for _number, length, _entry in numbered)
-    users = Counter(gateway for host in fleet.hosts for gateway in {route["gateway"] for route in host.rows("routes")})
-    routed = {
-        (number >> (_BITS - length), length)
-        for number, length, entry in numbered
-        if any(users[one["gateway"]] > 1 for one in _routes(fleet, entry))
-    }
+    users = Counter(way for host in fleet.hosts for way in {_way(route) for route in host.rows("routes")})
+    addresses = sorted(number for number, _length, _entry in numbered)
     for number, own, entry in numbered:
         common = max((members[number >> (_BITS - length), length], times, length) for length, times in lengths.items())[-1]
-        routes = _routes(fleet, entry) if (number >> (_BITS - own), own) in routed else []
-        odd = [
-            f"{one['destination']} via {one['gateway']}"
-            for one in routes
-            if users[one["gateway"]] == 1 and _covers(one["destination"], numbered)
-        ]
         host = fleet.by_name[entry["host"]]
+        # It takes two others in the subnet to show what is usual there.
+        routes = host.rows("routes") if members[number >> (_BITS - own), own] > 2 else ()
+        routes = [one for one in routes if one["gateway"] or one["link"] not in used[host.name]]
+        odd = [f"{one['destination']} {_way(one)}" for one in routes if users[_way(one)] == 1 and _covers(one["destination"], addresses)]
         unread = {"odd_routes": None, "reason": host.why("routes")} if host.get("routes") is None else {}
         entries.append({**entry, "common_prefix_length": common, "odd_routes": odd, **unread})
     return entries
 
 
-def _routes(fleet: Fleet, entry: Entry) -> list[Facts]:
-    """The routes through a gateway on the entry's interface."""
-    return [one for one in fleet.by_name[entry["host"]].rows("routes") if one["gateway"] and one["link"] == entry["link"]]
+def _way(route: Facts) -> str:
+    return f"via {route['gateway']}" if route["gateway"] else f"dev {route['link']}" if route["link"] else f"({route['type']})"
 
 
-def _covers(destination: str, numbered: list[tuple[int, int, Entry]]) -> bool:
-    """Whether a route's destination contains one of these addresses."""
+def _covers(destination: str, addresses: list[int]) -> bool:
+    """Whether a route's destination contains one of these sorted addresses."""
     network = ip.network("0.0.0.0/0" if destination == "default" else destination)
-    return network is not None and any(int(network.network_address) <= one[0] <= int(network.broadcast_address) for one in numbered)
+    if network is None:
+        return False
+    return bisect_left(addresses, int(network.network_address)) < bisect_right(addresses, int(network.broadcast_address))

@@ -70,12 +70,13 @@ _ENDS = (
     End("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
 )
 _MESSAGE = re.compile(r'"(.+)"')
+_NOTIFICATION = re.compile(r"(?i)notification[^(]{1,100}\(([^()]{1,100})\)")
 _DIRECTION = re.compile(r"\b(received|sen[dt]|sending)\b")
 _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
 def why_down(address: str, down_s: float | None, shown: str | None, log: Log | None, kernel: KernelLog | None = None) -> End | None:
-    """Why the session with a peer is down; None if no known reason was reported.
+    """Why the session with a peer is down; None if no reason was reported.
 
     down_s  how long it has been down: what was logged before ended another session
     shown   what the daemon shows as the reason of the last reset
@@ -88,6 +89,10 @@ def why_down(address: str, down_s: float | None, shown: str | None, log: Log | N
             if re.search(end.words, text) and end.by in ("", _direction(text)):
                 message = _MESSAGE.search(text)
                 return end._replace(reason=f'{end.reason} ("{message.group(1)}")') if message else end
+    for text in said:
+        if (by := _direction(text)) and (code := _NOTIFICATION.search(text)):
+            reason = f"the peer ended it with {code[1]}" if by == "received" else f"this host ended it with {code[1]}"
+            return End(by, code[1], reason, "Look up this notification in the BGP logs of both ends, and compare their settings")
     return None
 
 

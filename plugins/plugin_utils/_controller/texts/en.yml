@@ -451,7 +451,7 @@ labels:
   underlay.mtu.uplink: low uplink MTU
   underlay.name.resolves: unresolved names
   underlay.identity.unique: shared identities
-  underlay.route.gateway: unusual gateways
+  underlay.route.unusual: unusual routes
   underlay.neigh.peers: ARP failures
   underlay.neigh.static: outdated ARP entries
   underlay.ping.peer: pings lost

@@ -852,8 +852,8 @@
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: info, says: "/24", replace: ["172.16.0.11/24", "172.16.0.11/28"]}
 - {check: underlay.addr.mask, host: c1, item: underlay.ip_addr, expect: unknown}
 
-- {check: underlay.route.gateway, host: c1, item: underlay.ip_route, expect: info, says: "via 10.0.0.9", replace: ["via 10.0.0.1", "via 10.0.0.9"]}
-- {check: underlay.route.gateway, host: c1, item: underlay.ip_addr, expect: unknown}
+- {check: underlay.route.unusual, host: c1, item: underlay.ip_route, expect: info, says: "via 10.0.0.9", replace: ["via 10.0.0.1", "via 10.0.0.9"]}
+- {check: underlay.route.unusual, host: c1, item: underlay.ip_addr, expect: unknown}
 
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: warn, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
