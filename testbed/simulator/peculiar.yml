@@ -990,3 +990,11 @@ unusual-services:
     - {hosts: gw1, item: agent.files, regex: [['^(.*/var/log/midolman/)midolman\.log(.*)$', '\g<0>\n\1by-hand.hprof\2']]}
     - {hosts: zookeeper, item: zookeeper.conf, regex: [['maxSessionTimeout=\d+', maxSessionTimeout=20000]]}
     - {hosts: zookeeper, item: underlay.system, regex: [['{$H.name}', nsdb]]}
+
+well-used-limits:
+  title: Connection tables and ZooKeeper's file descriptors are well used, and one host has a fallback route of its own
+  changes:
+    - {hosts: gateway, set: firewall.loaded, to: true}
+    - {hosts: gateway, set: machine.tracked, to: 190000}
+    - {hosts: zookeeper, item: zookeeper.mntr, regex: [['(open_file_descriptor_count\t)\d+', '\g<1>3300']]}
+    - {hosts: gw1, append: routes, value: {destination: default, via: 10.64.0.254, link: eth0, metric: 500}}

@@ -27,6 +27,7 @@
 - seen: [clock.daemon, security.denials*, firewall.chains]
 - seen: [nsdb.*, "*.clients", "*.clients.*", zookeeper.peers*, cassandra.ring*, cassandra.schema_versions*, clock.sources*, clock.disagree*, bgp.routers.*]
 - setting: [processors.count]
-- load: [cassandra.heap_used_bytes, zookeeper.open_files, zookeeper.outstanding*, "*.count", "*.connections", "*flows", "*packets*", "*latency*", processors.delta.idle_ratio]
+- load: [cassandra.heap_used_bytes, zookeeper.open_files, zookeeper.outstanding*]
+- load: ["*.count", "*.connections", "*flows", "*packets*", "*latency*", processors.delta.idle_ratio]
 - load: [processors.delta.user_ratio, processors.delta.system_ratio, processors.blocked, "*uptime_s", "*size_bytes", "*children"]
 - state: [sockets, memory.*, "*used_ratio", "*.up", "*carrier*", "*admin_up", "*.delta.*", processes, "*age_s", "*.synced", security.*]

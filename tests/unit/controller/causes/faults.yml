@@ -179,8 +179,8 @@ three agents given the same retired ZooKeeper:
   title: zookeeper servers
 A log of every detail that filled the disk:
   warn: [agent.log.level@compute1]
-  fail: [underlay.resource.disk@compute1, overlay.datapath.lost@compute1]
-  causes: [overlay.datapath.lost@compute1]
+  fail: [underlay.resource.disk@compute1, overlay.datapath.lost@compute1, underlay.time.synced@compute1]
+  causes: [underlay.time.synced@compute1]
   warnings: [agent.log.level@compute1]
 A full table of connections:
   warn: [{select: underlay.kernel.messages@compute1, signatures: [conntrack_full]}]
