@@ -188,6 +188,8 @@ checks:
     message:
       - when: known(zone)
         text: "{link} has MTU {mtu}, but most of the {members} members of zone {zone_name} have {common_mtu}"
+      - when: members == 2
+        text: "{link} has MTU {mtu}, but the other interface in {common_subnet} has {common_mtu}"
       - "{link} has MTU {mtu}, but most of the {members} interfaces in {common_subnet} have {common_mtu}"
     remedy: Run `ip link set {link} mtu {common_mtu}` on {host}, then make it permanent in the network configuration.
 

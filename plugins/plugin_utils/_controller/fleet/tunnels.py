@@ -194,6 +194,9 @@ def _without_zones(fleet: Fleet) -> list[Entry]:
             if mtu is not None and network and row.get("scope") != "link":
                 mtus.setdefault(network, []).append(mtu)
     most = {network: _most_agree(found) for network, found in mtus.items()}
+    # Between just two interfaces, other networks break the tie.
+    usual = {one[0] for one in most.values() if one}
+    most |= {network: (max(found), 2) for network, found in mtus.items() if len(found) == 2 and usual & {*found} == {max(found)}}
     return [{**_no_endpoint(host, fleet.topology_reason), **_below_its_network(host, most)} for host in fleet.agents]
 
 
