@@ -118,7 +118,7 @@ commands:
 
   - id: topology.neutron
     describes: >-
-      Neutron's networks, routers, ports, security groups, floating addresses and agents, one bulk request each, and MidoNet's copy of them.
+      Neutron's networks, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy of them.
       Only where the host has an OpenStack client and credentials (an openrc file of root, or clouds.yaml).
     groups: [api]
     rounds: [2]
@@ -142,31 +142,51 @@ commands:
       [ -n "$OS_AUTH_URL$file" ] || { echo 'the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)' >&2; exit 0; }
       # One login for all lists. Exit code 69: this Python has no usable openstacksdk. Errors may quote credentials: only their type is printed.
       sdk='
-      import json, os, sys
+      import collections, json, os, sys
       try:
           from openstack import config, connect
       except ImportError:
           sys.exit(69)
       fields = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id provider:network_type
-      agent_type host alive security_group_id direction ethertype protocol port_range_min port_range_max remote_ip_prefix remote_group_id
-      floating_ip_address fixed_ip_address port_id""".split()
+      agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id security_group_rules""".split()
+      def get(url):
+          answer = neutron.get(url, raise_exc=False)
+          if answer.status_code not in (200, 404):
+              sys.exit("Neutron answered HTTP %d" % answer.status_code)
+          return answer.json() if answer.status_code == 200 else None
+      def listed(key, filters=""):
+          rows, url = [], "/%s?fields=%s%s" % (key.replace("_", "-"), "&fields=".join(fields), filters)
+          while url:
+              page = get(url)
+              if page is None:
+                  return None
+              rows += page[key]
+              url = "".join(link["href"] for link in page.get(key + "_links", []) if link["rel"] == "next")
+          return rows
+      def show(name, rows):
+          if rows is not None:
+              print("### %s\n%s" % (name, json.dumps(rows, separators=(",", ":"))))
+          return rows or []
+      # Listing groups or rules creates the default group of the first project in the filter, else of our own. Fetching by ID creates
+      # nothing, so do that until a default group turns up, then list the rest with its project first.
+      def groups_of(ports):
+          found, projects = {}, sorted(set(port["tenant_id"] for port in ports if port.get("security_groups")))
+          for key, count in collections.Counter(key for port in ports for key in port.get("security_groups") or []).most_common():
+              page = key not in found and get("/security-groups/%s?fields=%s" % (key, "&fields=".join(fields)))
+              if page:
+                  group = found[key] = page["security_group"]
+                  while projects and group["name"] == "default" and group["tenant_id"]:
+                      filters = "".join("&tenant_id=" + one for one in [group["tenant_id"]] + projects[:100])
+                      found.update((one["id"], one) for one in listed("security_groups", filters) or [])
+                      del projects[:100]
+          return list(found.values())
       try:
           clouds = sorted(config.OpenStackConfig().get_cloud_names(), key=lambda name: (name != "envvars", "admin" not in name, name))
           neutron = connect(cloud=os.environ.get("OS_CLOUD") or clouds[0], api_timeout=15).network
-          for name in "networks ports security_groups security_group_rules floating_ips routers agents".split():
-              key, rows = name.replace("g_ips", "gips"), []
-              url = "/%s?fields=%s" % (key.replace("_", "-"), "&fields=".join(fields))
-              while url:
-                  answer = neutron.get(url, raise_exc=False)
-                  if answer.status_code == 404:
-                      break
-                  if answer.status_code != 200:
-                      sys.exit("Neutron answered HTTP %d" % answer.status_code)
-                  page = answer.json()
-                  rows += page[key]
-                  url = "".join(link["href"] for link in page.get(key + "_links", []) if link["rel"] == "next")
-              else:
-                  print("### %s\n%s" % (name, json.dumps(rows, separators=(",", ":"))))
+          lists = [show(name, listed(name.replace("_", ""))) for name in "networks ports floating_ips routers agents".split()]
+          groups = groups_of(lists[1])
+          show("security_group_rules", [rule for group in groups for rule in group.pop("security_group_rules")])
+          show("security_groups", groups)
       except Exception as error:
           sys.exit("Neutron could not be asked: " + type(error).__name__)
       '
@@ -198,8 +218,6 @@ commands:
         command -v "$client" >/dev/null || { echo 'the API host has neither openstacksdk nor a Neutron client' >&2; exit 0; }
         list networks network net
         list ports port port --long
-        list security_groups 'security group' security-group
-        list security_group_rules 'security group rule' security-group-rule
         list floating_ips 'floating ip' floatingip
         list routers router router
         list agents 'network agent' agent

@@ -18,6 +18,8 @@ class PathFlow(TypedDict):
 
     sources: Annotated[list[str], "Source address (ARP sender) and its translation. Empty: any."]
     destinations: Annotated[list[str], "Destination address (ARP target) and its translation. Empty: any."]
+    from_mac: Annotated[str | None, "Source MAC address as it comes in."]
+    to_mac: Annotated[str | None, "Destination MAC address as it comes in."]
     protocol: Annotated[int | None, "IP protocol number, or ARP operation."]
     from_port: Annotated[int | None, "TCP or UDP source port; null: none, or any."]
     to_port: Annotated[int | None, "TCP or UDP destination port; null: none, or any."]
@@ -96,6 +98,8 @@ def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
     row = {
         "sources": _addresses(match.get("NetworkSrc", inner.get(source)), mask, source, changed),
         "destinations": _addresses(match.get("NetworkDst", inner.get(destination)), mask, destination, changed),
+        "from_mac": match.get("EthSrc", keys.get("Ethernet", {}).get("src")),
+        "to_mac": match.get("EthDst", keys.get("Ethernet", {}).get("dst")),
         "protocol": match.get("NetworkProto", inner.get("proto")),
         "from_port": _port(match.get("SrcPort"), keys, masks, "src"),
         "to_port": _port(match.get("DstPort"), keys, masks, "dst"),
@@ -107,7 +111,7 @@ def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
     }
     # The agent looks only at the tunnel key: the rest is that of whichever packet came first.
     if row["tunnel_from"] and masks and all((mask or {}).get(side, _NOBODY) == _NOBODY for side in (source, destination)):
-        row.update(sources=[], destinations=[], protocol=None, from_port=None, to_port=None, arp=False)
+        row.update(sources=[], destinations=[], from_mac=None, to_mac=None, protocol=None, from_port=None, to_port=None, arp=False)
     return row
 
 

@@ -166,7 +166,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), or external."),
         Option("midonet_service", _service, None, "The protocol or port that trace follows, such as tcp/22; all when empty."),
-        Option("midonet_probe", _switch, False, "Let trace make both VMs send packets to each other."),
+        Option("midonet_probe", _switch, False, "Let trace send test packets between the two VMs, and between their hosts."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
         Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),
         Option("midonet_debug_minutes", _maybe_whole(1, 60, "a number of minutes"), None, "Minutes of DEBUG logging on the VM's agent."),

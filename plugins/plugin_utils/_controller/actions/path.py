@@ -19,6 +19,7 @@ from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
+from ..texts import t
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -59,7 +60,11 @@ class ActionModule(FleetAction):
                 ]
                 for end in ends
             ]
-            return _run(record, hosts=_find(record, ends, [site for some in sites for site in some]), tools=self._tools(sites, options))
+            wanted = _find(record, ends, [site for some in sites for site in some])
+            if options["probe"] and len(ends) == 2:
+                self._announce(", ".join(wanted), t("tool.ping"))
+                record.update_manifest({"probe": not self._task.check_mode})
+            return _run(record, hosts=wanted, tools=self._tools(sites, options))
         if len(ends) == 1:
             return self._locate(record, ends[0], hosts[0], options)
         return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
@@ -93,11 +98,14 @@ class ActionModule(FleetAction):
             raise UserError(str(error)) from None
         by_host: dict[str, Any] = {}
         for step in steps:
-            self.say(plain(f"{step.host}: {'would' if self._task.check_mode else 'will'} {step.does}"))
+            self._announce(step.host, step.does)
             planned = by_host.setdefault(step.host, {"commands": [], "params": {"tool_run": f"r{secrets.token_hex(6)}"}})
             planned["commands"].append(step.command)
             planned["params"].update(step.params)
         return {} if self._task.check_mode else by_host
+
+    def _announce(self, host: str, action: str) -> None:
+        self.say(plain(t("tool.would" if self._task.check_mode else "tool.will", host=host, action=action)))
 
     def _locate(self, record: Record, end: paths.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
@@ -109,7 +117,7 @@ class ActionModule(FleetAction):
         worst = [one["status"] for one in found]
         faulty = "fail" in worst or end["troubles"] or ("warn" in worst and options["fail_on"] == "warn")
         outcome = "faults" if faulty else "healthy" if has_host or end["outside"] else "incomplete"
-        said = [*end["troubles"], *(one["message"] for one in found), f"{end['asked']} is on {end['host'] or 'no host'}"]
+        said = [*end["troubles"], *(one["message"] for one in found), t("locate.summary", vm=end["asked"], host=end["host"])]
         return _result(record, diagnosis, outcome, said[0], options, machine=end)
 
     def _trace(
@@ -124,7 +132,7 @@ class ActionModule(FleetAction):
         path, causes = paths.explained(paths.follow(topology, facts, start, goal, service, tools), diagnosis["causes"])
         notes = _notes(tools)
         if service.protocol:
-            notes.append(("security groups", paths.security.verdict(topology, start[0], goal[0], service)[1]))
+            notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))
         self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
         try:
             record.write_text("trace.html", path_html(both, path, causes, notes))
@@ -132,8 +140,8 @@ class ActionModule(FleetAction):
         except RecordError as error:
             self.say(f"note    there is no report: {error}")
         outcome = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}[path["outcome"]]
-        because = f" Because: {causes[0]['title']}" if causes else ""
-        return _result(record, diagnosis, outcome, path["answer"] + because, options, path=path)
+        summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
+        return _result(record, diagnosis, outcome, summary, options, path=path)
 
 
 def named(kind: str, options: Mapping[str, Any]) -> list[str]:

@@ -228,9 +228,11 @@ class ActionModule(FleetAction):
         plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(translated(title)))}")
+        # A trace only watches, unless probes were asked for.
+        probes = {} if "path" in record.manifest and not record.manifest.get("probe") else plan.params
         count = 0
         for host in record.hosts():
-            asked = {**plan.params.get(host, {}), **flows_to_follow(record, host)}
+            asked = {**probes.get(host, {}), **flows_to_follow(record, host)}
             params = {name: value for name, value in asked.items() if value not in ("", [], (), None)}
             with contextlib.suppress(RecordError):
                 record.write_json(f"plan/params/{safe_name(host)}.json", params)

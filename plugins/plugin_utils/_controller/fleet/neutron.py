@@ -107,8 +107,9 @@ def _relevant(neutron: Neutron, copy: NeutronObjects, running: Mapping[str, str]
         if (port["network"] is None or port["network"] in networks)
         and ((port["kind"] or "").startswith("compute:") or _tap(port["id"]) in running)
     ]
-    found = networks | _ids(ports) | {group for port in ports for group in port["security_groups"] or ()}
-    groups = found & _ids(neutron["security_groups"]) & _ids(copy["security_groups"])
+    # Neutron is asked only for the groups that its own ports use.
+    used = {group for port in ports for group in port["security_groups"] or ()} & _ids(neutron["security_groups"])
+    found, groups = networks | _ids(ports) | used, used & _ids(copy["security_groups"])
     for side in (neutron, copy):
         found |= {one["id"] for one in side["floating_ips"] or () if one["port"] in found}
         found |= {one["id"] for one in side["security_group_rules"] or () if one["group"] in groups}

@@ -11,8 +11,10 @@ from typing import Literal, TypedDict
 
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.datapath import Port as DatapathPort
+from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
+from ..texts import t
 
 # Any address outside.
 EXTERNAL = "external"
@@ -72,17 +74,33 @@ class Site:
 
     @property
     def name(self) -> str:
-        return "the outside" if self.end["asked"] == EXTERNAL else self.end["asked"]
+        return t("hop.outside") if self.end["asked"] == EXTERNAL else self.end["asked"]
 
     @property
     def where(self) -> str:
-        return self.host or self.end["host"] or "an unknown host"
+        return self.host or self.end["host"] or t("hop.unknown_host")
 
     @property
     def port(self) -> DatapathPort | None:
         """The tap in the datapath."""
         datapath = self.facts and self.facts["datapath"]
         return next((port for port in (datapath and datapath["ports"]) or () if port["name"] == self.end["interface"]), None)
+
+    @property
+    def link(self) -> Link | None:
+        """The tap as an interface."""
+        return next((one for one in (self.facts and self.facts["links"]) or () if one["name"] == self.end["interface"]), None)
+
+    @property
+    def seconds(self) -> float:
+        """Time between the two samples of flows."""
+        sampled = self.facts and self.facts["path_flows"]
+        return max(1.0, sampled["seconds"] if sampled else 0)
+
+    @property
+    def pinged(self) -> bool:
+        """Whether its host tested the path MTU."""
+        return bool(self.facts and self.facts["probes"] and self.facts["probes"]["ping_full_size"])
 
     def flows(self) -> list[PathFlow] | None:
         told = self.facts and self.facts["path_flows"]
@@ -97,13 +115,13 @@ class Site:
 
     def why(self, subsystem: str) -> str:
         if self.facts is None:
-            return f"{self.where} did not answer" if self.host or self.end["outside"] else f"{self.where} is not in the inventory"
+            return t("unseen.silent", host=self.where) if self.host or self.end["outside"] else t("unseen.inventory", host=self.where)
         about, datapath = self.facts["about"].get(subsystem), self.facts["datapath"]
         if subsystem == "path_flows" and datapath is None:
             return self.why("datapath")
         if subsystem == "path_flows" and datapath and about and about["state"] == "not_applicable":
-            return f"the {datapath['flows'] or 0:,} flows of {self.where} were not read: there are too many, or this is not a trace record"
-        return (about and about["reason"]) or f"{self.where} did not report this"
+            return t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
+        return (about and about["reason"]) or t("unseen.other", host=self.where)
 
 
 class NotFound(Exception):
@@ -123,22 +141,21 @@ def find(topology: Topology, asked: str) -> End:
     machines, neutron = _machines(topology), _neutron(topology)
     found = [one for one in machines if text in _names_of(one)]
     if len(found) == 1:
-        groups = {one["id"]: one["name"] for one in (neutron and neutron["security_groups"]) or ()}
+        groups = {one["id"]: one["name"] for side in (topology["neutron_copy"], neutron) if side for one in side["security_groups"] or ()}
         return {**found[0], "asked": asked, "security_group_names": [groups.get(one) or one for one in found[0]["security_groups"] or ()]}
     if found:
-        shown = "; ".join(f"port {one['port']} in network {one['network_name'] or one['network']}" for one in found[:4])
-        raise NotFound(f"{asked} is {len(found)} VMs: name one by its port: {shown}")
+        shown = "; ".join(t("locate.candidate", port=one["port"], network=one["network_name"] or one["network"]) for one in found[:4])
+        raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports=shown))
     for one in (neutron and neutron["ports"]) or ():
         if text in {one["id"], one["mac"], (one["name"] or "").lower(), *(one["addresses"] or ())} - {"", None}:
-            raise NotFound(f"{asked} is port {one['id']} in Neutron, but MidoNet has no such port")
+            raise NotFound(t("locate.only_neutron", vm=asked, port=one["id"]))
     try:
         address = ipaddress.ip_address(text)
     except ValueError:
-        raise NotFound(f"no virtual port has {asked} as name, address, MAC address, tap or UUID{_doubt(topology)}") from None
+        raise NotFound(t("locate.no_port", vm=asked) + _doubt(topology)) from None
     inside = next((one for one in topology["subnets"] or () if holds(one["network"], text)), None)
     if inside or not machines or topology["leases"] is None:
-        place = f" in {inside['network']}" if inside else ""
-        raise NotFound(f"no VM has the address {asked}{place}{_doubt(topology)}")
+        raise NotFound(t("locate.no_address", vm=asked, network=inside and inside["network"]) + _doubt(topology))
     return _outside(asked, [str(address)])
 
 
@@ -268,13 +285,13 @@ def _machine(
 
 def _troubles(port: Port, host: Host | None) -> list[str]:
     """Why a VM has no network, by MidoNet's own word."""
-    found = ["The port is switched off"] if port["admin_up"] is False else []
+    found = [t("locate.port_down")] if port["admin_up"] is False else []
     if not port["host_id"]:
-        found.append("MidoNet has the port bound to no host")
+        found.append(t("locate.unbound"))
     elif host is not None and host["alive"] is False:
-        found.append(f"The agent of {host['name'] or host['id']} has no session with NSDB")
+        found.append(t("locate.no_session", host=host["name"] or host["id"]))
     elif port["active"] is False:
-        found.append("The agent of its host has not plugged the port")
+        found.append(t("locate.not_plugged"))
     return found
 
 
@@ -282,14 +299,14 @@ def _disagreements(port: Port, twin: NeutronPort, mac: str | None, given: list[s
     """What Neutron has otherwise than MidoNet. What either does not tell is no disagreement."""
     found = []
     if twin["mac"] and mac and twin["mac"] != mac:
-        found.append(f"Neutron has the MAC address {twin['mac']}, MidoNet {mac}")
+        found.append(t("locate.other_mac", neutron=twin["mac"], midonet=mac))
     missing = [address for address in twin["addresses"] or () if ":" not in address and given and address not in given]
     if missing:
-        found.append(f"Neutron gives it {', '.join(missing)}, MidoNet's DHCP {', '.join(given)}")
+        found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(given)))
     if twin["status"] == "active" and not port["host_id"]:
-        found.append("Neutron has the port as active, but MidoNet has it bound to no host")
+        found.append(t("locate.active_in_neutron"))
     elif twin["status"] == "down" and port["active"]:
-        found.append("Neutron has the port as down, but MidoNet as active")
+        found.append(t("locate.down_in_neutron"))
     return found
 
 
@@ -326,9 +343,9 @@ def _doubt(topology: Topology) -> str:
     missing = [
         text
         for text, rows in (
-            ("the API returned no ports", topology["all_ports"]),
-            ("addresses of machines are not in this record", topology["leases"]),
-            ("Neutron, which knows names and floating addresses, was not asked", _neutron(topology)),
+            (t("locate.no_ports"), topology["all_ports"]),
+            (t("locate.no_leases"), topology["leases"]),
+            (t("locate.no_neutron"), _neutron(topology)),
         )
         if rows is None
     ]

@@ -9,15 +9,17 @@ be looked at makes the answer wider and never names a place.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from ipaddress import ip_network
-from typing import Any, Literal, NamedTuple, TypedDict
+from math import prod
+from typing import Any, Literal, TypedDict
 
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Topology
-from ..texts import translated
+from ..texts import t
 from . import security
 from .ends import End, Service, Site, Way, holds, sites
 from .tools import MOST_PACKETS, Results
@@ -42,136 +44,41 @@ class Path(TypedDict):
     hops: list[Hop]
 
 
-class Place(NamedTuple):
-    """A place where packets can end."""
-
-    answer: str
-    fix: str
-    explained_by: tuple[str, ...]  # beginnings of the checks whose causes on its hosts may be why
-
-
-_MACHINE: tuple[str, ...] = ()
 # Beginnings of the checks of what a VM's traffic needs on its own host.
 AGENT_CHECKS = ("agent.", "nsdb.", "topology.", "vm.", "overlay.datapath", "overlay.flow")
-_BETWEEN = ("underlay.", "overlay.")
+_NETWORK = ("link", "mtu", "addr", "route", "neigh", "ping", "firewall", "kernel", "port", "conflict")
+_BETWEEN = (*(f"underlay.{one}" for one in _NETWORK), "overlay.")
 _ROUTING = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
 
-# In the texts a sends to b; x and y are their hosts.
-PLACES: dict[str, Place] = {
-    "unbound": Place(
-        "The port of {a} is not bound to any host.",
-        "Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.",
-        AGENT_CHECKS,
-    ),
-    "no_tap": Place(
-        "{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.",
-        "Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.",
-        AGENT_CHECKS,
-    ),
-    "tap_down": Place(
-        "{tap} of {a} on {x} is down, or has no VM behind it.",
-        "Start the VM, or bring its interface up: ip link set {tap} up on {x}.",
-        AGENT_CHECKS,
-    ),
-    "not_plugged": Place(
-        "{tap} of {a} is not in the datapath of {x}, so it carries no traffic.",
-        "Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.",
-        AGENT_CHECKS,
-    ),
-    "silent": Place(
-        "{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds:.0f} s.",
-        "Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running,"
-        " look at the VM's console, its interface, its address and its routes.",
-        _MACHINE,
-    ),
-    "never_left": Place(
-        "{a} sends packets, but none to {b}.",
-        "Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running,"
-        " check the address, routes and firewall inside the VM.",
-        _MACHINE,
-    ),
-    "wrong_address": Place(
-        "{a} sends packets for {b} with the address {wrong}, which does not belong to its port.",
-        "Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set"
-        " --allowed-address ip-address={wrong} {port}.",
-        _MACHINE,
-    ),
-    "no_agent": Place(
-        "{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.",
-        "Start the agent on {x}, and check its log for why it exited or lost its session.",
-        AGENT_CHECKS,
-    ),
-    "no_agent_there": Place(
-        "Packets from {a} are not seen on {y}, whose agent has no session with NSDB.",
-        "Check that {y} is reachable and that its agent is running.",
-        _BETWEEN + AGENT_CHECKS,
-    ),
-    "no_answer_to_arp": Place(
-        "{a} sends ARP requests for {b}, but gets no reply.",
-        "Check the address of the port of {b} (openstack port show {other_port}), and that both VMs are on the same network.",
-        AGENT_CHECKS,
-    ),
-    "dropped": Place(
-        "The agent of {x} drops what {a} sends to {b}: {reason}.",
-        "Compare the ports (openstack port show {port} and {other_port}): security groups, addresses, admin state, and the"
-        " routes of the routers between them.",
-        AGENT_CHECKS,
-    ),
-    "wrong_host": Place(
-        "{x} sends the packets for {b} to {wrong}, but {b} is on {y}.",
-        "Correct the binding of port {other_port} or the tunnel address of {y} in NSDB, then restart the agent on {x}.",
-        AGENT_CHECKS,
-    ),
-    "lost_between": Place(
-        "{x} sends packets from {a} to {b} into the tunnel, and none comes out at {y}.",
-        "Check the routes between {x} and {y}, and that firewalls allow the tunnel port.",
-        _BETWEEN,
-    ),
-    "too_large": Place(
-        "Small packets get from {x} to {y}, but large ones from {a} to {b} do not: the path MTU is too low.",
-        "Use the same MTU along the whole path between {x} and {y}, or lower the MTU of the VMs' networks.",
-        _BETWEEN,
-    ),
-    "dropped_there": Place(
-        "Packets from {a} reach {y}, whose agent drops them before {b}.",
-        "Look at the security groups of {b} (openstack port show {other_port}), and at the log of the agent of {y}.",
-        AGENT_CHECKS,
-    ),
-    "wrong_port": Place(
-        "Packets from {a} reach {y}, which delivers them to another port instead of {b}.",
-        "Compare the port's MAC address with that of the VM; restart the agent of {y} when both are the same.",
-        AGENT_CHECKS,
-    ),
-    "no_answer": Place(
-        "Packets from {a} are handed to {b}, which does not answer.",
-        "Look inside {b}: does the service listen, does its firewall let {a} in, does it have a route back?",
-        _MACHINE,
-    ),
-    "not_delivered": Place(
-        "Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.",
-        "Check that the firewall of {y} accepts tunnel packets, then look at the log of its agent.",
-        ("underlay.firewall", *AGENT_CHECKS),
-    ),
-    "uplink_down": Place(
-        "The uplink {tap} of {x} is down, missing, or not in the datapath.",
-        "Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.",
-        _ROUTING + AGENT_CHECKS,
-    ),
-    "not_announced": Place(
-        "No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.",
-        "Bring the BGP sessions up, and add the network of {wrong} to those that the edge router announces.",
-        _ROUTING,
-    ),
-    "never_came": Place(
-        "No packet from {a} for {b} arrives at the uplink of a gateway.",
-        "Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.",
-        _ROUTING,
-    ),
-    "hidden": Place(
-        "Packets from {a} to {b} are not seen on {last}, but the exact point of loss is unknown: {why}.",
-        "Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {a} sends to {b}.",
-        _BETWEEN,
-    ),
+# The places where packets can end, with the checks whose causes can explain each. The wording is in trace_answer and trace_fix of en.yml.
+PLACES: dict[str, tuple[str, ...]] = {
+    "unbound": AGENT_CHECKS,
+    "no_tap": AGENT_CHECKS,
+    "tap_down": AGENT_CHECKS,
+    "not_plugged": AGENT_CHECKS,
+    "silent": (),
+    "never_left": (),
+    "wrong_address": (),
+    "wrong_mac": (),
+    "no_agent": AGENT_CHECKS,
+    "no_agent_there": _BETWEEN + AGENT_CHECKS,
+    "no_answer_to_arp": AGENT_CHECKS,
+    "dropped": AGENT_CHECKS,
+    "wrong_host": AGENT_CHECKS,
+    "lost_between": _BETWEEN,
+    "lossy": _BETWEEN,
+    "too_large": _BETWEEN,
+    "dropped_there": AGENT_CHECKS,
+    "wrong_port": AGENT_CHECKS,
+    "tap_drops": ("vm.",),
+    "tap_mtu": (),
+    "no_answer": (),
+    "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
+    "uplink_down": _ROUTING + AGENT_CHECKS,
+    "not_announced": _ROUTING,
+    "never_came": _ROUTING,
+    "hidden": _BETWEEN,
+    "no_replies": _BETWEEN,
 }
 
 # Packets get through, and a cause of the diagnosis tells that not all of them do.
@@ -183,8 +90,10 @@ _CONCLUDED = ("silent", "lost_between", "no_answer", "never_came")
 _LARGE, _SMALL = 1200, 1000  # bytes of a packet
 _DATAPATH, _FLOWS, _LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
 _CAPTURE, _API, _BGP = "vm.undo", "topology.rest", "bgp.routes"
-_ICMP, _ANY = 1, Service()
-_NO_FLOW = "pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true"
+_ICMP, _TCP, _ANY = 1, 6, Service()
+_ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
+# Hosts don't sample at the same instant, so a smaller loss (share, packets) proves nothing.
+_LOSS, _FEW = 0.2, 5
 
 
 @dataclass
@@ -205,6 +114,9 @@ class _Walk:
     stop: str = ""  # the key in PLACES of where packets end
     at_receiver: bool = False  # that is the tap of b
     entered: bool = False  # packets were seen on the host of a
+    large: bool = False  # the packets that are lost could exceed an MTU
+    sent: list[PathFlow] = field(default_factory=list)  # the flows that forward them there
+    arrived: list[PathFlow] = field(default_factory=list)  # the flows that take them on the host of b
 
     def hop(self, site: Site, place: str, seen: bool | None, evidence: str, packets: int | None = None, why: str = "") -> bool:
         """Note a hop. True when packets are known to end before it."""
@@ -216,19 +128,51 @@ class _Walk:
     def run(self) -> _Walk:
         """Look at each hop until packets end."""
         self.stop = self._tap(self.a) or self._leaves() or self._forwarded()
+        if self.stop in ("dropped", "wrong_host", "dropped_there", "wrong_port") and self.misaddressed():
+            self.stop, self.fix = "wrong_mac", ""
         return self
 
+    def misaddressed(self) -> bool:
+        """Whether the sender uses another MAC address than the receiver's, although both are in one subnet."""
+        addresses = [*self.a.end["addresses"][:1], *self.b.end["addresses"][:1]]
+        on_link = any(all(holds(net["network"], one) for one in addresses) for net in self.topology["subnets"] or ())
+        mac = self._other_mac("to_mac", self.b) if self._is_bridged() and len(addresses) == 2 and on_link else ""
+        self.wrong = mac or self.wrong
+        return bool(mac)
+
+    def _other_mac(self, side: Literal["from_mac", "to_mac"], site: Site) -> str:
+        """The MAC address that the sender's packets have in place of the site's own; empty if there is none."""
+        macs = {flow[side] for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"] and not flow["tunnel_from"]}
+        return min(map(str, macs), default="") if site.end["mac"] and macs.isdisjoint((site.end["mac"], None)) else ""
+
+    def undelivered(self, answered: bool) -> str:
+        """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
+        link, ours = self.b.link, _sum(self.arrived)
+        if link is None or ours < _FEW or self.b.end["outside"]:
+            return ""
+        delta = link["delta"]
+        passed, dropped = (delta["tx_packets"], (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)) if delta else (None, 0)
+        lost = passed is not None and (dropped >= max(_FEW, _LOSS * (passed + dropped)) or (not answered and passed < _LOSS * ours))
+        # With segmentation offload, TCP packets may exceed the MTU.
+        whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
+        too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
+        if not (lost or too_large):
+            return ""
+        self.hop(self.b, t("hop.through", tap=link["name"]), False, _LINKS, passed)
+        self.wrong = str(link["mtu"])
+        return "tap_mtu" if too_large else "tap_drops"
+
     def _forwarded(self) -> str:
-        flows = self._matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
+        flows = self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
         if not any(flow["active"] and not flow["arp"] for flow in flows or ()):
             captured = self._captured(self.a)
             # Captures start moments apart, so another one may have missed a packet or two.
             if captured and captured > 2:
                 return self._by_capture(captured)
             if flows is None or (captured != 0 and self._may_leave_no_flow()):
-                self.hop(self.a, "into the datapath", None, _FLOWS, why=self.a.why("path_flows") if flows is None else _NO_FLOW)
+                self.hop(self.a, t("hop.datapath_in"), None, _FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
                 if self._traced():
-                    self.hop(self.a, "out of the simulation", False, _CAPTURE)
+                    self.hop(self.a, t("hop.simulation"), False, _CAPTURE)
                     return self._dropped([])
                 return self._in()
         return self._out(flows or []) or self._in()
@@ -261,10 +205,10 @@ class _Walk:
     def _by_capture(self, sent: int) -> str:
         """Follow packets that left no flow through the captures."""
         a, b, self.entered = self.a, self.b, True
-        self.hop(a, f"for {b.name} into the datapath", True, _CAPTURE, sent)
+        self.hop(a, t("hop.datapath_for", vm=b.name), True, _CAPTURE, sent)
         delivered = self._captured(b)
         if delivered:
-            self.hop(b, f"to {b.name}", True, _CAPTURE, delivered)
+            self.hop(b, t("hop.to", vm=b.name), True, _CAPTURE, delivered)
             return ""
         if stop := self._tap(b):
             return stop
@@ -274,17 +218,17 @@ class _Walk:
         comparable = self._is_bridged() or all(end["floating"] or end["outside"] for end in (a.end, b.end))
         watched = delivered == 0 if a.host == b.host else out is not None and bool(a.tunnel_addresses)
         if not peers and ((comparable and watched) or self._traced()):
-            self.hop(a, "out of the datapath", False, _CAPTURE, 0)
+            self.hop(a, t("hop.datapath_out"), False, _CAPTURE, 0)
             return self._dropped([self.service if self.service.protocol or a.flows() is None else Service(_ICMP)])
         if peers and (stop := self._into_tunnel(set(peers), _CAPTURE)):
             return stop
         if not peers or into is None or delivered is None:
-            self.hop(b, f"to {b.name}", None, _CAPTURE, why="a capture is missing, or a router changes the addresses")
+            self.hop(b, t("hop.to", vm=b.name), None, _CAPTURE, why=t("unseen.capture"))
             return ""
         arrived = sum(n for (source, _goal), n in into.items() if source in a.tunnel_addresses)
-        if self.hop(b, f"tunnel packets from {a.where}", arrived > 0, _CAPTURE, arrived):
+        if self.hop(b, t("hop.wire", host=a.where), arrived > 0, _CAPTURE, arrived):
             return "too_large" if a.passes_small_only(b.tunnel_addresses) else "lost_between"
-        self.hop(b, f"to {b.name}", False, _CAPTURE, 0)
+        self.hop(b, t("hop.to", vm=b.name), False, _CAPTURE, 0)
         return "not_delivered"
 
     def _tap(self, site: Site) -> str:
@@ -295,42 +239,44 @@ class _Walk:
 
     def _tap_fault(self, site: Site) -> str:
         if not site.end["host_id"]:
-            self.hop(site, f"binding of {site.name}", False, _API)
+            self.hop(site, t("hop.binding", vm=site.name), False, _API)
             return "unbound"
         tap = site.end["interface"] or ""
         if site.facts is None or site.facts["links"] is None:
             self.hop(site, tap, None, _LINKS, why=site.why("links"))
             return ""
-        link = next((one for one in site.facts["links"] if one["name"] == tap), None)
+        link = site.link
         works = link is not None and link["admin_up"] is not False and link["carrier"] is not False
         if self.hop(site, tap, works, _LINKS):
             return "tap_down" if link else "no_tap"
         datapath = site.facts["datapath"]
         if datapath is None or (datapath["exists"] and datapath["ports"] is None):
-            self.hop(site, f"{tap} in the datapath", None, _DATAPATH, why=site.why("datapath"))
+            self.hop(site, t("hop.plugged", tap=tap), None, _DATAPATH, why=site.why("datapath"))
             return ""
-        return "not_plugged" if self.hop(site, f"{tap} in the datapath", site.port is not None, _DATAPATH) else ""
+        return "not_plugged" if self.hop(site, t("hop.plugged", tap=tap), site.port is not None, _DATAPATH) else ""
 
     def _leaves(self) -> str:
         """Whether the VM sends anything. The counters are those of the host's side: what it receives comes from the VM."""
         if self.a.port is None or self.a.end["outside"]:
             return ""
         sent = self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
+        if sent == 0 and any(flow["more"] == flow["packets"] > 0 for flow in self.matching(self.a) or () if not flow["tunnel_from"]):
+            return ""  # the traffic started after the counters were read
         seen = None if sent is None else sent > 0
-        return "silent" if self.hop(self.a, f"from {self.a.name}", seen, _DATAPATH, sent, "its counters were read only once") else ""
+        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), seen, _DATAPATH, sent, t("unseen.counters")) else ""
 
     def _out(self, flows: list[PathFlow]) -> str:
         """What the host of the sender does with the packets."""
         used = [flow for flow in flows if flow["active"]]
         sent = [flow for flow in used if not flow["arp"]]
-        if self.hop(self.a, f"for {self.b.name} into the datapath", bool(sent), _FLOWS, _sum(sent)):
+        if self.hop(self.a, t("hop.datapath_for", vm=self.b.name), bool(sent), _FLOWS, _sum(sent)):
             return "never_came" if self.a.end["outside"] else "no_answer_to_arp" if used else self._why_nothing()
         self.entered = True
-        going = [flow for flow in sent if flow["out_ports"]]
+        going = self.sent = [flow for flow in sent if flow["out_ports"]]
         # The agent also drops packets for a port that is not active.
         if not going and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
             return self._tap(self.b)
-        if self.hop(self.a, "out of the datapath", bool(going), _FLOWS, _sum(going)):
+        if self.hop(self.a, t("hop.datapath_out"), bool(going), _FLOWS, _sum(going)):
             return self._dropped(
                 [Service(flow["protocol"] or self.service.protocol, flow["to_port"] or self.service.port) for flow in sent]
             )
@@ -343,9 +289,9 @@ class _Walk:
         if not right and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
             return self._tap(self.b)
         if not self.b.tunnel_addresses:
-            self.hop(self.a, f"into the tunnel to {self.b.where}", None, evidence, why=f"{self.b.where} has no address in a tunnel zone")
-        elif self.hop(self.a, f"into the tunnel to {self.b.where}", bool(right), evidence):
-            self.wrong = " and ".join(sorted(self.owners.get(address, address) for address in peers)) or "no other host"
+            self.hop(self.a, t("hop.tunnel_in", host=self.b.where), None, evidence, why=t("unseen.zone", host=self.b.where))
+        elif self.hop(self.a, t("hop.tunnel_in", host=self.b.where), bool(right), evidence):
+            self.wrong = ", ".join(sorted(self.owners.get(address, address) for address in peers)) or t("hop.nowhere")
             return "wrong_host"
         return ""
 
@@ -359,20 +305,21 @@ class _Walk:
     def _in(self) -> str:
         """What the host of the receiver does with them."""
         here = self.a.host == self.b.host
-        flows = self._matching(self.b, (lambda flow: not flow["tunnel_from"]) if here else self._arrives)
+        flows = self.matching(self.b, (lambda flow: not flow["tunnel_from"]) if here else self._arrives)
         if flows is None:
-            self.hop(self.b, "out of the tunnel", None, _FLOWS, why=self.b.why("path_flows"))
+            self.hop(self.b, t("hop.tunnel_out"), None, _FLOWS, why=self.b.why("path_flows"))
             return self._tap(self.b)
-        come = [flow for flow in flows if flow["active"] and not flow["arp"]]
+        come = self.arrived = [flow for flow in flows if flow["active"] and not flow["arp"]]
         if not here:
             if not come and self.b.end["outside"] and not self.a.end["floating"]:
-                self.hop(self.b, "out of the tunnel", None, _FLOWS, why=f"{self.a.name} goes out with the address of a router")
+                self.hop(self.b, t("hop.tunnel_out"), None, _FLOWS, why=t("unseen.nat", vm=self.a.name))
                 return self._tap(self.b)
-            sent = [flow for flow in self._matching(self.a) or () if flow["active"] and not flow["arp"]]
-            large = bool(sent) and _largest(sent) >= _LARGE
+            sent = [flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"]]
+            large = _largest(sent) >= _LARGE
+            self.large = large and all(flow["mean_bytes"] >= _LARGE for flow in sent)
             if not come and not self.entered and replace(self, hops=[])._tap(self.b):
                 return self._tap(self.b)
-            if self.hop(self.b, f"out of the tunnel from {self.a.where}", bool(come), _FLOWS, _sum(come)):
+            if self.hop(self.b, t("hop.tunnel_from", host=self.a.where), bool(come), _FLOWS, _sum(come)):
                 return (
                     "too_large"
                     if large and self.a.passes_small_only(self.b.tunnel_addresses)
@@ -383,20 +330,20 @@ class _Walk:
             # A flow for any address also counts the packets of other VMs.
             exact = all(flow["sources"] for flow in come) or self.a.passes_small_only(self.b.tunnel_addresses)
             if large and exact and 0 < _largest(come) < _SMALL:
-                self.hop(self.b, f"large ones out of the tunnel from {self.a.where}", False, _FLOWS)
+                self.hop(self.b, t("hop.large", host=self.a.where), False, _FLOWS)
                 return "too_large"
         stop = self._tap(self.b)
         if stop or not come:
             return stop
         going = [flow for flow in come if flow["out_ports"]]
-        if self.hop(self.b, "out of the datapath", bool(going), _FLOWS, _sum(going)):
+        if self.hop(self.b, t("hop.datapath_out"), bool(going), _FLOWS, _sum(going)):
             return "dropped_there"
         if self.b.port is None:
             return ""
         right = [flow for flow in going if self.b.port["number"] in flow["out_ports"]]
-        return "wrong_port" if self.hop(self.b, f"to {self.b.name}", bool(right), _FLOWS, _sum(right)) else ""
+        return "wrong_port" if self.hop(self.b, t("hop.to", vm=self.b.name), bool(right), _FLOWS, _sum(right)) else ""
 
-    def _matching(self, site: Site, fits: Callable[[PathFlow], bool] = lambda _flow: True) -> list[PathFlow] | None:
+    def matching(self, site: Site, fits: Callable[[PathFlow], bool] = lambda _flow: True) -> list[PathFlow] | None:
         """The host's flows from the sender to the receiver; None when they are not known."""
         flows = site.flows()
         if flows is None:
@@ -430,24 +377,26 @@ class _Walk:
         a, b, topology = self.a.end, self.b.end, self.topology
         for site in (self.a, self.b):
             if site.end["admin_up"] is False:
-                self.fix = f"Enable the port: openstack port set --enable {site.end['port']}."
-                return f"the port of {site.name} is switched off"
+                self.fix = t("trace_fix.port_down", port=site.end["port"])
+                return t("drop.port_down", vm=site.name)
         # Security groups let replies through.
         verdicts = [security.verdict(topology, a, b, service) for service in services if self.way == "there"]
         refused = verdicts[0][1] if verdicts and all(allowed is False for allowed, _words in verdicts) else ""
         if refused:
-            self.fix = "If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create."
+            self.fix = t("trace_fix.rule")
         if refused or self._traced():
             return "; ".join(filter(None, (self._traced(), refused)))
         if b["outside"] and (_best_route(topology, self.b) or (None,))[0] is False:
-            self.fix = "Check that the gateways learn a default route by BGP, or add a static one to the edge router."
-            return "the edge router has no route there"
+            self.fix = t("trace_fix.no_route")
+            return t("drop.no_route")
         if a["network"] and b["network"] and a["network"] != b["network"] and not (a["routers"] and b["routers"]):
-            return "no router joins their networks"
+            return t("drop.no_router")
+        if mac := self._other_mac("from_mac", self.a):
+            return t("drop.foreign_mac", mac=mac)
         ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
         if ports and b["port"] not in ports:
-            return f"probably because the MAC address of {self.b.name} is unknown to its network"
-        return "the flow does not say why; -e midonet_mm_trace=true does"
+            return t("drop.unknown_mac", vm=self.b.name)
+        return t("drop.unknown")
 
     def _is_of(self, addresses: list[str], end: End) -> bool:
         """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
@@ -474,27 +423,38 @@ def follow(
     """
     starts, goals, owners = sites(topology, facts, *start), sites(topology, facts, *goal), _owners(topology, facts)
     if not starts or not goals:
-        return _unknown("The virtual topology has no uplink: no router port is bound to a host.", [])
+        return _unknown(t("trace_answer.no_uplink"), [])
     hops: list[Hop] = []
+    walks: list[_Walk] = []
     ways: dict[Way, tuple[list[Site], list[Site]]] = {"there": (starts, goals), "back": (goals, starts)}
     for way, (senders, receivers) in ways.items():
         walk = _taken([_Walk(way, a, b, owners, topology, service, tools or {}).run() for a in senders for b in receivers])
         hops += walk.hops
-        mute = walk.stop in ("silent", "never_left")
+        walks.append(walk)
+        mute, there = walk.stop in ("silent", "never_left"), walks[0]
+        if way == "back" and (kind := "wrong_mac" if mute and there.misaddressed() else there.undelivered(answered=not mute)):
+            return _broken(kind, there.a, there.b, there, there.hops)
         if mute and any(one.probed for one in (tools or {}).values()):
-            answer = f"{walk.a.name} does not reply to probes: it is down, has lost its address or filters them, or they were not sent."
+            answer = t("trace_answer.no_reply", a=walk.a.name)
             return _unknown(answer, hops)
         if walk.stop:
             # The receiver has the packets, so it was asked to send.
             kind = "no_answer" if way == "back" and mute else walk.stop
             if kind in _CONCLUDED and any(hop["seen"] is None for hop in hops):
-                kind = "hidden"
+                kind = "no_replies" if way == "back" and not there.hops[-1]["seen"] else "hidden"
             return _broken(kind, *((walk.b, walk.a) if kind == "no_answer" else (walk.a, walk.b)), walk, hops)
+    if kind := walk.undelivered(answered=True):
+        return _broken(kind, walk.a, walk.b, walk, [*there.hops, *walk.hops])
+    for part in _parts(there) if service == _ANY else ():
+        path = follow(topology, facts, start, goal, part, tools)
+        # Only TCP always has an answer.
+        if path["outcome"] == "broken" and (part.protocol == _TCP or path["hops"][-1]["way"] == "there") and path["kind"] != "hidden":
+            return {**path, "answer": t("trace_answer.one_service", traffic=security.traffic(part), answer=path["answer"])}
+    if lossy := _lossy(there, walk):
+        return _broken(lossy.stop, lossy.a, lossy.b, lossy, hops)
     if blind := [hop for hop in hops if hop["seen"] is None]:
-        return _unknown(
-            f"Nothing is known to be broken, but {len(blind)} of {len(hops)} places could not be looked at: {blind[0]['why']}.", hops
-        )
-    answer = f"Packets get from {starts[0].name} to {goals[0].name} and back."
+        return _unknown(t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), hops)
+    answer = t("trace_answer.works", a=starts[0].name, b=goals[0].name)
     return {
         "outcome": "works",
         "kind": "",
@@ -503,6 +463,37 @@ def follow(
         "hosts": list(dict.fromkeys(hop["host"] for hop in hops)),
         "hops": hops,
     }
+
+
+def _parts(walk: _Walk) -> list[Service]:
+    """The kinds of traffic to follow one by one, so that a ping that works does not hide a connection that fails."""
+    packets: Counter[Service] = Counter()
+    for flow in walk.matching(walk.a) or ():
+        if flow["active"] and flow["protocol"] and not flow["arp"] and not flow["tunnel_from"]:
+            packets[Service(flow["protocol"], flow["to_port"])] += max(1, flow["more"])
+    return [part for part, count in packets.most_common(10) if count > 2 and len(packets) > 1]
+
+
+def _lossy(there: _Walk, back: _Walk) -> _Walk | None:
+    """The direction in which the tunnel loses a part of the packets, with that hop marked.
+
+    Each host counts over its own interval, and these cancel out in the product of both directions. Offloads change the number of
+    packets, so bytes must be missing too. A flow that was created between the samples has not counted everything.
+    """
+    both = (there, back)
+    if (there.a.host, there.b.host) != (back.b.host, back.a.host) or there.a.host == there.b.host:
+        return None
+    if not all(_bytes(one.sent) and _bytes(one.arrived) and all(flow["more"] < flow["packets"] for flow in one.arrived) for one in both):
+        return None
+    packets, size = (prod(total(one.arrived) / total(one.sent) for one in both) for total in (_sum, _bytes))
+    walk = min(both, key=lambda one: _sum(one.arrived) / _sum(one.sent) * one.a.seconds / one.b.seconds)
+    if max(packets, size) > 1 - _LOSS or (1 - packets) * _sum(walk.sent) < _FEW:
+        return None
+    walk.large = (_bytes(walk.sent) - _bytes(walk.arrived)) >= _SMALL * (1 - packets) * _sum(walk.sent) and size < packets / 2
+    walk.stop = "too_large" if walk.a.passes_small_only(walk.b.tunnel_addresses) else "lossy"
+    walk.wrong = str(min(90, 10 * round(10 * (1 - packets))))
+    next(hop for hop in walk.hops if hop["host"] == walk.b.where)["seen"] = False
+    return walk
 
 
 def _unknown(answer: str, hops: list[Hop]) -> Path:
@@ -535,7 +526,7 @@ def _taken(walks: list[_Walk]) -> _Walk:
         if missing:
             walk.hops, walk.stop, walk.wrong = [], "not_announced", address
         if missing or states[walk.a.where]:
-            walk.hop(walk.a, f"{address} announced by BGP", not missing, _BGP)
+            walk.hop(walk.a, t("hop.announced", address=address), not missing, _BGP)
             walk.hops.insert(0, walk.hops.pop())
     return walk
 
@@ -569,7 +560,7 @@ def _best_route(topology: Topology, uplink: Site) -> tuple[bool, str] | None:
     )
     if best is None:
         return (False, "") if routes else None
-    return best["type"] not in ("blackhole", "reject"), f"best route {best['destination']} via {best['gateway'] or 'the link'}"
+    return best["type"] not in ("blackhole", "reject"), t("hop.route", network=best["destination"], gateway=best["gateway"])
 
 
 def explained(path: Path, causes: Iterable[Mapping[str, Any]]) -> tuple[Path, list[Mapping[str, Any]]]:
@@ -578,7 +569,7 @@ def explained(path: Path, causes: Iterable[Mapping[str, Any]]) -> tuple[Path, li
     Where packets get through, a cause that is about both hosts tells that not all of them do.
     """
     works, hosts = path["outcome"] == "works", set(path["hosts"])
-    checks = _BETWEEN if works else PLACES[path["kind"]].explained_by if path["kind"] else ()
+    checks = _BETWEEN if works else PLACES[path["kind"]] if path["kind"] else ()
     if any(hop["evidence"] == _BGP and hop["seen"] for hop in path["hops"]):
         checks = tuple(one for one in checks if one != "bgp.")
     fitting = []
@@ -587,34 +578,35 @@ def explained(path: Path, causes: Iterable[Mapping[str, Any]]) -> tuple[Path, li
         if any(one["check"].startswith(checks) for one in cause["findings"]) and (hosts <= about if works else hosts & about):
             fitting.append(cause)
     if works and fitting and len(hosts) > 1:
-        answer = f"{path['answer'][:-1]}, but not all of them: something is wrong between {' and '.join(path['hosts'])}."
+        answer = t("trace_answer.impaired", x=path["hosts"][0], y=path["hosts"][1])
         return {**path, "outcome": "broken", "kind": IMPAIRED, "answer": answer}, fitting
     return path, [] if works else fitting
 
 
 def _broken(kind: str, a: Site, b: Site, walk: _Walk, hops: list[Hop]) -> Path:
-    place, last = PLACES[kind], hops[-1]["host"]
-    reaches = ""
-    if walk.way == "back" and kind not in ("no_answer", "hidden") and all(hop["seen"] for hop in hops if hop["way"] == "there"):
-        reaches = f"Packets from {b.name} {'leave for' if a.end['outside'] else 'reach'} {a.name}"
-        reaches += ". " if kind == "never_came" else ", only the way back is broken. "
+    last, before = hops[-1]["host"], []
+    if walk.way == "back" and kind != "no_answer" and all(hop["seen"] for hop in hops if hop["way"] == "there"):
+        before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
+        if kind not in ("never_came", "hidden", "lossy"):
+            before.append(t("trace_answer.way_back"))
     if walk.at_receiver and kind != "not_announced":
         if any(hop["evidence"] == _FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops):
-            reaches += f"Packets from {a.name} reach {b.where}. "
+            before.append(t("trace_answer.reaches", a=a.name, b=b.where))
         a, b = b, a
     datapath = a.facts and a.facts["datapath"]
     words = {
         "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
-        "other_port": b.end["port"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
-        "seconds": datapath["delta"]["seconds"] if datapath and datapath["delta"] else 0.0,
+        "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
+        "seconds": round(datapath["delta"]["seconds"]) if datapath and datapath["delta"] else 0,
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
+    after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not a.pinged else []
     return {
         "outcome": "broken",
         "kind": kind,
-        "answer": reaches + translated(place.answer).format(**words),
-        "fix": walk.fix or translated(place.fix).format(**words),
-        "hosts": list(dict.fromkeys([a.where, b.where])) if place.explained_by is _BETWEEN else [last],
+        "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after]),
+        "fix": walk.fix or t(f"trace_fix.{kind}", **words),
+        "hosts": list(dict.fromkeys([a.where, b.where])) if PLACES[kind] is _BETWEEN else [a.where if kind == "wrong_mac" else last],
         "hops": hops,
     }
 
@@ -631,4 +623,8 @@ def _sum(flows: Iterable[PathFlow]) -> int:
 
 
 def _largest(flows: Iterable[PathFlow]) -> int:
-    return max(flow["mean_bytes"] for flow in flows)
+    return max((flow["mean_bytes"] for flow in flows), default=0)
+
+
+def _bytes(flows: Iterable[PathFlow]) -> int:
+    return sum(flow["more"] * flow["mean_bytes"] for flow in flows)

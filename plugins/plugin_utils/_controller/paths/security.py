@@ -8,9 +8,15 @@ import ipaddress
 
 from ....module_utils._host.facts.topology import Topology
 from ....module_utils._host.parsers.neutron_list import Rule
+from ..texts import t
 from .ends import End, Service
 
 PROTOCOLS = {1: ("icmp", "1"), 6: ("tcp", "6"), 17: ("udp", "17"), 132: ("sctp", "132")}
+
+
+def traffic(service: Service) -> str:
+    """A service as users write it: icmp, tcp/22."""
+    return PROTOCOLS.get(service.protocol or 0, (str(service.protocol),))[0] + (f"/{service.port}" if service.port else "")
 
 
 def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool | None, str]:
@@ -19,27 +25,26 @@ def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool 
     MidoNet's copy of the groups counts before Neutron's, because that is what the agents enforce.
     """
     source = next((one for one in (topology["neutron_copy"], topology["neutron"]) if one and one["security_group_rules"] is not None), None)
-    unknown = None, "the security groups are not known"
+    unknown = None, t("groups.unknown")
     if source is None or service.protocol is None:
         return unknown
     names = {one["id"]: one["name"] or one["id"] for one in source["security_groups"] or ()}
     members = {one["id"]: one["security_groups"] for one in source["ports"] or ()}
-    traffic = PROTOCOLS.get(service.protocol, (str(service.protocol),))[0] + (f"/{service.port}" if service.port else "")
     allowed = []
-    for own, other, direction, word in ((a, b, "egress", "out"), (b, a, "ingress", "in")):
+    for own, other, direction in ((a, b, "egress"), (b, a, "ingress")):
         if own["outside"]:
             continue
         groups = members.get(own["port"], own["security_groups"])
         known_as = [names.get(group, group) for group in groups or ()]
         rules = [rule for rule in source["security_group_rules"] or () if rule["group"] in (*(groups or ()), *known_as)]
         if groups == [] and not own["filtered"]:
-            allowed.append(f"{own['asked']} has no security group")
+            allowed.append(t("groups.none", vm=own["asked"]))
         elif not groups or not names.keys() >= set(groups) or any(rule["direction"] is None for rule in rules):
             allowed.append("")
         elif any(rule["direction"] == direction and _allows(rule, other, service, names) for rule in rules):
-            allowed.append(f"a rule of {own['asked']} ({', '.join(known_as)}) lets {traffic} {word}")
+            allowed.append(t(f"groups.allow_{direction}", vm=own["asked"], groups=", ".join(known_as), traffic=traffic(service)))
         else:
-            return False, f"no rule of the security groups of {own['asked']} ({', '.join(known_as)}) lets {traffic} {word}"
+            return False, t(f"groups.deny_{direction}", vm=own["asked"], groups=", ".join(known_as), traffic=traffic(service))
     return (True, "; ".join(allowed)) if all(allowed) else unknown
 
 

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.collector.script import is_word
+from ..texts import t
 from .ends import End, Service, Site
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
@@ -22,29 +23,29 @@ _ICMP, _TCP = 1, 6
 _PROBE = 0x4D44  # IP identification, ICMP identifier and TCP source port of probes
 
 _UUID = r"([0-9a-f-]{36})"
-# (stage, message of the agent, explanation, whether it is why the packet is dropped). The messages are those in the sources of MidoNet
+# (stage, message of the agent, key of its explanation, whether it drops the packet). The messages are those in the sources of MidoNet
 # 2015.06 and 5.6: Coordinator, Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
 _STAGES = (
-    ("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters at {}", False),
-    ("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port {} is administratively down", True),
+    ("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
+    ("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
     ("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
     (
         "filter",
         r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)",
-        "a security group or other rule refuses it",
+        "refused",
         True,
     ),
-    ("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "network {} is administratively down", True),
-    ("bridge", r"MAC (\S+), VLAN \S+ is not learned", "MAC address {} is unknown, so it is flooded", False),
-    ("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded to port {}", False),
-    ("router", rf"Router {_UUID} (?:state is|is administratively) down", "router {} is administratively down", True),
-    ("router", r"No route to network\D+([0-9.]+)", "there is no route to {}", True),
-    ("router", r"(BLACKHOLE|REJECT) route", "a {} route matches", True),
-    ("router", r"(?:mac|MAC) unknown|ARP timeout at router", "the next hop does not answer ARP", True),
-    ("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed to {}", False),
-    ("output", r"towards local dp port (\d+)", "to local port {}", False),
-    ("output", r"towards remote host (\S+)", "into the tunnel to host {}", False),
-    ("flow", r"skipping flow creation", "none is installed: the agent handles each packet itself", False),
+    ("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
+    ("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
+    ("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
+    ("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", True),
+    ("router", r"No route to network\D+([0-9.]+)", "no_route", True),
+    ("router", r"(BLACKHOLE|REJECT) route", "dead_route", True),
+    ("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", True),
+    ("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", False),
+    ("output", r"towards local dp port (\d+)", "local", False),
+    ("output", r"towards remote host (\S+)", "remote", False),
+    ("flow", r"skipping flow creation", "no_flow", False),
 )
 
 
@@ -76,12 +77,12 @@ def plan(ends: Sequence[Sequence[Site]], service: Service, options: Mapping[str,
     steps = []
     vms = [site for sites in ends for site in sites if not site.end["outside"]]
     if (minutes := options["debug_minutes"]) and vms:
-        does = f"set the agent's log level to DEBUG for {minutes} min"
+        does = t("tool.debug", n=minutes)
         steps.append(Step(vms[0].host, "vm.debug", {"debug_minutes": minutes}, does))
     for name, planner in (("mm_trace", _tracers), ("capture", _captures), ("probe", _probes)):
         if options[name] and len(ends) == 2 and all(ends):
             if not all(_ipv4(site.end) for site in vms):
-                raise ValueError(f"midonet_{name} needs the IPv4 addresses of the VMs, and the API has none")
+                raise ValueError(t("tool.needs_ipv4", tool=name))
             steps += planner(ends[0], ends[1], service)
     return [step for step in steps if step.host]
 
@@ -99,7 +100,7 @@ def _tracers(senders: Sequence[Site], receivers: Sequence[Site], service: Servic
     }
     words = [str(word) for name, value in match.items() if value for word in (name, value)]
     for host in dict.fromkeys(site.host for site in senders):
-        yield Step(host, "vm.mm_trace", {"tracer_match": words}, f"add a tracer for 20 packets ({' '.join(words)}), then remove it")
+        yield Step(host, "vm.mm_trace", {"tracer_match": words}, t("tool.tracer", match=" ".join(words)))
 
 
 def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
@@ -115,17 +116,17 @@ def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Servi
         "capture_service": [service.protocol or 0, service.port or 0],
     }
     for host, some in points.items():
-        does = f"run tcpdump on {', '.join(map(_point, sorted(some)))} (at most {MOST_PACKETS} packets and 60 s), then delete the output"
+        does = t("tool.capture", points=", ".join(map(_point, sorted(some))), n=MOST_PACKETS)
         yield Step(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, some))}, does)
 
 
 def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
-    """A host cannot send as one of its VMs, but it can make the VM reply to the other one."""
+    """A host cannot send as one of its VMs, but it can make the VM reply to the other one: pings or TCP, fixed addresses only."""
     a, b = senders[0], receivers[0]
     if any(site.end["outside"] or site.end["asked"] in site.end["floating"] for site in (a, b)):
-        raise ValueError("midonet_probe works only between the fixed addresses of two VMs")
+        return
     if service.protocol not in (None, _ICMP) and not (service.protocol == _TCP and service.port):
-        raise ValueError("midonet_probe sends pings, or TCP to one port such as midonet_service=tcp/22")
+        return
     port = service.port if service.protocol == _TCP else None
     packets: dict[str, list[str]] = {}
     for site, other, ports in ((a, b, (port, _PROBE)), (b, a, (_PROBE, port))):
@@ -135,7 +136,7 @@ def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service
             packet = _packet(_ipv4(other.end)[0], _ipv4(site.end)[0], ports if port else ())
             packets.setdefault(site.host, []).extend([tap, f"{mac}020000004d440800{packet.hex()}"])
     for host, words in packets.items():
-        does = f"send two {'TCP SYNs' if port else 'pings'} a second into {' and '.join(words[::2])}, for at most 60 s"
+        does = t("tool.probe", protocol="TCP" if port else "ICMP", taps=", ".join(words[::2]))
         yield Step(host, "vm.probe", {"probe_packets": words}, does)
 
 
@@ -161,7 +162,7 @@ def _ipv4(end: End) -> list[str]:
 
 def _point(point: str) -> str:
     kind, _colon, link = point.partition(":")
-    return {"tunnel": "the tunnel interface", "bgp": f"{link} (BGP)"}.get(kind, link)
+    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
 
 
 def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Results:
@@ -174,20 +175,20 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
     for tool, output in started.items():
         if output.state != "ok":
             errors = (line for line in output.stderr.splitlines() if line and not line.startswith("log4j:"))
-            lines = [f"failed to start: {next(errors, output.reason or output.state)}"]
+            lines = [t("tool.not_started", why=next(errors, output.reason or output.state))]
         elif tool == "debug":
-            lines = ["the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop"]
+            lines = [t("tool.debugging")]
         elif tool not in parts:
-            lines = ["no result: the host did not answer, or the 60 s had passed"]
+            lines = [t("tool.no_result")]
         elif tool == "capture":
             results.captures, lines = _captured(parts[tool])
         elif tool == "mm_trace":
             results.dropped, lines = _simulated(parts[tool], ends)
         else:
-            lines = [f"failed: {parts[tool].strip()}" if parts[tool].strip() else "sent"]
+            lines = [t("tool.failed", why=parts[tool].strip()) if parts[tool].strip() else t("tool.sent")]
         results.lines += [(tool, line) for line in lines]
     if started.keys() - {"debug"}:
-        results.lines.append(("undo", "done" if "undone" in parts else "not confirmed: left to the timers in /var/run/midonet-undo.*"))
+        results.lines.append(("undo", t("tool.undone") if "undone" in parts else t("tool.not_undone")))
     return results
 
 
@@ -199,8 +200,10 @@ def _captured(text: str) -> tuple[dict[str, dict[tuple[str, str], int]], list[st
     }
     for point, source, destination, packets in sorted(re.findall(r"^(\S+) ([0-9.]+) ([0-9.]+) ([0-9]{1,9})$", text, re.MULTILINE)):
         captures.get(point, {})[source, destination] = int(packets)
-    shown = {point: ", ".join(f"{n} from {a} to {b}" for (a, b), n in list(pairs.items())[:4]) for point, pairs in captures.items()}
-    return captures, [f"{_point(point)}: {summary or 'no packets'}" for point, summary in {**shown, **errors}.items()]
+    shown = {
+        point: ", ".join(t("tool.packets", n=n, a=a, b=b) for (a, b), n in list(pairs.items())[:4]) for point, pairs in captures.items()
+    }
+    return captures, [f"{_point(point)}: {summary or t('tool.no_packets')}" for point, summary in {**shown, **errors}.items()]
 
 
 def _simulated(log: str, ends: Sequence[End]) -> tuple[str, list[str]]:
@@ -210,10 +213,10 @@ def _simulated(log: str, ends: Sequence[End]) -> tuple[str, list[str]]:
         packets.setdefault(cookie, []).append(message)
     ours = [messages for messages in packets.values() if _is_between(" ".join(messages), ends)]
     if not ours:
-        return "", ["no packet was simulated: packets that match an installed flow don't reach the agent, so open a new connection"]
+        return "", [t("tool.not_simulated")]
     stages = [
         [
-            (stage, text.format(*found.groups()), drops)
+            (stage, t(f"simulation.{text}", what="".join(found.groups())), drops)
             for message in messages
             for stage, pattern, text, drops in _STAGES
             if (found := re.search(pattern, message))
@@ -222,8 +225,8 @@ def _simulated(log: str, ends: Sequence[End]) -> tuple[str, list[str]]:
     ]
     # A flooded packet is refused by some ports and still leaves through others.
     reasons = [next((text for _stage, text, drops in one if drops and all(step[0] != "output" for step in one)), "") for one in stages]
-    lines = dict.fromkeys(f"{stage}: {text}" for stage, text, _drops in max(stages, key=len))
-    return reasons[0] if len(set(reasons)) == 1 else "", [f"packets simulated: {len(ours)}", *lines]
+    lines = dict.fromkeys(t(f"stage.{stage}") + f": {text}" for stage, text, _drops in max(stages, key=len))
+    return reasons[0] if len(set(reasons)) == 1 else "", [t("tool.simulated", n=len(ours)), *lines]
 
 
 def _is_between(messages: str, ends: Sequence[End]) -> bool:

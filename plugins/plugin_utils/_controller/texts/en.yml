@@ -268,6 +268,211 @@ trace:
   unbound: not bound
 vm: {address: address, MAC: MAC, name: name, host: host, tap: tap, port: port, network: network, router: router, groups: groups}
 
+# In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
+trace_answer:
+  unbound: The port of {a} is not bound to any host.
+  no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
+  tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
+  not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
+  silent: '{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds} s.'
+  never_left: '{a} sends packets, but none to {b}.'
+  wrong_address: '{a} sends packets for {b} with the address {wrong}, which does not belong to its port.'
+  no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
+  no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
+  no_answer_to_arp: '{a} sends ARP requests for {b}, but gets no reply.'
+  dropped: 'The agent of {x} drops what {a} sends to {b}: {reason}.'
+  wrong_host: '{x} sends the packets for {b} to {wrong}, but {b} is on {y}.'
+  lost_between: '{x} sends packets from {a} to {b} into the tunnel, and none comes out at {y}.'
+  too_large: 'Small packets get from {x} to {y}, but large ones from {a} to {b} do not: the path MTU is too low.'
+  dropped_there: Packets from {a} reach {y}, whose agent drops them before {b}.
+  wrong_port: Packets from {a} reach {y}, which delivers them to another port instead of {b}.
+  no_answer: Packets from {a} are handed to {b}, which does not answer.
+  not_delivered: Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
+  uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
+  not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
+  never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
+  hidden: 'Packets from {a} to {b} are not seen on {last}, but the exact point of loss is unknown: {why}.'
+  leaves: Packets from {a} leave the cloud for {b}.
+  reaches: Packets from {a} reach {b}.
+  way_back: Only the way back is broken.
+  no_uplink: 'The virtual topology has no uplink: no router port is bound to a host.'
+  no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they were not sent.'
+  unknown: 'Nothing is known to be broken, but {n} of {total} places could not be looked at: {why}.'
+  works: Packets get from {a} to {b} and back.
+  impaired: 'Packets get there and back, but not all of them: something is wrong between {x} and {y}.'
+  summary:
+    - '{answer} Because: {cause}'
+    - '{answer}'
+  no_replies: 'No replies from {a} are seen on {last}. It is unknown whether the packets from {b} arrive: {why}.'
+  lossy: About {wrong}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}.
+  large: The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that.
+  tap_drops: Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
+  tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
+  wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which is not that of its port.'
+  one_service: Other traffic gets through, but {traffic} does not. {answer}
+
+trace_fix:
+  unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.'
+  no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
+  tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
+  not_plugged: Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.
+  silent: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, look at the VM's console, its interface,
+    its address and its routes.
+  never_left: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, check the address, routes and firewall
+    inside the VM.
+  wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
+    ip-address={wrong} {port}.'
+  no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
+  no_agent_there: Check that {y} is reachable and that its agent is running.
+  no_answer_to_arp: Check the address of the port of {b} (openstack port show {other_port}), and that both VMs are on the same network.
+  dropped: 'Compare the ports (openstack port show {port} and {other_port}): security groups, addresses, admin state, and the routes of the
+    routers between them.'
+  wrong_host: Correct the binding of port {other_port} or the tunnel address of {y} in NSDB, then restart the agent on {x}.
+  lost_between: Check the routes between {x} and {y}, and that firewalls allow the tunnel port.
+  too_large: Use the same MTU along the whole path between {x} and {y}, or lower the MTU of the VMs' networks.
+  dropped_there: Look at the security groups of {b} (openstack port show {other_port}), and at the log of the agent of {y}.
+  wrong_port: Compare the port's MAC address with that of the VM; restart the agent of {y} when both are the same.
+  no_answer: 'Look inside {b}: does the service listen, does its firewall let {a} in, does it have a route back?'
+  not_delivered: Check that the firewall of {y} accepts tunnel packets, then look at the log of its agent.
+  uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
+  not_announced: Bring the BGP sessions up, and add the network of {wrong} to those that the edge router announces.
+  never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
+  hidden: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
+  port_down: 'Enable the port: openstack port set --enable {port}.'
+  rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
+  no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
+  no_replies: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
+  lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
+    test loss and MTU.
+  tap_drops: 'Check that {b} is not paused or overloaded, and look for a rate limit or filter on {y}: tc -s qdisc show dev {other_tap}.'
+  tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
+  wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
+
+# Why a hop could not be looked at.
+unseen:
+  no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
+  capture: a capture is missing, or a router changes the addresses
+  counters: its counters were read only once
+  zone: '{host} has no address in a tunnel zone'
+  nat: '{vm} goes out with the address of a router'
+  silent: '{host} did not answer'
+  inventory: '{host} is not in the inventory'
+  flows: 'the {n} flows of {host} were not read: there are too many, or this is not a trace record'
+  other: '{host} did not report this'
+
+hop:
+  through: through {tap}
+  binding: binding of {vm}
+  plugged: '{tap} in the datapath'
+  from: from {vm}
+  datapath_in: into the datapath
+  datapath_for: for {vm} into the datapath
+  simulation: out of the simulation
+  datapath_out: out of the datapath
+  tunnel_in: into the tunnel to {host}
+  wire: tunnel packets from {host}
+  tunnel_out: out of the tunnel
+  tunnel_from: out of the tunnel from {host}
+  large: large ones out of the tunnel from {host}
+  to: to {vm}
+  announced: '{address} announced by BGP'
+  route:
+    - best route {network} via {gateway}
+    - best route {network}, directly connected
+  nowhere: no other host
+  outside: the outside
+  unknown_host: an unknown host
+
+# Why an agent drops packets.
+drop:
+  port_down: the port of {vm} is administratively down
+  no_route: the edge router has no route there
+  no_router: no router joins their networks
+  unknown_mac: probably because the MAC address of {vm} is unknown to its network
+  unknown: the flow does not say why; -e midonet_mm_trace=true does
+  foreign_mac: probably because it sends from the MAC address {mac}, which is not that of its port
+
+locate:
+  candidate: port {port} in network {network}
+  ambiguous: '{vm} is {n} VMs: name one by its port: {ports}'
+  only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
+  no_port: no virtual port has {vm} as name, address, MAC address, tap or UUID
+  no_address:
+    - no VM has the address {vm} in {network}
+    - no VM has the address {vm}
+  port_down: The port is administratively down
+  unbound: MidoNet has the port bound to no host
+  no_session: The agent of {host} has no session with NSDB
+  not_plugged: The agent of its host has not plugged the port
+  other_mac: Neutron has the MAC address {neutron}, MidoNet {midonet}
+  other_address: Neutron gives it {neutron}, MidoNet's DHCP {midonet}
+  active_in_neutron: Neutron has the port as active, but MidoNet has it bound to no host
+  down_in_neutron: Neutron has the port as down, but MidoNet as active
+  no_ports: the API returned no ports
+  no_leases: addresses of VMs are not in this record
+  no_neutron: Neutron, which knows names and floating addresses, was not asked
+  summary:
+    - '{vm} is on {host}'
+    - '{vm} is on no host'
+
+groups:
+  unknown: the security groups are not known
+  none: '{vm} has no security group'
+  allow_ingress: a rule of {vm} ({groups}) lets {traffic} in
+  deny_ingress: no rule of the security groups of {vm} ({groups}) lets {traffic} in
+  allow_egress: a rule of {vm} ({groups}) lets {traffic} out
+  deny_egress: no rule of the security groups of {vm} ({groups}) lets {traffic} out
+  title: security groups
+
+stage:
+  port: port
+  filter: filter
+  bridge: bridge
+  router: router
+  output: output
+  flow: flow
+
+# The steps in the log of a tracer.
+simulation:
+  enters: enters at {what}
+  port_down: port {what} is administratively down
+  accepted: accepted
+  refused: a security group or other rule refuses it
+  bridge_down: network {what} is administratively down
+  flooded: MAC address {what} is unknown, so it is flooded
+  forwarded: forwarded to port {what}
+  router_down: router {what} is administratively down
+  no_route: there is no route to {what}
+  dead_route: a {what} route matches
+  no_arp: the next hop does not answer ARP
+  routed: routed to {what}
+  local: to local port {what}
+  remote: into the tunnel to host {what}
+  no_flow: 'none is installed: the agent handles each packet itself'
+
+# The opt-in tools of trace.
+tool:
+  no_packets: no packets
+  debug: set the agent's log level to DEBUG for {n} min
+  tracer: add a tracer for 20 packets ({match}), then remove it
+  capture: run tcpdump on {points} (at most {n} packets and 60 s), then delete the output
+  probe: send two {protocol} probes a second into {taps}, for at most 60 s
+  needs_ipv4: midonet_{tool} needs the IPv4 addresses of the VMs, and the API has none
+  tunnel: the tunnel interface
+  not_started: 'failed to start: {why}'
+  debugging: 'the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop'
+  no_result: 'no result: the host did not answer, or the 60 s had passed'
+  failed: 'failed: {why}'
+  sent: sent
+  undone: done
+  not_undone: 'not confirmed: left to the timers in /var/run/midonet-undo.*'
+  packets: '{n} from {a} to {b}'
+  not_simulated: 'no packet was simulated: packets that match an installed flow don''t reach the agent, so open a new connection'
+  simulated: 'packets simulated: {n}'
+  will: '{host}: will {action}'
+  would: '{host}: would {action}'
+  ping: ping the other hosts on the path and the servers, to measure loss and MTU
+
 ticket:
   coverage: "{n:host}, {complete} with a complete answer"
   more_causes: "{n:more cause} in report.html."

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
@@ -48,6 +48,8 @@ def topology() -> Topology:
 def flow(source: str, destination: str, in_port: int, out_ports: list[int], **more: Any) -> dict[str, Any]:
     usual = {
         "protocol": 1,
+        "from_mac": None,
+        "to_mac": None,
         "from_port": None,
         "to_port": None,
         "arp": False,
@@ -65,12 +67,12 @@ def healthy() -> dict[str, Any]:
     """The facts of both hosts while the VMs ping each other."""
     facts: dict[str, Any] = {}
     for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
-        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
+        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0, "tx_errors": 0}
         facts[host] = {
             "about": {},
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
-            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True}],
+            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450, "delta": dict(counters)}],
             "datapath": {"exists": True, "delta": {"seconds": 9.0}, "ports": [{"name": f"tap-{host}", "number": TAP, "delta": counters}]},
             "path_flows": {
                 "seconds": 5.0,
@@ -115,13 +117,13 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     ),
     "lost_between": (lambda facts: _flows(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
     "too_large": (lambda facts: _flows(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
+    "lossy": (lambda facts: _flows(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
+    "tap_drops": (lambda facts: facts["c2"]["links"][0]["delta"].update(tx_dropped=9), ["c2"], "dropped at tap-c2"),
+    "wrong_mac": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
     "dropped_there": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
     "wrong_port": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
     "no_answer": (lambda facts: _flows(facts, "c2").pop(0), ["c2"], "does not answer"),
 }
-
-
-HIDDEN = "hidden"
 
 
 @pytest.mark.parametrize("kind", BREAKS)
@@ -141,6 +143,26 @@ def test_the_receivers_tap_is_looked_at_when_packets_have_come() -> None:
     path = trace(facts)
     assert (path["kind"], path["hosts"]) == ("tap_down", ["c2"])
     assert path["answer"] == "Packets from 10.0.0.1 reach c2. tap-c2 of 10.0.0.2 on c2 is down, or has no VM behind it."
+
+
+def test_a_longer_interval_or_offload_is_not_loss() -> None:
+    facts = healthy()
+    for one in _flows(facts, "c1"):
+        one["more"] = 20
+    assert trace(facts)["outcome"] == "works"
+    _flows(facts, "c1")[0].update(more=40, mean_bytes=49)
+    assert trace(facts)["outcome"] == "works"
+
+
+def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop(0)
+    facts["c2"]["links"][0]["mtu"] = 68
+    assert trace(facts)["kind"] == "tap_mtu"
+
+
+def test_every_place_has_an_answer_and_a_fix() -> None:
+    assert paths.PLACES.keys() <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
 def test_without_an_agent_nobody_decides() -> None:
@@ -166,7 +188,7 @@ def test_one_service_of_many() -> None:
         _flows(facts, host).append({**_flows(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
     one, other = ((paths.find(told, address), host) for address, host in MACHINES.items())
-    assert paths.follow(told, facts, one, other)["outcome"] == "works"
+    assert paths.follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
     assert paths.follow(told, facts, one, other, paths.Service(1))["outcome"] == "works"
     assert paths.follow(told, facts, one, other, paths.Service(6, 22))["kind"] == "no_answer"
     assert paths.follow(told, facts, one, other, paths.Service(6, 23))["kind"] == "never_left"
@@ -177,7 +199,7 @@ def test_only_the_way_back_is_broken() -> None:
     _flows(facts, "c1").pop()
     path = trace(facts)
     assert path["kind"] == "lost_between"
-    assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2, only the way back is broken. c2 sends packets")
+    assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2. Only the way back is broken. c2 sends packets")
 
 
 @pytest.mark.parametrize("host", ["c1", "c2"])
@@ -191,7 +213,7 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
         else:
             facts[host][lost] = None
         path = trace(facts)
-        assert path["kind"] in (kind, HIDDEN, ""), kind
+        assert path["kind"] in (kind, "hidden", "no_replies", ""), kind
         assert path["outcome"] != "works" or all(hop["seen"] for hop in path["hops"]), kind
         assert path["outcome"] == "broken" or kind == "" or any(hop["seen"] is None for hop in path["hops"]) or lost == "links", kind
 
@@ -312,7 +334,7 @@ def test_why_a_machine_has_no_network() -> None:
     told["hosts"][1]["alive"] = False
     assert paths.find(told, "10.0.0.2")["troubles"] == ["The agent of c2.example.org has no session with NSDB"]
     told["all_ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert paths.find(told, "10.0.0.2")["troubles"] == ["The port is switched off", "MidoNet has the port bound to no host"]
+    assert paths.find(told, "10.0.0.2")["troubles"] == ["The port is administratively down", "MidoNet has the port bound to no host"]
 
 
 def test_what_is_not_found() -> None:

@@ -12,10 +12,10 @@ from support import Run, available_shells, item
 
 ROOT = Path(__file__).resolve().parents[4]
 COMMAND = next(one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"]) if one.id == "topology.neutron").commands["any"]
-NEUTRON = ["net-list", "port-list", "security-group-list", "security-group-rule-list", "floatingip-list", "router-list", "agent-list"]
+NEUTRON = ["net-list", "port-list", "floatingip-list", "router-list", "agent-list"]
 ASKED = {
     "openstack 6.0.0": [
-        *("network list", "port list --long", "security group list", "security group rule list"),
+        *("network list", "port list --long"),
         *("floating ip list", "router list", "network agent list"),
     ],
     "openstack 2.3.0": NEUTRON,
@@ -43,7 +43,7 @@ def test_lists_with_the_credentials_of_the_file(tmp_path: Path, shell: str, clie
     path = f"{tmp_path / 'bin'}:/usr/bin:/bin"
     run = Run([item("neutron", command)], shell, path=path)
     lines = run.outputs["neutron"].stdout.split("\n")
-    names = ["networks", "ports", "security_groups", "security_group_rules", "floating_ips", "routers", "agents"]
+    names = ["networks", "ports", "floating_ips", "routers", "agents"]
     assert lines[::2] == [*(f"### {name}" for name in names), ""]
     assert lines[1::2] == [f"{asked} -f json as admin at http://127.0.0.1:5000/v3 with 10" for asked in ASKED[client]]
     assert b"Canary9x7Q" not in run.raw and not (tmp_path / "ran").exists()
