@@ -80,7 +80,7 @@ def _bill(collection: dict[str, Any], requirements: str) -> dict[str, Any]:
 
 
 def _json(data: object) -> bytes:
-    return (json.dumps(data, indent=1) + "\n").encode()
+    return (json.dumps(data, indent=1, sort_keys=True) + "\n").encode()
 
 
 if __name__ == "__main__":

@@ -16,12 +16,15 @@ HIDDEN = "***"
 
 _SECTION = re.compile(r"### .*|\[[^\]]*\]")
 _COMMENT = re.compile(r"(\s*)(#|;|//)")
-_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)(\S.*)""", re.DOTALL)
+_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)(\S.*|(?<!=))""", re.DOTALL)
 _OBJECT = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
+# A command, or a Java property without "=": it does not continue the value above it.
+_STATEMENT = re.compile(r"\s*[A-Za-z/.][\w./-]*\s+[^\s,\\]")
+_TRAILER = re.compile(r""""[^"]*"|'[^']*'|(?P<rest>\s#|\s//|(?<=["']);(?=\s*[A-Za-z]))""")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
-# Values that only open a block.
-_OPENING = re.compile(r"[\[{|>][-+]?\s*")
+# Values that only open what follows.
+_OPENING = re.compile(r"(?:[\[{|>][-+]?)?\s*")
 
 # The PID, parent PID and age precede the command line.
 _PROCESS = re.compile(r"(\s*[0-9]+\s+[0-9]+\s+[0-9:-]+\s+)(\S.*)", re.DOTALL)
@@ -56,9 +59,19 @@ def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
         return comment.group(), kept
     if setting is not None:
         kept = _is_wanted(setting.group(2), names)
-        return (line if kept or _OPENING.fullmatch(setting.group(3)) else setting.group(1) + HIDDEN), kept
+        return (_value_only(line) if kept or _OPENING.fullmatch(setting.group(3)) else setting.group(1) + HIDDEN), kept
+    if _STATEMENT.match(line):
+        kept = _is_wanted(line.split(maxsplit=1)[0], names)
     whole = kept or _SECTION.fullmatch(line.strip()) or _OBJECT.fullmatch(line) or _WORDLESS.fullmatch(line)
-    return (line if whole else "#"), kept
+    return (_value_only(line) if whole else "#"), kept
+
+
+def _value_only(line: str) -> str:
+    """Without the text of a trailing comment, or a shell command after a quoted value."""
+    for found in _TRAILER.finditer(line):
+        if found["rest"]:
+            return line[: found.end()]
+    return line
 
 
 def arguments(text: str, names: Sequence[str]) -> str:
@@ -89,19 +102,28 @@ _XML_VALUE = re.compile(
     r"""(?P<text>(?:(?<=>)|^)[^<>\w]*\w[^<>]*(?=<|$))|\b(?P<name>[\w:.-]{1,200})(?P<is>\s*=\s*)(?P<value>"[^"]*"|'[^']*')"""
 )
 _TAG = re.compile(r"<([\w:.-]+)")
+_CDATA = re.compile(r"<!\[CDATA\[|\]\]>")
 _ALWAYS = ("param-name", "name", "level")
 
 
 class _Xml:
-    """Masks XML text and attributes. A <param-value> is identified by the preceding <param-name>."""
+    """Hides comments, texts and attributes; a <param-value> is known by the <param-name> before it."""
 
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names
         self.parameter = ""
         self.tag = ""
+        self.in_comment = False
 
     def line(self, line: str) -> str:
-        return _XML_VALUE.sub(self._shown, line)
+        pieces = []
+        for piece in re.split(r"(<!--|-->)", _CDATA.sub("", line)):
+            if piece in ("<!--", "-->"):
+                self.in_comment = piece == "<!--"
+                pieces.append(piece)
+            elif not self.in_comment:
+                pieces.append(_XML_VALUE.sub(self._shown, piece))
+        return "".join(pieces)
 
     def _shown(self, match: re.Match[str]) -> str:
         before = _TAG.match(match.string, max(0, match.string.rfind("<", 0, match.start())), match.start())

@@ -15,16 +15,21 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 import contextlib
+import re
 import signal
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 
-from . import needed, pseudonyms
+from . import free_text, needed, pseudonyms
 from .command import Command, Output
 
 TOO_MUCH = "left out: its secrets could not be removed within the host's deadline"
+
+_HUGE = 200_000  # characters; no log is this long
+_PSEUDONYM = re.compile(re.escape(pseudonyms.MARK) + r"\(len=\d+,sha8=\w+\)\*\*\*")
 
 # What the sed programs put around a secret: two control characters that the text itself cannot hold any more when they are done.
 OPEN, CLOSE = "\x1e", "\x1f"
@@ -146,27 +151,43 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
     def scrub_all(self, outputs: Iterable[Output], commands: Iterable[Command], deadline_s: float) -> list[Output]:
         """The outputs in their order, scrubbed within deadline_s of processor time; what is not done by then is empty and "not_run".
 
-        The shortest go first, so that one huge text does not cost the others their turn.
+        The shortest go first, so that one huge text does not cost the others their turn. Logs follow the ordinary outputs, whose
+        names they may keep.
         """
         by_id, end = {command.id: command for command in commands}, time.process_time() + deadline_s
         clean = list(outputs)
-        for position, output in sorted(enumerate(clean), key=lambda pair: len(pair[1].stdout)):
+        others: list[str] = []
+        for position, output in sorted(enumerate(clean), key=lambda pair: _HUGE if _is_log(pair[1]) else len(pair[1].stdout)):
             try:
                 with _time_limit(end - time.process_time()):
-                    clean[position] = self.scrub(output, by_id[output.item])
+                    clean[position] = self.scrub(output, by_id[output.item], others)
+                    # Also the secrets that the host found in settings that are not kept.
+                    others += [*_PSEUDONYM.findall(output.stdout), "" if _is_log(output) else clean[position].stdout]
             except TimeoutError:
                 clean[position] = Output(output.item, output.round, "not_run", reason=TOO_MUCH)
         return clean
 
-    def scrub(self, output: Output, command: Command) -> Output:
-        """The output with what facts need of it, and without secrets."""
+    def scrub(self, output: Output, command: Command, others: Sequence[str] = ()) -> Output:
+        """The output with what facts need of it, and without secrets. `others` are the host's outputs that are already clean."""
         stdout = output.stdout
         if command.settings is not None:
             stdout = needed.settings(stdout, command.settings)
         if command.arguments is not None:
             stdout = needed.arguments(stdout, command.arguments)
-        output = output if stdout == output.stdout else replace(output, stdout=stdout)
-        said = (output.stdout, output.stderr, output.reason)
-        prose = (bool(command.scrub) or command.id.endswith("log"), True, True)
-        stdout, stderr, reason = clean = tuple(self.scrub_text(text, prose=free) for text, free in zip(said, prose))
-        return output if clean == said else replace(output, stdout=stdout, stderr=stderr, reason=reason)
+        stdout = self.scrub_text(stdout, prose=bool(command.scrub) or command.id.endswith("log"))
+        stdout = self._log(stdout, "\n".join(others)) if _is_log(output) else free_text.remarks(stdout)
+        stderr = free_text.errors(self.scrub_text(output.stderr, prose=True))
+        return replace(output, stdout=stdout, stderr=stderr, reason=self.scrub_text(output.reason, prose=True))
+
+    def _log(self, text: str, others: str) -> str:
+        secrets = set(_PSEUDONYM.findall(others + text))
+
+        @lru_cache(maxsize=None)
+        def is_name(word: str) -> bool:
+            return word in others and self.pseudonym(word) not in secrets
+
+        return free_text.log(text, is_name, lambda word: self.pseudonym(word) in secrets)
+
+
+def _is_log(output: Output) -> bool:
+    return output.item.endswith((".log", ".watchdog_log"))

@@ -146,6 +146,13 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "Exception handling connection, addr",
 )
 
+PHRASES: Tuple[str, ...] = (
+    *(words for table in (SIGNATURES, API, ZOOKEEPER, CASSANDRA, BGPD) for known in table for words in known.words),
+    *BENIGN,
+    *BENIGN_API,
+    *BENIGN_ZOOKEEPER,
+)
+
 
 def find(message: str, table: Tuple[Signature, ...]) -> Optional[str]:
     """The ID of the first signature whose words all occur in the message."""

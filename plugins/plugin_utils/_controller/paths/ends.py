@@ -113,6 +113,13 @@ class Site:
         full = [one["received"] for one in (probes and probes["ping_full_size"]) or () if one["peer"] in peers]
         return any(small) and bool(full) and not any(full)
 
+    def static_neighbours(self, peers: frozenset[str]) -> list[str]:
+        """The peers, and the routers towards them, for which the host has a permanent ARP entry."""
+        routes, neighbours = (self.facts["routes"], self.facts["neighbours"]) if self.facts else (None, None)
+        towards = [one for one in routes or () for peer in peers if one["destination"] == "default" or holds(one["destination"], peer)]
+        hops = {*peers, *(one["gateway"] for one in towards)}
+        return [one["address"] for one in neighbours or () if one["state"] == "PERMANENT" and one["address"] in hops]
+
     def why(self, subsystem: str) -> str:
         if self.facts is None:
             return t("unseen.silent", host=self.where) if self.host or self.end["outside"] else t("unseen.inventory", host=self.where)

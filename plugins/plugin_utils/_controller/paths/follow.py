@@ -148,11 +148,17 @@ class _Walk:
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
         link, ours = self.b.link, _sum(self.arrived)
-        if link is None or ours < _FEW or self.b.end["outside"]:
+        if link is None or ours < _FEW:
             return ""
         delta = link["delta"]
         passed, dropped = (delta["tx_packets"], (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)) if delta else (None, 0)
-        lost = passed is not None and (dropped >= max(_FEW, _LOSS * (passed + dropped)) or (not answered and passed < _LOSS * ours))
+        # Queues and filters drop without counting it here. The counters were read before the flows, so the traffic must be that old.
+        left = self.a.link and self.a.link["delta"] and self.a.link["delta"]["rx_packets"]
+        earlier = sum(flow["packets"] - flow["more"] for flow in self.arrived)
+        due = min(earlier, left or 0, ours * delta["seconds"] / self.b.seconds if delta else 0)
+        lost = passed is not None and (
+            dropped >= max(_FEW, _LOSS * (passed + dropped)) or 2 * passed + _FEW <= due or (not answered and passed < _LOSS * ours)
+        )
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
         too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
@@ -441,7 +447,7 @@ def follow(
             # The receiver has the packets, so it was asked to send.
             kind = "no_answer" if way == "back" and mute else walk.stop
             if kind in _CONCLUDED and any(hop["seen"] is None for hop in hops):
-                kind = "no_replies" if way == "back" and not there.hops[-1]["seen"] else "hidden"
+                kind = "no_replies" if way == "back" and not there.arrived and not all(hop["seen"] for hop in there.hops) else "hidden"
             return _broken(kind, *((walk.b, walk.a) if kind == "no_answer" else (walk.a, walk.b)), walk, hops)
     if kind := walk.undelivered(answered=True):
         return _broken(kind, walk.a, walk.b, walk, [*there.hops, *walk.hops])
@@ -601,6 +607,8 @@ def _broken(kind: str, a: Site, b: Site, walk: _Walk, hops: list[Hop]) -> Path:
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
     after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not a.pinged else []
+    if kind == "lost_between":
+        after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
     return {
         "outcome": "broken",
         "kind": kind,

@@ -309,6 +309,7 @@ trace_answer:
   tap_drops: Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
   wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which is not that of its port.'
+  static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
@@ -344,7 +345,7 @@ trace_fix:
   no_replies: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
-  tap_drops: 'Check that {b} is not paused or overloaded, and look for a rate limit or filter on {y}: tc -s qdisc show dev {other_tap}.'
+  tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). A paused or overloaded VM also causes this.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
 
@@ -356,8 +357,8 @@ unseen:
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} goes out with the address of a router'
   silent: '{host} did not answer'
-  inventory: '{host} is not in the inventory'
-  flows: 'the {n} flows of {host} were not read: there are too many, or this is not a trace record'
+  inventory: '{host} is not in the inventory, or outside --limit'
+  flows: 'the flows of {host} ({n}) were not read: too many, skipped, or not a trace record'
   other: '{host} did not report this'
 
 hop:

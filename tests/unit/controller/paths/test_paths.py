@@ -67,9 +67,11 @@ def healthy() -> dict[str, Any]:
     """The facts of both hosts while the VMs ping each other."""
     facts: dict[str, Any] = {}
     for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
-        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0, "tx_errors": 0}
+        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0, "tx_errors": 0, "seconds": 9.0}
         facts[host] = {
             "about": {},
+            "routes": [],
+            "neighbours": [],
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
             "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450, "delta": dict(counters)}],
@@ -159,6 +161,12 @@ def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None
     _flows(facts, "c2").pop(0)
     facts["c2"]["links"][0]["mtu"] = 68
     assert trace(facts)["kind"] == "tap_mtu"
+
+
+def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> None:
+    facts = healthy()
+    facts["c1"]["links"][0]["delta"]["tx_packets"] = 0
+    assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("tap_drops", ["c1"])
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:

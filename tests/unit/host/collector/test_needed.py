@@ -41,7 +41,11 @@ CANARY = "hunter2"
 CONFIGURATION = f"""### /etc/midolman/midolman.conf
 # the old password was {CANARY}
 [zookeeper]
-zookeeper_hosts = 10.0.0.1:2181,10.0.0.2:2181
+zookeeper_hosts = 10.0.0.1:2181,10.0.0.2:2181 # {CANARY}
+pin {CANARY}
+servers = a
+keys:
+  - {CANARY}
 pw = {CANARY}
 phrase: "{CANARY}"
 [other]
@@ -49,10 +53,11 @@ phrase: "{CANARY}"
 anything
     = {CANARY}
 ### /etc/midolman/midolman-env.sh
-export MAX_HEAP_SIZE="2048M"
+export MAX_HEAP_SIZE="2048M"; login {CANARY}
 JVM_OPTS="$JVM_OPTS -Dx={CANARY}"
 ### /etc/midolman/logback.xml
 <configuration><appender name="A"><user>{CANARY}</user><key value="{CANARY}"/>
+<!-- {CANARY} --><url><![CDATA[{CANARY}]]></url>
 <auth
   code='{CANARY}'/>
 {CANARY}
@@ -66,6 +71,10 @@ def test_what_no_fact_reads_goes() -> None:
     assert shown.count("\n") == CONFIGURATION.count("\n")
     for kept in ("zookeeper_hosts = 10.0.0.1:2181,10.0.0.2:2181", 'MAX_HEAP_SIZE="2048M"', 'level="DEBUG"', "[zookeeper]"):
         assert kept in shown
+
+
+def test_a_list_below_a_needed_key_stays() -> None:
+    assert cut("cassandra.config", "a: 1\ndata_file_directories:\n  - /data\n") == "a: ***\ndata_file_directories:\n  - /data\n"
 
 
 def test_arguments() -> None:
