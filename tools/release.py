@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build the release: a tarball, its dependencies as CycloneDX, and checksums. The same files give the same bytes, wherever and whenever.
 
-    python tools/release.py SOURCE DIRECTORY     SOURCE: a clean checkout, as tools/export.sh makes it
+python tools/release.py SOURCE DIRECTORY     SOURCE: a clean checkout, as tools/export.sh makes it
 """
 
 from __future__ import annotations

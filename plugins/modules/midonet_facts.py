@@ -705,6 +705,8 @@ ansible_facts:
                 sources: {description: 'Source address (ARP sender) and its translation. Empty: any.', type: list, elements: str}
                 destinations: {description: 'Destination address (ARP target) and its translation. Empty: any.', type: list,
                   elements: str}
+                from_mac: {description: Source MAC address as it comes in., type: str}
+                to_mac: {description: Destination MAC address as it comes in., type: str}
                 protocol: {description: 'IP protocol number, or ARP operation.', type: int}
                 from_port: {description: 'TCP or UDP source port; null: none, or any.', type: int}
                 to_port: {description: 'TCP or UDP destination port; null: none, or any.', type: int}

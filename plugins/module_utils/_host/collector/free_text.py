@@ -18,7 +18,7 @@ from .vocabulary import WORDS
 
 _STEMS = frozenset(WORDS.split())
 # Facts depend on these, even if somebody has chosen one as a password.
-_NEEDED = frozenset(re.findall(r"\w+", " ".join(_signatures.PHRASES)))
+_NEEDED = frozenset(re.findall(r"\w(?:[\w.-]*\w)?", " ".join(_signatures.PHRASES)))
 _ENDING = re.compile(r"(?<=...)(?:e[sd]|ing|ly|e|(?<!s)s)$")
 # Lines about logging in, or that quote their input: there a name or a compound of known words may be the secret, too.
 _SENSITIVE = re.compile(
@@ -46,9 +46,9 @@ _BEFORE_ADDRESS = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or se
 # Text that people attach to firewall rules, interfaces, BGP peers (also the last column of FRR's summary) and Neutron's objects.
 _REMARK = re.compile(
     r'(?P<key>(?:comment|--string|--hex-string) (?=")|--comment |"(?:description|binding:profile|opt_value|ifalias|desc|nbrDesc)" ?: ?(?=")'
-    r'|(?P<line>^ *(?:[\w.:-]+ ){0,3}(?:(?<= )alias|remark|(?<= )[dD]escription:?) '
-    r'|^\S* +4 +[\d.]+(?: +\d+){5} +\S+ +\S+(?: \(\w+\))? +\S+ )'
-    r'|(?P<escaped>\\n Description: ))'
+    r"|(?P<line>^ *(?:[\w.:-]+ ){0,3}(?:(?<= )alias|remark|(?<= )[dD]escription:?) "
+    r"|^\S* +4 +[\d.]+(?: +\d+){5} +\S+ +\S+(?: \(\w+\))? +\S+ )"
+    r"|(?P<escaped>\\n Description: ))"
     r'(?P<text>(?(line).*|(?(escaped)(?:[^"\\\n]|\\[^n])*|(?:"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\S+))))',
     re.MULTILINE,
 )

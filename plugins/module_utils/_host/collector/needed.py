@@ -23,7 +23,7 @@ _STATEMENT = re.compile(r"\s*[A-Za-z/.][\w./-]*\s+[^\s,\\]")
 _TRAILER = re.compile(r""""[^"]*"|'[^']*'|(?P<rest>\s#|\s//|(?<=["']);(?=\s*[A-Za-z]))""")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
-# Values that only open what follows.
+# Values that only open a block.
 _OPENING = re.compile(r"(?:[\[{|>][-+]?)?\s*")
 
 # The PID, parent PID and age precede the command line.
@@ -107,7 +107,7 @@ _ALWAYS = ("param-name", "name", "level")
 
 
 class _Xml:
-    """Hides comments, texts and attributes; a <param-value> is known by the <param-name> before it."""
+    """Masks XML comments, text and attributes. A <param-value> is identified by the preceding <param-name>."""
 
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names

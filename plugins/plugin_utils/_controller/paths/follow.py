@@ -148,16 +148,19 @@ class _Walk:
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
         link, ours = self.b.link, _sum(self.arrived)
-        if link is None or ours < _FEW:
+        if link is None or ours < 3:
             return ""
         delta = link["delta"]
         passed, dropped = (delta["tx_packets"], (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)) if delta else (None, 0)
         # Queues and filters drop without counting it here. The counters were read before the flows, so the traffic must be that old.
         left = self.a.link and self.a.link["delta"] and self.a.link["delta"]["rx_packets"]
         earlier = sum(flow["packets"] - flow["more"] for flow in self.arrived)
-        due = min(earlier, left or 0, ours * delta["seconds"] / self.b.seconds if delta else 0)
+        expected = ours * delta["seconds"] / self.b.seconds if delta else 0
+        due = min(earlier, left or 0, expected)
         lost = passed is not None and (
-            dropped >= max(_FEW, _LOSS * (passed + dropped)) or 2 * passed + _FEW <= due or (not answered and passed < _LOSS * ours)
+            dropped >= max(_FEW, _LOSS * (passed + dropped))
+            or due >= (2 * passed + _FEW if passed else 3)
+            or (not answered and due >= 2 and passed < _LOSS * due)
         )
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
@@ -266,8 +269,8 @@ class _Walk:
         if self.a.port is None or self.a.end["outside"]:
             return ""
         sent = self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
-        if sent == 0 and any(flow["more"] == flow["packets"] > 0 for flow in self.matching(self.a) or () if not flow["tunnel_from"]):
-            return ""  # the traffic started after the counters were read
+        if sent == 0 and any(flow["more"] for flow in self.matching(self.a) or () if not flow["tunnel_from"]):
+            return ""  # the counters were read before the traffic started, or during a pause
         seen = None if sent is None else sent > 0
         return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), seen, _DATAPATH, sent, t("unseen.counters")) else ""
 
@@ -447,7 +450,7 @@ def follow(
             # The receiver has the packets, so it was asked to send.
             kind = "no_answer" if way == "back" and mute else walk.stop
             if kind in _CONCLUDED and any(hop["seen"] is None for hop in hops):
-                kind = "no_replies" if way == "back" and not there.arrived and not all(hop["seen"] for hop in there.hops) else "hidden"
+                kind = "no_replies" if way == "back" and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops) else "hidden"
             return _broken(kind, *((walk.b, walk.a) if kind == "no_answer" else (walk.a, walk.b)), walk, hops)
     if kind := walk.undelivered(answered=True):
         return _broken(kind, walk.a, walk.b, walk, [*there.hops, *walk.hops])

@@ -107,7 +107,7 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "no_tap": (lambda facts: facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
     "not_plugged": (lambda facts: facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
     "tap_down": (lambda facts: facts["c1"]["links"][0].update(carrier=False), ["c1"], "no VM behind it"),
-    "silent": (lambda facts: facts["c1"]["datapath"]["ports"][0]["delta"].update(rx_packets=0), ["c1"], "sends nothing at all"),
+    "silent": (lambda facts: (facts["c1"]["datapath"]["ports"][0]["delta"].update(rx_packets=0), _flows(facts, "c1")[0].update(more=0)), ["c1"], "sends nothing at all"),
     "never_left": (lambda facts: _flows(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
     "no_answer_to_arp": (lambda facts: _flows(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
     "wrong_address": (lambda facts: _flows(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import logs
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_words import remedy_for
 
 TESTS = Path(__file__).parents[3]
@@ -39,12 +39,18 @@ def test_a_comment_loses_only_its_unknown_words(form: str) -> None:
     assert scrubbed(form.replace("@", "marmalade"), "underlay.any") == form.replace("@", "***")
 
 
+def test_every_known_message_survives_in_a_sensitive_line() -> None:
+    assert [phrase for phrase in _signatures.PHRASES if phrase not in scrubbed(f"login, {phrase}")] == []
+
+
 def test_other_output_decides_what_is_a_name_and_what_a_secret() -> None:
     assert scrubbed("gandalf refused the login with window", other="gandalf\npassword = window") == "gandalf refused the login with ***"
     assert scrubbed("gandalf refused the login with window") == "*** refused the login with window"
 
 
-@pytest.mark.parametrize("path", sorted([*TESTS.glob("fixtures/logs/*.txt"), *TESTS.glob("recorded/*/*/mido*.log.*")]), ids=lambda p: p.name)
+@pytest.mark.parametrize(
+    "path", sorted([*TESTS.glob("fixtures/logs/*.txt"), *TESTS.glob("recorded/*/*/mido*.log.*")]), ids=lambda p: p.name
+)
 def test_real_logs_mean_the_same(path: Path) -> None:
     def meaning(text: str) -> list[object]:
         records = logs.parse(text).data["records"]
