@@ -697,6 +697,14 @@ ansible_facts:
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
+            sent:
+              description: Transmit counters of the interfaces.
+              type: list
+              elements: dict
+              contains:
+                link: {description: The interface., type: str}
+                packets: {description: Packets that it sent from before the first sample until after the second (count).,
+                  type: int}
             flows:
               description: Flows between the VMs, in both directions.
               type: list

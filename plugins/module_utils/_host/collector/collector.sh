@@ -1089,6 +1089,12 @@ tunnel_flows() {
 # addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port.
 path_flows() {
+  # Packets that each interface has sent. The two readings enclose both dumps, so they include all that the flows deliver.
+  c_sent() {
+    section sent
+    awk 'sub(/:/, " ") { print $1, $11 }' /proc/net/dev
+  }
+  c_sent
   for c_pause in 0 5; do
     sleep "$c_pause"
     c_now
@@ -1110,6 +1116,7 @@ path_flows() {
       { flow = flow $0 "\n" }
       END { finish() }' || return
   done
+  c_sent
 }
 
 #:: undo_later

@@ -34,10 +34,16 @@ class PathFlow(TypedDict):
     active: Annotated[bool, "A packet used one of the flows between the samples."]
 
 
+class Sent(TypedDict):
+    link: Annotated[str, "The interface."]
+    packets: Annotated[int, "Packets that it sent from before the first sample until after the second (count)."]
+
+
 class PathFlows(TypedDict):
     """Flows between two virtual machines, in both directions."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
+    sent: Annotated[list[Sent], "Transmit counters of the interfaces."]
     flows: Annotated[list[PathFlow], "Flows between the VMs, in both directions."]
 
 
@@ -68,8 +74,16 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     begin, end = (10 * int(part.name[len(_PART) :]) for part in parts)
     return {
         "seconds": round((end - begin) / 1000, 3),
+        "sent": _sent([part.text for part in sections(evidence.text(_ITEM, _ROUND)) if part.name == "sent"]),
         "flows": [_grown(before.get(key), flow, begin) for key, flow in sorted(after.items(), key=str)],
     }
+
+
+def _sent(readings: List[str]) -> List[Sent]:
+    if len(readings) != 2:
+        return []
+    before, after = ({link: int(count) for link, count in re.findall(r"(?m)^(\S+) ([0-9]{1,20})$", text)} for text in readings)
+    return [{"link": link, "packets": after[link] - count} for link, count in before.items() if after.get(link, -1) >= count]
 
 
 def _summed(part: Section) -> Dict[_Key, Dict[str, Any]]:

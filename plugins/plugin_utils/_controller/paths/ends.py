@@ -98,6 +98,12 @@ class Site:
         return max(1.0, sampled["seconds"] if sampled else 0)
 
     @property
+    def transmitted(self) -> int | None:
+        """Packets that went out through the tap while flows were sampled."""
+        sampled = self.facts and self.facts["path_flows"]
+        return next((one["packets"] for one in (sampled["sent"] if sampled else ()) if one["link"] == self.end["interface"]), None)
+
+    @property
     def pinged(self) -> bool:
         """Whether its host tested the path MTU."""
         return bool(self.facts and self.facts["probes"] and self.facts["probes"]["ping_full_size"])

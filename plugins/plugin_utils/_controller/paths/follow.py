@@ -73,6 +73,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "tap_drops": ("vm.",),
     "tap_mtu": (),
     "no_answer": (),
+    "few_answers": (),
     "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
     "uplink_down": _ROUTING + AGENT_CHECKS,
     "not_announced": _ROUTING,
@@ -147,21 +148,12 @@ class _Walk:
 
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
-        link, ours = self.b.link, _sum(self.arrived)
-        if link is None or ours < 3:
+        link, port, passed = self.b.link, self.b.port, self.b.transmitted
+        if link is None or port is None:
             return ""
-        delta = link["delta"]
-        passed, dropped = (delta["tx_packets"], (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)) if delta else (None, 0)
-        # Queues and filters drop without counting it here. The counters were read before the flows, so the traffic must be that old.
-        left = self.a.link and self.a.link["delta"] and self.a.link["delta"]["rx_packets"]
-        earlier = sum(flow["packets"] - flow["more"] for flow in self.arrived)
-        expected = ours * delta["seconds"] / self.b.seconds if delta else 0
-        due = min(earlier, left or 0, expected)
-        lost = passed is not None and (
-            dropped >= max(_FEW, _LOSS * (passed + dropped))
-            or due >= (2 * passed + _FEW if passed else 3)
-            or (not answered and due >= 2 and passed < _LOSS * due)
-        )
+        ours = _sum(flow for flow in self.arrived if port["number"] in flow["out_ports"])
+        # Some network cards update their counters only every two seconds.
+        lost = passed is not None and passed <= min(ours - 3, ours * (0.5 if self.b.end["outside"] else 1 - _LOSS))
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
         too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
@@ -450,7 +442,11 @@ def follow(
             # The receiver has the packets, so it was asked to send.
             kind = "no_answer" if way == "back" and mute else walk.stop
             if kind in _CONCLUDED and any(hop["seen"] is None for hop in hops):
-                kind = "no_replies" if way == "back" and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops) else "hidden"
+                kind = (
+                    "no_replies"
+                    if way == "back" and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
+                    else "hidden"
+                )
             return _broken(kind, *((walk.b, walk.a) if kind == "no_answer" else (walk.a, walk.b)), walk, hops)
     if kind := walk.undelivered(answered=True):
         return _broken(kind, walk.a, walk.b, walk, [*there.hops, *walk.hops])
@@ -461,6 +457,9 @@ def follow(
             return {**path, "answer": t("trace_answer.one_service", traffic=security.traffic(part), answer=path["answer"])}
     if lossy := _lossy(there, walk):
         return _broken(lossy.stop, lossy.a, lossy.b, lossy, hops)
+    only_pings = all(flow["protocol"] == _ICMP for flow in (*there.arrived, *walk.sent))
+    if only_pings and not there.b.end["outside"] and 0 < _sum(walk.sent) <= (1 - _LOSS) * _sum(there.arrived) - 2:
+        return _broken("few_answers", there.a, there.b, there, there.hops)
     if blind := [hop for hop in hops if hop["seen"] is None]:
         return _unknown(t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), hops)
     answer = t("trace_answer.works", a=starts[0].name, b=goals[0].name)

@@ -310,6 +310,7 @@ trace_answer:
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
   wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which is not that of its port.'
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
+  few_answers: Pings from {a} are handed to {b}, which answers only some of them.
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
@@ -345,6 +346,7 @@ trace_fix:
   no_replies: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
+  few_answers: Look for a rate limit or high load inside {b}.
   tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). A paused or overloaded VM also causes this.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.

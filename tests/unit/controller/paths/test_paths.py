@@ -67,17 +67,18 @@ def healthy() -> dict[str, Any]:
     """The facts of both hosts while the VMs ping each other."""
     facts: dict[str, Any] = {}
     for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
-        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0, "tx_errors": 0, "seconds": 9.0}
+        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
         facts[host] = {
             "about": {},
             "routes": [],
             "neighbours": [],
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
-            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450, "delta": dict(counters)}],
+            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450}],
             "datapath": {"exists": True, "delta": {"seconds": 9.0}, "ports": [{"name": f"tap-{host}", "number": TAP, "delta": counters}]},
             "path_flows": {
                 "seconds": 5.0,
+                "sent": [{"link": f"tap-{host}", "packets": 50}],
                 "flows": [
                     flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{peer[1]}"]),
                     flow(other, own, TUNNEL, [TAP], tunnel_from=f"172.16.0.{peer[1]}"),
@@ -107,7 +108,11 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "no_tap": (lambda facts: facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
     "not_plugged": (lambda facts: facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
     "tap_down": (lambda facts: facts["c1"]["links"][0].update(carrier=False), ["c1"], "no VM behind it"),
-    "silent": (lambda facts: (facts["c1"]["datapath"]["ports"][0]["delta"].update(rx_packets=0), _flows(facts, "c1")[0].update(more=0)), ["c1"], "sends nothing at all"),
+    "silent": (
+        lambda facts: (facts["c1"]["datapath"]["ports"][0]["delta"].update(rx_packets=0), _flows(facts, "c1")[0].update(more=0)),
+        ["c1"],
+        "sends nothing at all",
+    ),
     "never_left": (lambda facts: _flows(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
     "no_answer_to_arp": (lambda facts: _flows(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
     "wrong_address": (lambda facts: _flows(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
@@ -120,7 +125,7 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "lost_between": (lambda facts: _flows(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
     "too_large": (lambda facts: _flows(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
     "lossy": (lambda facts: _flows(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
-    "tap_drops": (lambda facts: facts["c2"]["links"][0]["delta"].update(tx_dropped=9), ["c2"], "dropped at tap-c2"),
+    "tap_drops": (lambda facts: facts["c2"]["path_flows"]["sent"][0].update(packets=2), ["c2"], "dropped at tap-c2"),
     "wrong_mac": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
     "dropped_there": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
     "wrong_port": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
@@ -165,8 +170,14 @@ def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None
 
 def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> None:
     facts = healthy()
-    facts["c1"]["links"][0]["delta"]["tx_packets"] = 0
+    facts["c1"]["path_flows"]["sent"][0]["packets"] = 0
     assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("tap_drops", ["c1"])
+
+
+def test_a_vm_that_answers_some_pings() -> None:
+    facts = healthy()
+    _flows(facts, "c1")[0]["more"] = _flows(facts, "c2")[1]["more"] = 20
+    assert trace(facts)["kind"] == "few_answers"
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:
