@@ -407,7 +407,6 @@ topology:
       - id: b1f04378-f985-57e9-8084-c8089e46fa42
         kind: router
         device: 2eeccce9-c77e-56ef-bb96-3414788c985f
-        host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0
         interface: eth2
         peer: null
         vif: null
@@ -420,6 +419,7 @@ topology:
         in_filter: null
         out_filter: null
         tunnel_key: null
+        host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0
         bgp_sessions:
           - {address: 203.0.113.2, state: established}
     bridges: null
