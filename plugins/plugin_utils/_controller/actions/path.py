@@ -86,7 +86,7 @@ class ActionModule(FleetAction):
                     outputs = [output for output in old.outputs(host).values() if output.item in _DIRECTORY]
                     record.write_answer(host, old.host(host).groups, 1, "complete", "", outputs)
                 record.update_manifest({"reused": path.name})
-                self.say(f"note    addresses of VMs are reused from {display.short_path(path)}")
+                self.note(f"addresses of VMs are reused from {display.short_path(path)}")
                 return list(_DIRECTORY)
         return []
 
@@ -136,9 +136,9 @@ class ActionModule(FleetAction):
         self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
         try:
             record.write_text("trace.html", path_html(both, path, causes, notes))
-            self.say(f"report  {display.short_path(record.path / 'trace.html')}")
+            self.note(display.short_path(record.path / "trace.html"), "report")
         except RecordError as error:
-            self.say(f"note    there is no report: {error}")
+            self.note(f"there is no report: {error}")
         outcome = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}[path["outcome"]]
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, outcome, summary, options, path=path)

@@ -372,7 +372,7 @@
 - {check: zookeeper.mode, host: z1, item: zookeeper.srvr, text: "This ZooKeeper instance is not currently serving requests\n", expect: fail,
    note: one word says so}
 - {check: zookeeper.quorum, host: z1, at: "", item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], expect: warn,
-   note: who stands alone is no connected voter, says: "z1"}
+   note: a standalone server is not a voter, says: "z1"}
 - {check: zookeeper.mode, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown}
 
 - {check: zookeeper.separate, host: [z1, z3], item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], at: "", expect: fail, says: "z1, z3 each run standalone"}
