@@ -16,7 +16,6 @@ import pickle
 import tempfile
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack
-from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from typing import IO, Any, NamedTuple
@@ -24,10 +23,9 @@ from typing import IO, Any, NamedTuple
 from ...module_utils._host import facts as host_facts
 from . import fleet
 from .model import crash_text
-from .packed import PackedList, Packer
+from .packed import LARGE_FLEET, PackedList, Packer
 from .record.record import Record, RecordError
 
-LARGE_FLEET = 1200  # hosts above which facts are compressed
 _BATCH = 100
 _TOGETHER = 20  # hosts whose evidence is in memory at the same time
 
@@ -60,7 +58,7 @@ def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any,
         "clock": dict(entry.clock),
         "generation": entry.generation,
         "skip": () if topology else ("topology",),
-        "pack": partial(PackedList, always=True) if pack else list,
+        "pack": PackedList if pack else list,
     }
     return record.outputs(host), about
 

@@ -16,7 +16,7 @@ from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 
-_PLAIN = 20_000  # entries up to which a list is not worth compressing
+LARGE_FLEET = 1200  # hosts above which compressing is worth its time
 _CHUNK = 500
 _WINDOW = -13  # raw deflate with 8 KiB: a larger window takes longer to set up than a small value takes to compress
 
@@ -29,20 +29,20 @@ def chunks(entries: Iterable[T]) -> Iterator[list[T]]:
 
 
 class PackedList(Generic[T]):
-    """A list that can only be extended and iterated. It compresses itself once it is long, or from the start if `always` is set."""
+    """A list that can only be extended and iterated. With compress=False it is as fast and as large as a plain one."""
 
-    def __init__(self, entries: Iterable[T] = (), always: bool = False) -> None:
+    def __init__(self, entries: Iterable[T] = (), compress: bool = True) -> None:
         self._packed: list[bytes] = []
         self._plain: list[T] = []
-        self._limit = _CHUNK if always else _PLAIN
+        self._compress = compress
         for chunk in chunks(entries):
             self.extend(chunk)
 
     def extend(self, entries: Iterable[T]) -> None:
         self._plain += entries
-        if len(self._plain) >= self._limit:
-            self._packed += [zlib.compress(pickle.dumps(chunk), 1) for chunk in chunks(self._plain)]
-            self._plain, self._limit = [], _CHUNK
+        if self._compress and len(self._plain) >= _CHUNK:
+            self._packed.append(zlib.compress(pickle.dumps(self._plain), 1))
+            self._plain = []
 
     def __iter__(self) -> Iterator[T]:
         return chain(chain.from_iterable(map(pickle.loads, map(zlib.decompress, self._packed))), self._plain)
@@ -63,6 +63,10 @@ class PackedDict(Mapping[str, Any]):
         place, sample = self._columns[name]
         value = self._values[place]
         return value and _unpack(value, sample)
+
+    def get(self, name: str, default: Any = None) -> Any:  # twice as fast as the inherited one
+        place, sample = self._columns.get(name) or (None, b"")
+        return default if place is None else (value := self._values[place]) and _unpack(value, sample)
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._columns)
@@ -92,6 +96,6 @@ class Packer:
         if (name, data) not in self._seen:
             place, sample = self._columns[name]
             self._columns[name] = place, (sample := sample or data[: 2**-_WINDOW])
-            deflate = zlib.compressobj(2, wbits=_WINDOW, memLevel=5, zdict=sample)
+            deflate = zlib.compressobj(4, wbits=_WINDOW, memLevel=5, zdict=sample)
             self._seen[name, data] = deflate.compress(data) + deflate.flush()
         return self._seen[name, data]

@@ -36,6 +36,7 @@ from . import COLLECTION, causes, fleet, host_facts, texts
 from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_waivers
 from .host_facts import facts_of
 from .model import QUIET, Cause, Finding, Quiet, Subject, crash_text
+from .packed import chunks
 from .record import findings as stored
 from .record.findings import CheckResults
 from .record.names import safe_name
@@ -61,6 +62,7 @@ _ERROR_HEAD = "==== "
 
 _STAMP = "findings/stamp"
 _SCREEN_WIDTH = 100
+_INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
 
 # The code that facts come from.
 _ROOMS_OF_FACTS = (*(f"module_utils/_host/{room}" for room in ("facts", "flows", "parsers")), "plugin_utils/_controller/fleet")
@@ -412,13 +414,14 @@ def diagnose(record: Record) -> dict[str, Any]:
     """
     result = _diagnosed(record)
     with contextlib.suppress(RecordError):
-        record.write_json("diagnosis.json", result)
+        encoder = json.JSONEncoder(sort_keys=True, allow_nan=False, indent=1 if len(record.hosts()) <= _INDENTED_HOSTS else None)
+        record.write_stream("diagnosis.json", map("".join, chunks(chain(encoder.iterencode(result), "\n"))))
     return result
 
 
+@_without_collector()
 def _diagnosed(record: Record) -> dict[str, Any]:
-    result: dict[str, Any] = json.loads(json.dumps(diagnosis(_material(record))))
-    return result
+    return dict(diagnosis(_material(record)))
 
 
 def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dict[str, Any]:
@@ -574,6 +577,7 @@ def _errors_while_asking(record: Record) -> list[str]:
 # ---- reports
 
 
+@_without_collector()
 def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH) -> list[str]:
     """Write the reports of a diagnosis into its record. Raises RecordError when it cannot be written.
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timedelta
+from functools import lru_cache
 from typing import NamedTuple, Optional
 
 _NOW = re.compile(r"([0-9]{6,12}) [0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2} ([+-])([0-9]{2})([0-9]{2})")
@@ -37,6 +38,7 @@ def now(line: str) -> Optional[Now]:
     return Now(int(match.group(1)), -offset if match.group(2) == "-" else offset)
 
 
+@lru_cache(maxsize=256)
 def local(text: str, clock: Optional[Now]) -> Optional[float]:
     """Seconds since the epoch of a local time without a zone, at the start of a text; None without a clock or a time."""
     if clock is None:

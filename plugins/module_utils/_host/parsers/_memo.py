@@ -18,8 +18,9 @@ class _Memo(Dict[str, T]):
 
     def __missing__(self, text: str) -> T:
         if self._characters > _MOST_CHARACTERS:
-            self.clear()
-            self._characters = 0
+            for old in list(self)[: len(self) // 2 + 1]:
+                self._characters -= len(old)
+                del self[old]
         self._characters += len(text)
         found = self[text] = self._read(text)
         return found

@@ -20,6 +20,7 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.scrub import TOO_MUCH, Pseudonymiser
 from .. import host_facts, pipeline
 from ..commands import CommandError, select
+from ..packed import LARGE_FLEET
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
 from . import common, layers
@@ -107,7 +108,7 @@ class ActionModule(HostAction):
                     "asked": len(wanted),
                     "answered": 0,
                 }
-        if len(task_vars.get("ansible_play_hosts_all") or ()) > host_facts.LARGE_FLEET:
+        if len(task_vars.get("ansible_play_hosts_all") or ()) > LARGE_FLEET:
             with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
                 parts = pipeline.parts_of(pipeline.collection_checks())
                 host_facts.prepare(record.path, host, parts, common.prepared_facts(number), alone="api" in groups)

@@ -17,7 +17,7 @@ from operator import itemgetter
 from typing import Any, NamedTuple
 
 from ..model import QUIET, Finding, Quiet, QuietRow, Status
-from ..packed import PackedList, chunks
+from ..packed import LARGE_FLEET, PackedList, chunks
 from .check import Check
 from .evaluate import Context, Facts, aside, evaluated, subjects_of, with_waivers
 from .waivers import WaiverRule
@@ -51,8 +51,9 @@ def judged_in_short(
     lists  the facts of the fleet as (name, value, about). Each is read once and then dropped, unless other checks refer to it.
     """
     by_source: dict[tuple[str, ...], list[_Evaluation]] = {}
+    seen: dict[str, set[str]] = {check.role: set() for check in checks}
     for check in checks:
-        by_source.setdefault(check.subjects[:2], []).append(_Evaluation(check, {**check.limits, **limits}, wanted))
+        by_source.setdefault(check.subjects[:2], []).append(_Evaluation(check, {**check.limits, **limits}, wanted, seen[check.role]))
     referred_to = {name for check in checks for name in check.lists}
     fleet: dict[str, Any] = {"about": {}}
 
@@ -64,8 +65,9 @@ def judged_in_short(
                 fleet[name] = list(value) if is_long else value
             elif ("fleet", name) in by_source:
                 yield from _of_fleet(by_source.pop(("fleet", name)), ({**fleet, name: chunk} for chunk in chunks(value)))
-        for source in list(by_source):
-            yield from _of_fleet(by_source.pop(source), [fleet]) if source[0] == "fleet" else _of_hosts(by_source.pop(source), hosts, fleet)
+        rest = [one for some in by_source.values() for one in some]
+        yield from _of_fleet([one for one in rest if one.check.of_fleet], [fleet])
+        yield from _of_hosts([one for one in rest if not one.check.of_fleet], hosts, fleet)
 
     return with_waivers(findings(), waivers, today)
 
@@ -82,8 +84,8 @@ def _of_fleet(evaluations: Sequence[_Evaluation], pieces: Iterable[Facts]) -> It
 
 
 def _of_hosts(evaluations: Sequence[_Evaluation], hosts: Sequence[Facts], fleet: Facts) -> Iterator[Finding | Quiet]:
-    for chunk in chunks(hosts):
-        for facts in chunk:
+    for start in range(0, len(hosts), 100):
+        for facts in hosts[start : start + 100]:
             host = facts["host"] or {}
             around = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
             for one in evaluations:
@@ -96,17 +98,17 @@ def _of_hosts(evaluations: Sequence[_Evaluation], hosts: Sequence[Facts], fleet:
 
 
 class _Evaluation:
-    """One check, and its quiet subjects so far."""
+    """One check, and its quiet subjects so far. hosts: where to note their hosts; shared by the checks of a role."""
 
-    def __init__(self, check: Check, limits: Mapping[str, Any], wanted: Wanted) -> None:
+    def __init__(self, check: Check, limits: Mapping[str, Any], wanted: Wanted, hosts: set[str]) -> None:
         self.check, self.limits, self.groups = check, limits, frozenset(check.groups)
         self._roles, self._values = wanted.roles, wanted.values(check.id)
         said = (check.where, check.skip_when, check.naming.name, check.naming.peer, check.naming.key, *dict(check.verdicts).values())
         self._sort = _sorter(tuple(one.text if one else "" for one in said), check.skip_reason, self._values)
         self._new: list[QuietRow] = []
-        self._rows: PackedList[QuietRow] = PackedList()
+        self._rows: PackedList[QuietRow] = PackedList(compress=len(wanted.roles) > LARGE_FLEET)
         self._counts: Counter[tuple[str, Status, str]] = Counter()
-        self._hosts: set[str] = set()
+        self._hosts = hosts
         self._had_subjects = False
 
     def judge(self, context: Context, around: Mapping[str, Any]) -> list[Finding]:

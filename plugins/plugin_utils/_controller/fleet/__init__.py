@@ -123,9 +123,11 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     if traffic.unanswered:
         pairs = server_paths.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
     yield {"tunnel_pairs": (pairs and iter(pairs), about_pairs)}
+    del pairs
     yield probed
     yield firewall.build(fleet, endpoints, peers, traffic)
     underlay = links.build(fleet, endpoints, peers, traffic)
+    del endpoints, peers, traffic
     yield cards.build(fleet, underlay["used_links"][0])
     yield underlay
 

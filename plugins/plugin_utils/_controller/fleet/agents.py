@@ -10,7 +10,7 @@ from typing import Annotated, Any, Literal, TypedDict
 
 from . import tunnels
 from .entry import HostEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, most_common
+from .hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_local, most_common
 
 
 class FleetHost(TypedDict):
@@ -91,11 +91,11 @@ def build(fleet: Fleet, pairs: Iterable[Entry]) -> Lists:
     }
 
 
-def _hosts(fleet: Fleet, pairs: Iterable[Entry]) -> list[Entry]:
+def _hosts(fleet: Fleet, pairs: Iterable[Entry]) -> Iterator[Entry]:
     """One entry a host: its answer, and how many others that could ping their peers could not ping it."""
     working = {pair["host"] for pair in pairs if pair["loss_ratio"] is not None and pair["loss_ratio"] < 1}
     lost = Counter(pair["peer"] for pair in pairs if pair["loss_ratio"] == 1 and pair["host"] in working)
-    return [
+    return (
         {
             "host": host.name,
             "groups": list(host.groups),
@@ -105,35 +105,34 @@ def _hosts(fleet: Fleet, pairs: Iterable[Entry]) -> list[Entry]:
             "missed_by_peers": lost[host.name],
         }
         for host in fleet.hosts
-    ]
+    )
 
 
-def _agents(fleet: Fleet) -> list[Entry]:
+def _agents(fleet: Fleet) -> Iterator[Entry]:
     agents = fleet.agents
     rows = fleet.rows("hosts")
-    known = None if rows is None else {str(row.get("id")): row for row in rows}
+    known = None if rows is None else {str(row["id"]): row["alive"] for row in rows}
     zones = _zones_of(fleet)
-    configs = {host.name: _config(host) for host in agents}
     ensemble = _ensemble_addresses(fleet)
-    common_servers = _common_servers(fleet, configs.values(), ensemble)
-    common_root = most_common(config["root_key"] for config in configs.values() if config["root_key"])
-    return [
+    common_servers = _common_servers(fleet, map(_config, agents), ensemble)
+    common_root = most_common(key for host in agents if (key := host.agent_config["root_key"]))
+    return (
         {
             **_identity(fleet, host, known),
             **_membership(fleet, host, zones),
-            **_configured(fleet, host, configs[host.name], common_servers, common_root, ensemble),
+            **_configured(fleet, host, _config(host), common_servers, common_root, ensemble),
             "reason": _why(fleet, host, known),
         }
         for host in agents
-    ]
+    )
 
 
-def _settings(fleet: Fleet) -> list[Entry]:
+def _settings(fleet: Fleet) -> Iterator[Entry]:
     ports = {host.name: _setting(host, "vxlan_overlay_udp_port") for host in fleet.agents}
     counted = Counter(port for port in ports.values() if port is not None)
     # Of equally frequent ones it is the one that agents have when they are told nothing.
     common = max(counted, key=lambda port: (counted[port], port == _OVERLAY_UDP_PORT, port)) if counted else None
-    return [
+    return (
         {
             "host": host.name,
             "overlay_udp_port": ports[host.name],
@@ -145,7 +144,7 @@ def _settings(fleet: Fleet) -> list[Entry]:
             "reason": host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
         }
         for host in fleet.agents
-    ]
+    )
 
 
 def _taken_udp_ports(host: Host) -> list[str] | None:
@@ -198,24 +197,24 @@ def _of_config(host: Host) -> list[str]:
     return [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
 
 
-def _identity(fleet: Fleet, host: Host, known: dict[str, Facts] | None) -> Entry:
-    own = host.section("agent").get("host_id")
+def _identity(fleet: Fleet, host: Host, known: dict[str, bool | None] | None) -> Entry:
+    own = host.host_id
     identity = own or next((one for one in fleet.identities.get(host.name, ()) if fleet.member(one)), None)
-    row = known.get(identity) if known is not None and identity else None
+    listed = identity in (known or ())
     absent = known is not None and identity and fleet.is_complete("overlay.hosts", "topology.rest")
     return {
         "host": host.name,
         "host_id": identity,
         "twins": _twins(fleet, host, own) if own else None,
-        "registered": True if row is not None else False if absent else None,
-        "alive": row.get("alive") if row else False if absent else None,
+        "registered": True if listed else False if absent else None,
+        "alive": known[identity] if known and identity and listed else False if absent else None,
     }
 
 
 def _twins(fleet: Fleet, host: Host, own: str) -> list[str] | None:
     """The other hosts that say that they have its identity. None when one to which NSDB gives it did not say what it has."""
     others = [name for name in fleet.by_id.get(own, ()) if name != host.name]
-    sure = [name for name in others if fleet.by_name[name].section("agent").get("host_id") == own]
+    sure = [name for name in others if fleet.by_name[name].host_id == own]
     return sure if sure or not others else None
 
 
@@ -256,6 +255,8 @@ def _same_servers(fleet: Fleet, host: Host, servers: list[str] | None, common: A
     """Whether most agents use this host's servers, under any name. None if a name cannot be resolved."""
     if servers is None or common is None:
         return None
+    if tuple(servers) == common and not any(host_of(one) == "localhost" or is_local(host_of(one)) for one in servers):
+        return True
     own = {(fleet.whose(host_of(one), host.name) or host_of(one), one.rpartition(":")[2]) for one in servers}
     usual = {(fleet.whose(host_of(one)) or host_of(one), one.rpartition(":")[2]) for one in common}
     if own <= usual:
@@ -338,7 +339,7 @@ def router_bindings(fleet: Fleet) -> list[Entry]:
 def _binding(host: Host, interface: str, port: str) -> Entry:
     link = host.link(interface)
     # What is not in a list that was cut is not missing.
-    link_known = host.links is not None and (link is not None or host.is_complete("links"))
+    link_known = link is not None or (host.links is not None and host.is_complete("links"))
     port_known = host.port_names is not None and (interface in host.port_names or host.is_complete("datapath"))
     silent = "links" if not link_known else "datapath" if not port_known else ""
     return {

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import socket
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable
@@ -13,7 +11,7 @@ from typing import Annotated, TypedDict
 
 from . import ip
 from .entry import HostEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, is_shared, most_common
+from .hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
 
 
 class Card(HostEntry):
@@ -119,18 +117,18 @@ def _card(host: Host, name: str, uses: set[str]) -> Entry:
 def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry]:
     entries: list[Entry] = []
     numbered: list[tuple[int, int, Entry]] = []
+    users: Counter[str] = Counter()
     for host in fleet.hosts:
-        if host.facts["addresses"] is None or host.links is None:
+        if not (host.sources and used[host.name]) and (host.facts["addresses"] is None or host.links is None):
             entries.append({**_NO_NETMASK, "host": host.name, "reason": host.why("links" if host.links is None else "addresses")})
-        for row in host.rows("addresses"):
-            length = row["prefix_length"]
-            if row["family"] == "inet" and row["link"] in used[host.name] and length and 0 < length < _BITS and not is_shared(host, row):
-                entry = {"host": host.name, "link": row["link"], "address": row["address"], "prefix_length": length, "reason": None}
-                with contextlib.suppress(OSError, ValueError):
-                    numbered.append((int.from_bytes(socket.inet_aton(row["address"]), "big"), length, entry))
+        users.update({_way(route) for route in host.rows("routes")})
+        for address, link, length, _mac in host.facts["own_addresses"]:
+            if link in used[host.name] and length and 0 < length < _BITS and (number := ip.ipv4(address)) is not None:
+                numbered.append(
+                    (number, length, {"host": host.name, "link": link, "address": address, "prefix_length": length, "reason": None})
+                )
     members = Counter((number >> (_BITS - length), length) for number, length, _entry in numbered)
     lengths = Counter(length for _number, length, _entry in numbered)
-    users = Counter(way for host in fleet.hosts for way in {_way(route) for route in host.rows("routes")})
     addresses = sorted(number for number, _length, _entry in numbered)
     for number, own, entry in numbered:
         common = max((members[number >> (_BITS - length), length], times, length) for length, times in lengths.items())[-1]
@@ -140,7 +138,8 @@ def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry
         routes = [one for one in routes if one["gateway"] or one["link"] not in used[host.name]]
         odd = [f"{one['destination']} {_way(one)}" for one in routes if users[_way(one)] == 1 and _covers(one["destination"], addresses)]
         unread = {"odd_routes": None, "reason": host.why("routes")} if host.get("routes") is None else {}
-        entries.append({**entry, "common_prefix_length": common, "odd_routes": odd, **unread})
+        entry.update({"common_prefix_length": common, "odd_routes": odd, **unread})
+        entries.append(entry)
     return entries
 
 

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import re
 import statistics
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from sys import intern
 from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.facts.clock import Clock, is_own_clock
 from . import ip
 from .entry import HostEntry, PairEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, is_shared, most_common
+from .hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
 from .unknown_cards import unknown_cards
 
 
@@ -98,7 +101,7 @@ _VIRTUAL_ROUTER = "00:00:5e:00:01:"
 
 def build(fleet: Fleet) -> Lists:
     machines = _machines(fleet)
-    addresses = _addresses(fleet, machines)
+    addresses = fleet.new_list(_addresses(fleet, machines))
     return {
         "access_control": (_access_control(fleet), about("known", "", ("underlay.security", "underlay.kernel_log"))),
         "kernel_troubles": (_kernel_troubles(fleet), about("known", "", ("underlay.kernel_log",))),
@@ -126,9 +129,9 @@ _PROCESSES = {"agent": ("agent",), "zookeeper": ("zookeeper",), "cassandra": ("c
 _RECENT_S = 3600  # of refusals
 
 
-def _access_control(fleet: Fleet) -> list[Entry]:
+def _access_control(fleet: Fleet) -> Iterator[Entry]:
     """Two entries for each host, SELinux and AppArmor: what they lately refused to the programs that a cloud needs."""
-    return [_refusals(host, system) for host in fleet.hosts for system in ("selinux", "apparmor")]
+    return (_refusals(host, system) for host in fleet.hosts for system in ("selinux", "apparmor"))
 
 
 def _refusals(host: Host, system: str) -> Entry:
@@ -185,9 +188,9 @@ _CLUES = {
 _MEANINGS = {**_TROUBLES, **_CLUES}
 
 
-def _kernel_troubles(fleet: Fleet) -> list[Entry]:
+def _kernel_troubles(fleet: Fleet) -> Iterator[Entry]:
     """One entry a host: who was killed for lack of memory within the last hour, and other trouble of the kernel."""
-    return [_troubles_of(host) for host in fleet.hosts]
+    return (_troubles_of(host) for host in fleet.hosts)
 
 
 def _troubles_of(host: Host) -> Entry:
@@ -254,11 +257,11 @@ def _in_words(denial: Facts) -> str:
 def _own_values(host: Host) -> dict[str, object]:
     """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
     config = host.zookeeper_config
-    agent = {"host name": host.info["hostname"], "host ID": host.agent["host_id"]} if host.is_in("compute", "gateway") else {}
+    agent = {"host name": host.info["hostname"], "host ID": host.host_id} if host.is_in("compute", "gateway") else {}
     return {**agent, "ZooKeeper myid": config["my_id"] if config["servers"] else None}
 
 
-def _identities(fleet: Fleet, machines: dict[str, str], addresses: list[Entry]) -> list[Entry]:
+def _identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[Entry]) -> list[Entry]:
     held = [(host.name, what, str(value)) for host in fleet.hosts for what, value in _own_values(host).items() if value]
     held += [(one["host"], "address", one["address"]) for one in addresses if one["others"]]
     holders: dict[tuple[str, str], list[str]] = {}
@@ -277,40 +280,26 @@ def _identities(fleet: Fleet, machines: dict[str, str], addresses: list[Entry]) 
     return entries
 
 
-def _addresses(fleet: Fleet, machines: dict[str, str]) -> list[Entry]:
+def _addresses(fleet: Fleet, machines: dict[str, str]) -> Iterator[Entry]:
     """One entry per address that should be unique, and a null entry for each host whose addresses are unknown."""
     holders: dict[str, list[str]] = {}
-    mine: list[tuple[str, str, str]] = []
-    entries: list[Entry] = []
+    mine: list[tuple[str, str, str, bool]] = []
+    cards = unknown_cards(fleet)
     for host in fleet.hosts:
-        if host.facts["addresses"] is None or not host.is_complete("addresses"):
-            entries.append(
-                {
-                    "host": host.name,
-                    "peer": "",
-                    "key": "",
-                    "link": None,
-                    "address": None,
-                    "holders": None,
-                    "others": None,
-                    "card": None,
-                    "reason": host.why("addresses"),
-                }
-            )
+        if (not host.sources and host.facts["addresses"] is None) or not host.is_complete("addresses"):
+            unknown = dict.fromkeys(("link", "address", "holders", "others", "card"))
+            yield {**unknown, "host": host.name, "peer": "", "key": "", "reason": host.why("addresses")}
         seen = set()
-        for row in host.facts["addresses"] or ():
-            address, link = row["address"], row["link"] or ""
-            if address and address not in seen and not is_shared(host, row):
+        for address, link, _length, mac in host.facts["own_addresses"]:
+            if address not in seen:
                 seen.add(address)
                 holders.setdefault(address, []).append(host.name)
-                mine.append((host.name, link, address))
-    cards = unknown_cards(fleet)
-    for name, link, address in mine:
+                mine.append((host.name, intern(link), address, bool(mac)))
+    for name, link, address, has_mac in mine:
         others = [other for other in holders[address] if other != name and machines[other] != machines[name]]
-        host = fleet.by_name[name]
-        own = host.link(link)
-        entries.append(_held(name, link, address, others, cards.get(address) if own and own["mac"] and host.is_complete("links") else None))
-    return entries + _cards(fleet, machines, {(name, address) for name, _link, address in mine})
+        card = cards.get(address)
+        yield _held(name, link, address, others, card if card and has_mac and fleet.by_name[name].is_complete("links") else None)
+    yield from _cards(fleet, machines, holders)
 
 
 def _held(name: str, link: str, address: str, others: list[str], card: str | None = None) -> Entry:
@@ -327,16 +316,13 @@ def _held(name: str, link: str, address: str, others: list[str], card: str | Non
     }
 
 
-def _cards(fleet: Fleet, machines: dict[str, str], held: set[tuple[str, str]]) -> list[Entry]:
+def _cards(fleet: Fleet, machines: dict[str, str], holders: dict[str, list[str]]) -> list[Entry]:
     """MAC addresses that several hosts use in one network. Hosts that also share an IP address are reported for that instead."""
     by_card: dict[tuple[str, str], list[tuple[str, str, str]]] = {}
+    uses = Counter(mac for host in fleet.hosts for mac in set(host.facts["macs"]))
     for host in fleet.hosts:
-        for row in host.facts["addresses"] or ():
-            address, link = row["address"], row["link"] or ""
-            card = host.link(link)
-            mac = (card and card["mac"]) or ""
-            network = _shared_network(address, row["prefix_length"])
-            if mac and network and not mac.startswith(_VIRTUAL_ROUTER) and not is_shared(host, row):
+        for address, link, length, mac in host.facts["own_addresses"]:
+            if mac and uses[mac] > 1 and not mac.startswith(_VIRTUAL_ROUTER) and (network := _shared_network(address, length)):
                 by_card.setdefault((network, mac), []).append((host.name, link, address))
     entries = []
     for (_network, mac), found in sorted(by_card.items()):
@@ -345,7 +331,7 @@ def _cards(fleet: Fleet, machines: dict[str, str], held: set[tuple[str, str]]) -
             others = [
                 other
                 for other, _link, theirs in found
-                if machines[other] != machines[name] and not {(other, address), (name, theirs)} & held
+                if machines[other] != machines[name] and other not in holders[address] and name not in holders[theirs]
             ]
             if others and name not in told:
                 told.add(name)
@@ -365,10 +351,13 @@ def _machines(fleet: Fleet) -> dict[str, str]:
     """
     first: dict[tuple[str, frozenset[str]], list[tuple[float, str]]] = {}
     found: dict[str, str] = {}
+    uses = Counter(host.info["hostname"] for host in fleet.hosts)
     for host in fleet.hosts:
         found[host.name] = host.name
+        if len(uses) == len(fleet.hosts) or uses[host.info["hostname"]] == 1:
+            continue
         hostname, uptime, now = host.info["hostname"], host.info["uptime_s"], host.clock["epoch_s"]
-        cards = frozenset(link["mac"] for link in (host.links or {}).values() if link["mac"] and link["name"] != "lo")
+        cards = frozenset(host.facts["macs"])
         if not hostname or uptime is None or now is None or not cards:
             continue
         known = first.setdefault((hostname, cards), [])
@@ -378,11 +367,12 @@ def _machines(fleet: Fleet) -> dict[str, str]:
     return found
 
 
-def _clocks(fleet: Fleet) -> list[Entry]:
-    skews = [skew for host in fleet.hosts if (skew := host.clock["skew_s"]) is not None]
+def _clocks(fleet: Fleet) -> Iterator[Entry]:
+    clocks = [(host.clock["skew_s"], host.clock["utc_offset_s"]) for host in fleet.hosts]
+    skews = [skew for skew, _offset in clocks if skew is not None]
     middle = statistics.median_low(skews) if len(skews) > 1 else None
-    zone = most_common(offset for host in fleet.hosts if (offset := host.clock["utc_offset_s"]) is not None)
-    return [_clock(host, middle, zone) for host in fleet.hosts]
+    zone = most_common(offset for _skew, offset in clocks if offset is not None)
+    return (_clock(host, middle, zone) for host in fleet.hosts)
 
 
 def _clock(host: Host, middle: float | None, zone: int | None) -> Entry:
@@ -431,8 +421,8 @@ def _paths(host: Host) -> list[tuple[str, str]]:
     return found
 
 
-def _filesystems(fleet: Fleet) -> list[Entry]:
-    return [entry for host in fleet.hosts for entry in _used_filesystems(host)]
+def _filesystems(fleet: Fleet) -> Iterator[Entry]:
+    return (entry for host in fleet.hosts for entry in _used_filesystems(host))
 
 
 def _used_filesystems(host: Host) -> list[Entry]:

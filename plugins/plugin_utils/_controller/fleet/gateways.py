@@ -651,12 +651,14 @@ def _port_chains(fleet: Fleet) -> tuple[Entry | None, Entry]:
         return None, about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
     known = {chain["id"] for chain in chains or ()}
     # A machine that is being removed loses its binding first.
-    used = [port for port in ports if port["host_id"] and port["active"] is not False]
-    pairs = [(port["id"], chain) for port in used for chain in (port["in_filter"], port["out_filter"]) if chain]
-    dangling = [f"{chain} of port {port}" for port, chain in pairs if chain not in known]
-    sure = fleet.is_complete("topology.rest", "topology.rest_details") and (chains is not None or not pairs)
+    used = (port for port in ports if port["host_id"] and port["active"] is not False and (port["in_filter"] or port["out_filter"]))
+    count, dangling = 0, list[str]()
+    for port in used:
+        count += 1
+        dangling += [f"{chain} of port {port['id']}" for chain in (port["in_filter"], port["out_filter"]) if chain and chain not in known]
+    sure = fleet.is_complete("topology.rest", "topology.rest_details") and (chains is not None or not count)
     return {
-        "ports": len({port for port, _chain in pairs}),
+        "ports": count,
         "dangling": dangling[:_SHOWN] if sure else None,
         "dangling_count": len(dangling) if sure else None,
         "reason": None if sure else fleet.topology_reason or "the list of chains is missing or incomplete",

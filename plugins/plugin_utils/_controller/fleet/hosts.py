@@ -54,6 +54,8 @@ _ORDINARY = frozenset(range(1, 224)) - {127, 169}  # first bytes of IPv4 address
 _REST = "topology.rest"
 # Kinds of interfaces that lead to machines and containers of the same host.
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
+_LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
+_LINK_DETAILS = ("oper_state", "qdisc", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master")
 
 
@@ -69,8 +71,12 @@ class Share(HostFacts):
 
     agent_config: AgentConfig | None  # apart from "agent", because it is read often and is the same on most hosts
     agent_settings: AgentSettings | None
-    own_links: dict[str, Link] | None  # without the taps
+    own_links: dict[str, Link] | None  # the _LINK_FIELDS of all interfaces but taps
+    link_counters: dict[str, Link]  # their _LINK_DETAILS
     taps: dict[str, Link]
+    own_addresses: list[tuple[str, str, int | None, str | None]]  # those that no other host may have: address, link, prefix length, MAC
+    routed_addresses: list[str]  # global ones on lo and dummy interfaces
+    macs: list[str]
     port_names: frozenset[str] | None
     flows: int | None
     tunnel_ports: dict[str, Port]
@@ -90,6 +96,7 @@ class Host:
     facts: Share = field(repr=False)
     # Its IPv4 addresses, which every server asks for: address, link, address as a number, prefix length, whether a default route uses it.
     sources: tuple[tuple[str, str, int, int, bool], ...]
+    host_id: str | None
 
     @property
     def info(self) -> HostInfo:
@@ -176,6 +183,8 @@ class Host:
 
     def link(self, name: str | None) -> Link | None:
         """An interface; None when the host has none of this name, or did not tell its interfaces."""
+        if name and name.startswith("tap"):
+            return self.facts["taps"].get(name)
         return (self.links or {}).get(name or "") or self.facts["taps"].get(name or "")
 
     def reason(self, subsystem: str) -> str:
@@ -205,7 +214,7 @@ class Host:
     @property
     def is_plain_router(self) -> bool:
         """Whether the host is a gateway without an agent, which speaks BGP with its own FRR or Quagga."""
-        return "gateway" in (self.info["without_agent"] or ())
+        return not self.is_agent and "gateway" in (self.info["without_agent"] or ())
 
     @property
     def is_agent(self) -> bool:
@@ -224,11 +233,14 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
     links, datapath, kernel, sockets = facts["links"], facts["datapath"], facts["kernel"], facts["sockets"]
     ports, stack = datapath and datapath["ports"], facts["stack"]
     taps = {link["name"]: _slim(link) for link in links or () if link["kind"] == "tun" or link["name"].startswith("tap")}
+    own = {link["name"]: link for link in links or () if link["name"] not in taps}
     share: dict[str, Any] = {
         "agent_config": agent and agent["config"],
         "agent_settings": agent and agent["settings"],
-        "own_links": None if links is None else {link["name"]: link for link in links if link["name"] not in taps},
+        "own_links": None if links is None else {name: {key: link.get(key) for key in _LINK_FIELDS} for name, link in own.items()},
+        "link_counters": {name: {key: link.get(key) for key in _LINK_DETAILS} for name, link in own.items()},
         "taps": taps,
+        "macs": [link["mac"] for name, link in own.items() if link["mac"] and name != "lo"],
         "port_names": _port_names(datapath),
         "flows": datapath and datapath["flows"],
         "tunnel_ports": {port["name"]: port for port in ports or () if port["name"].startswith(("tngre", "tnvxlan"))},
@@ -241,8 +253,24 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         "addresses": facts["addresses"] and [row for row in facts["addresses"] if not str(row["address"]).startswith(("fe80:", "::1"))],
         **{name: value for name, value in facts.items() if name in _KEPT or name in also},
     }
-    kept = cast(Share, packer.pack(share) if packer else share)
-    return Host(info["name"] or "", tuple(map(intern, info["groups"] or ())), kept, tuple(_sources(facts)))
+    groups = tuple(map(intern, info["groups"] or ()))
+    host = Host(info["name"] or "", groups, cast(Share, share), tuple(_sources(facts)), agent and agent["host_id"])
+    rows: list[tuple[Facts, Facts]] = [(row, own.get(row["link"]) or {}) for row in share["addresses"] or () if row["address"]]
+    share["own_addresses"] = [
+        (row["address"], row["link"] or "", row["prefix_length"], link.get("mac")) for row, link in rows if not is_shared(host, row)
+    ]
+    share["routed_addresses"] = [
+        row["address"] for row, link in rows if row["scope"] == "global" and (row["link"] == "lo" or link.get("kind") == "dummy")
+    ]
+    if packer:
+        host.facts = cast(Share, packer.pack(share))
+    return host
+
+
+@lru_cache(maxsize=64)
+def _once(value: Any) -> Any:
+    """One object for values that every host has."""
+    return value
 
 
 def _sources(facts: HostFacts) -> Iterator[tuple[str, str, int, int, bool]]:
@@ -250,7 +278,7 @@ def _sources(facts: HostFacts) -> Iterator[tuple[str, str, int, int, bool]]:
     for row in facts["addresses"] or ():
         link, length = intern(row["link"] or ""), row["prefix_length"]
         if row["family"] == "inet" and length is not None and 0 <= length <= 32 and (number := ip.ipv4(row["address"])) is not None:
-            yield intern(row["address"]), link, number, length, link in default
+            yield _once((row["address"], link, number, length, link in default))
 
 
 def _port_names(datapath: Datapath | None) -> frozenset[str] | None:
@@ -304,6 +332,7 @@ def is_ipv4(text: str) -> bool:
     return ip.ipv4(text) is not None
 
 
+@lru_cache(maxsize=256)
 def is_local(address: str) -> bool:
     """Whether an address means the host that uses it: loopback, or every address."""
     parsed = ip.address(address)
@@ -401,11 +430,11 @@ class Fleet:
     def bindings(self) -> Iterable[tuple[str, str, str, str]]:
         """NSDB's bindings, sorted: (inventory host or "", interface, virtual port, ID of the host)."""
         rows = (((row["interface"] or "").strip(), (row["port"] or "").strip(), row["host_id"]) for row in self.topology["bindings"] or ())
-        return PackedList(sorted({(self.member(host), name, port, intern(host)) for name, port, host in rows if host and name}))
+        return self.new_list(sorted({(self.member(host), name, port, intern(host)) for name, port, host in rows if host and name}))
 
-    def new_list(self, entries: Iterable[Entry] = ()) -> PackedList[Entry]:
+    def new_list(self, entries: Iterable[Any] = ()) -> PackedList[Any]:
         """A list for many entries per host, which is compressed if the hosts are."""
-        return PackedList(entries, always=bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict))
+        return PackedList(entries, compress=bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict))
 
     def rows(self, name: str) -> Iterable[Facts] | None:
         """A list of the virtual topology; None when no API host told it."""
@@ -436,10 +465,8 @@ class Fleet:
         length = asked.prefixlen
         if length not in self._inside:
             index: dict[int, list[tuple[int, Host, str]]] = {}
-            rows = ((host, str(row.get("address"))) for host in self.hosts for row in host.rows("addresses") if row.get("family") == "inet")
-            for number, (host, address) in enumerate(rows):
-                if (value := ip.ipv4(address)) is not None:
-                    index.setdefault(value >> (32 - length), []).append((number, host, address))
+            for number, (host, source) in enumerate((one, own) for one in self.hosts for own in one.sources):
+                index.setdefault(source[2] >> (32 - length), []).append((number, host, source[0]))
             self._inside[length] = index
         return self._inside[length].get(int(asked.network_address) >> (32 - length), [])
 
@@ -470,11 +497,11 @@ def index(hosts: list[Host]) -> Fleet:
     _read_topology(fleet)
     for host in hosts:
         names = [host.name, str(host.info.get("hostname") or ""), str(host.info.get("address") or "")]
-        own = [row["address"] for row in host.rows("addresses") if row.get("address") and not is_shared(host, row)]
+        own = [one[0] for one in host.facts["own_addresses"]]
         for name in dict.fromkeys([*names, *own]):
             if name and fleet.by_name.get(name, host) is host:  # an inventory name means that host, whoever else uses it
                 fleet.by_address.setdefault(name, []).append(host.name)
-        identity = host.section("agent").get("host_id")
+        identity = host.host_id
         if identity:
             fleet.by_id.setdefault(identity, []).append(host.name)
     _add_routed_addresses(fleet)
@@ -488,10 +515,8 @@ def _add_routed_addresses(fleet: Fleet) -> None:
     """Addresses on lo and dummy interfaces belong to a host when no other has them: its own, announced by a routing protocol."""
     found: dict[str, list[str]] = {}
     for host in fleet.hosts:
-        for row in host.rows("addresses"):
-            link = host.link(row.get("link"))
-            if row.get("scope") == "global" and (row.get("link") == "lo" or (link and link["kind"] == "dummy")):
-                found.setdefault(str(row["address"]), []).append(host.name)
+        for address in host.facts["routed_addresses"]:
+            found.setdefault(address, []).append(host.name)
     for address, owners in found.items():
         if len(owners) == 1 and address not in fleet.by_address:
             fleet.by_address[address] = owners
@@ -518,7 +543,7 @@ def _add_unreachable_hosts(fleet: Fleet) -> None:
         name, identity = str(row.get("name") or ""), row.get("id")
         found = fleet.named(name) or fleet.named(name.split(".", 1)[0])
         host = fleet.by_name.get(found)
-        if host is None or not identity or host.section("agent").get("host_id"):
+        if host is None or not identity or host.host_id:
             continue
         if identity in fleet.by_id:
             # Another host says that it has this identity, which may be a clone: whose is what NSDB has under it?

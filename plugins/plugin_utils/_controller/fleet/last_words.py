@@ -104,6 +104,8 @@ def build(fleet: Fleet) -> Lists:
 def _of(host: Host, service: str) -> Entry | None:
     """The last error in a log; None when it has none of the last day."""
     log: Facts = host.section(service).get("log") or {}
+    if not (log.get("newest") or log.get("signatures") or (service == "agent" and host.agent["jvm_error"])):
+        return None
     up = max((one["age_s"] or 0 for one in host.facts["processes"] or () if one["program"] in _PROGRAMS[service]), default=None)
     newest = [one for one in log.get("newest") or () if not str(one.get("message")).startswith(_ENDING)]
     records = [one for one in newest if one.get("age_s") is None or _may_explain(one["age_s"], up)]

@@ -178,7 +178,7 @@ def _is_usual(way: Entry) -> bool:
 
 def _ways(host: Host, targets: Iterable[Target], own: Entry | None, traffic: Traffic) -> list[Entry]:
     table = RouteTable.of(host)
-    mine = {row.get("address") for row in host.rows("addresses")}
+    mine = {source[0] for source in host.sources}
     # A route that was cut off may have been the better one.
     whole = host.facts["routes"] is not None and host.is_complete("routes")
     tunnel_end = (own["address"] or "", own["link"] or "") if own else ("", "")
@@ -270,7 +270,7 @@ def _neighbours(host: Host, ways: list[Entry], macs: Callable[[], dict[str, str]
     table = host.get("neighbours")
     whole = table is not None and host.is_complete("neighbours")
     known = {row.get("address"): row for row in table or ()}
-    outdated = {address for address, row in known.items() if row["state"] == "PERMANENT" and row["mac"] != macs().get(address)}
+    static = {address for address, row in known.items() if row["state"] == "PERMANENT"}
     hops: dict[str, tuple[str, str, str]] = {}
     for way in ways:
         if not way["found"] or not way["link"]:
@@ -286,7 +286,7 @@ def _neighbours(host: Host, ways: list[Entry], macs: Callable[[], dict[str, str]
             "purpose": purpose,
             "listed": True if hop in known else False if whole else None,
             "state": lower(known[hop].get("state")) if hop in known else None,
-            "actual_mac": macs().get(hop) if hop in outdated else None,
+            "actual_mac": macs().get(hop) if hop in static and known[hop]["mac"] != macs().get(hop) else None,
             "reason": None if whole else host.why("neighbours"),
         }
         for hop, (link, purpose, peer) in hops.items()
@@ -405,7 +405,7 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 
 def _used_link(host: Host, name: str, used_for: list[str]) -> Entry:
-    link: Facts = host.link(name) or {}
+    link: Facts = {**(host.link(name) or {}), **host.facts["link_counters"].get(name, {})}
     return {
         **{key: link.get(key) for key in _LINK_FIELDS},
         "oper_state": lower(link.get("oper_state")),

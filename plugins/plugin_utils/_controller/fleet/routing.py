@@ -27,6 +27,8 @@ class RouteTable:
 
     def decide(self, address: str, source: str = "", link: str = "") -> tuple[Facts | None, bool]:
         """Also returns whether the result is certain: a rule may use a table that was not collected, or match on an unknown value."""
+        if not self._rules:
+            return self._main.lookup(address, link), True
         sure = True
         for rule, table in self._rules:
             fits = _fits(rule, address, source)
@@ -87,7 +89,7 @@ class _Table:
         for length in self._lengths:
             found = self._by_length[length].get(value >> (32 - length) << (32 - length))
             if found is not None:
-                return next((route for route in found if link and route.get("link") == link), found[0])
+                return found[0] if len(found) == 1 else next((route for route in found if link and route.get("link") == link), found[0])
         return None
 
 

@@ -180,8 +180,9 @@ def _members(fleet: Fleet, servers: list[Host]) -> list[Entry]:
 
 def _member(host: Host, everywhere: set[str], silent: list[str], strangers: list[str], fleet: Fleet) -> Entry:
     agent = host.agent
-    own = {row["address"] for row in host.facts["addresses"] or ()} | {str(host.info["address"]), host.name}
-    seen = bool(own & everywhere)
+    seen = any(source[0] in everywhere for source in host.sources) or not everywhere.isdisjoint(
+        [host.name, str(host.info["address"]), *(row["address"] for row in host.facts["addresses"] or ())]
+    )
     reason = None
     if not seen and (host.facts["addresses"] is None or not host.is_complete("addresses")):
         reason = host.why("addresses")

@@ -79,7 +79,7 @@ def _versions(fleet: Fleet) -> list[AgentVersion]:
     return [
         {
             "host": host.name,
-            "installed": _is_installed(host),
+            "installed": found[host.name] is not None or _is_installed(host),
             "version": _text(found[host.name]),
             "common_version": _text(common),
             "server_version": _text(oldest),

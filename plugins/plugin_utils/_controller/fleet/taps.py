@@ -50,7 +50,7 @@ def _taps(fleet: Fleet) -> Iterator[Entry]:
     # What a list that was cut lacks may be bound after all.
     free = _free(fleet, bound) if fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details") else {}
     for host in fleet.agents:
-        if host.links is None:
+        if not host.facts["taps"] and host.links is None:
             yield {**_EMPTY, "host": host.name, "reason": host.why("links")}
         for name, link in sorted(host.facts["taps"].items()):
             if name in bound:

@@ -307,12 +307,12 @@ def _subnet(address: str | None, length: int | None) -> str:
     return ip.subnet(address, length)
 
 
-def _ports(fleet: Fleet, endpoints: list[Entry]) -> list[Entry]:
+def _ports(fleet: Fleet, endpoints: list[Entry]) -> Iterator[Entry]:
     types: dict[str, set[str]] = {}
     for entry in endpoints:
         if entry["zone_type"]:
             types.setdefault(entry["host"], set()).add(entry["zone_type"])
-    return [_port(host, kind) for host in fleet.agents for kind in sorted(types.get(host.name) or PORT_OF_TYPE)]
+    return (_port(host, kind) for host in fleet.agents for kind in sorted(types.get(host.name) or PORT_OF_TYPE))
 
 
 def _port(host: Host, kind: str) -> Entry:

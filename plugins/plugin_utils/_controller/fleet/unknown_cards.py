@@ -13,7 +13,7 @@ def unknown_cards(fleet: Fleet) -> dict[str, str]:
     Counted only behind interfaces that also lead to a host: elsewhere the same address may be used again.
     One that answers for several addresses is a router that does so on purpose (proxy ARP).
     """
-    known = {link["mac"] for host in fleet.hosts for link in (host.links or {}).values()}
+    known = {"00:00:00:00:00:00"}.union(mac for host in fleet.hosts for mac in host.facts["macs"])
     answered: dict[str, set[str]] = {}
     reachable: dict[str, str] = {}
     for host in fleet.hosts:

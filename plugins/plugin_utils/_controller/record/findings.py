@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The results of one role's checks, and their file in the record: findings/<role>.json. PRIVATE to the collection.
 
-The first findings of each check have one line each, so that grep finds them. When a fault affects thousands of hosts the others are
-compressed, as are the quiet subjects (passed or skipped) that causes and pictures need. All other quiet subjects are only counted.
+Findings are stored compressed, as are the quiet subjects (passed or skipped) that causes and pictures need; all other quiet subjects are
+only counted. The first findings of each check are also written out, one per line, for people and grep.
 """
 
 from __future__ import annotations
@@ -13,18 +13,18 @@ import hashlib
 import json
 import zlib
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
-from functools import lru_cache
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import astuple, dataclass, field
+from itertools import chain, starmap
 from sys import intern
-from typing import Any, cast
+from typing import Any
 
-from ..model import QUIET, Evidence, Finding, Layer, Quiet, Status, Subject, Waiver
+from ..model import QUIET, Evidence, Finding, Quiet, Status, Subject, Waiver
 from ..packed import chunks
 from .names import safe_name
 from .record import JSON_CAP, Record
 
-_READABLE = 50  # findings of one check that are not compressed
+_READABLE = 50  # findings of one check that are written out
 _CHUNK = 500
 _ENCODE = json.JSONEncoder(sort_keys=True, check_circular=False, separators=(",", ":")).encode
 
@@ -40,20 +40,20 @@ class CheckResults:
     hosts: int = 0
     counts: dict[str, dict[str, int]] = field(default_factory=dict)
     findings: list[dict[str, Any]] = field(default_factory=list)
-    more: dict[str, list[str]] = field(default_factory=dict)
+    packed: dict[str, list[str]] = field(default_factory=dict)
     quiet: dict[str, dict[str, Any]] = field(default_factory=dict)
 
     def not_quiet(self, *checks: str) -> Iterator[Finding]:
         """The findings that neither passed nor were skipped: of these checks, or of all."""
-        yield from (from_json(one, self.asserts) for one in self.findings if not checks or one["check"] in checks)
-        for check in checks or self.more:
-            yield from (from_json(one, self.asserts) for one in _unpacked(self.more.get(check, ())))
+        shared: dict[Any, Any] = {}
+        for check in checks or self.packed:
+            yield from (_finding(check, row, shared) for row in _unpacked(self.packed.get(check, ())))
 
     def quiet_of(self, check: str) -> Iterator[Finding]:
         """The quiet findings of a check, if they were kept. They are complete only if `every` is set."""
         stored = self.quiet.get(check)
         if stored and self.every:
-            yield from (from_json(one, self.asserts) for one in _unpacked(stored["subjects"]))
+            yield from (_finding(check, row, {}) for row in _unpacked(stored["subjects"]))
         elif stored:
             kind, layer, message = stored["kind"], stored["layer"], self.asserts[check]
             for status, reason, host, name, peer, key, values in _unpacked(stored["subjects"]):
@@ -88,8 +88,7 @@ class Collector:
             self._hosts.add(finding.subject.host)
         if not quiet and self._listed[check] < _READABLE:
             self._listed[check] += 1
-            self.results.findings.append(json.loads(_ENCODE(to_json(finding, self.results.asserts))))
-            return
+            self.results.findings.append(to_json(finding, self.results.asserts))
         self._pending.setdefault((check, quiet), []).append(finding)
         if len(self._pending[check, quiet]) >= _CHUNK:
             self._flush(check, quiet)
@@ -117,12 +116,12 @@ class Collector:
 
     def _flush(self, check: str, quiet: bool) -> None:
         found = self._pending.pop((check, quiet))
-        stored = (to_json(one, self.results.asserts) for one in found)
+        stored = map(_row, found)
         if quiet:
             counts = Counter((self._roles.get(one.subject.host, "fleet"), one.status, one.reason) for one in found)
             self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (one.subject.host for one in found), ()), stored)
         else:
-            self.results.more.setdefault(check, []).extend(_packed(stored))
+            self.results.packed.setdefault(check, []).extend(_packed(stored))
 
 
 def write(record: Record, results: CheckResults, stamp: str) -> None:
@@ -174,23 +173,21 @@ def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
     return {key: value for key, value in full.items() if value}
 
 
-def from_json(one: Mapping[str, Any], asserts: Mapping[str, str]) -> Finding:
-    """The reverse of to_json(). Findings share their texts, which repeat from host to host."""
-    check, waiver = intern(one["check"]), one.get("waiver")
-    return Finding(
-        check=check,
-        subject=Subject(**{name: intern(value) for name, value in one["subject"].items()}),
-        status=cast(Status, intern(one["status"])),
-        layer=cast(Layer, intern(one["layer"])),
-        message=intern(one.get("message") or asserts.get(check, "")),
-        remedy=intern(one.get("remedy", "")),
-        reason=intern(one.get("reason", "")),
-        values={name: intern(value) if isinstance(value, str) else value for name, value in one.get("values", {}).items()},
-        evidence=tuple(_evidence(place["host"], place["item"]) for place in one.get("evidence", ())),
-        waiver=Waiver(waiver["reason"], waiver["until"]) if waiver else None,
-    )
+def _row(one: Finding) -> tuple[Any, ...]:
+    texts = (one.status, one.layer, one.message, one.remedy, one.reason)
+    return one.subject, texts, one.values, [*chain(*one.evidence)], one.waiver and astuple(one.waiver)
 
 
-@lru_cache(maxsize=1024)
-def _evidence(host: str, item: str) -> Evidence:
-    return Evidence(intern(host), intern(item))
+def _finding(check: str, row: list[Any], shared: dict[Any, Any]) -> Finding:
+    """The reverse of _row(). shared: texts and evidence seen so far, which repeat from finding to finding."""
+    subject, texts, values, places, waiver = row
+    once: Callable[[Any, Any], Any] = shared.setdefault
+    status, layer, message, remedy, reason = map(once, texts, texts)
+    words = [*map(once, places, places)]
+    pairs = tuple(zip(words[::2], words[1::2], strict=True))  # equal to the Evidence made of them
+    if pairs not in shared:
+        made = tuple(once(one, one) for one in starmap(Evidence, pairs))
+        shared[made] = made
+    values = {name: once(value, value) if isinstance(value, str) else value for name, value in values.items()}
+    named = Subject(*map(once, subject, subject))
+    return Finding(check, named, status, layer, message, remedy, reason, values, shared[pairs], waiver and Waiver(*waiver))

@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any
 
-from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
+from ..model import LAYERS, STATUSES, Cause, Evidence, Finding, Status, Subject, Symptom
 from ..texts import t, translated, translated_fields
 from . import verdict
 from .confirm import on_host, prove, rerun, trace
@@ -29,6 +30,7 @@ from .types import (
     Note,
     NumberedCause,
     PossibleCause,
+    Source,
     SymptomGroup,
     Threshold,
     Times,
@@ -148,6 +150,11 @@ def identity(finding: Finding) -> tuple[str, Subject]:
     return finding.check, finding.subject
 
 
+@lru_cache(maxsize=50_000)  # when a fault affects the whole fleet, copies of these would be half of the diagnosis
+def _sources(evidence: tuple[Evidence, ...]) -> list[Source]:
+    return [{"host": one.host, "item": one.item} for one in evidence]
+
+
 def finding_dict(finding: Finding) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
@@ -167,7 +174,7 @@ def finding_dict(finding: Finding) -> FindingEntry:
         "remedy": finding.remedy,
         "reason": finding.reason,
         "values": finding.values,
-        "evidence": [{"host": one.host, "item": one.item} for one in finding.evidence[:_MOST_EVIDENCE]],
+        "evidence": _sources(finding.evidence[:_MOST_EVIDENCE]),
         "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
     }
 

@@ -35,7 +35,14 @@ def test_what_is_no_address_is_in_no_network() -> None:
 @given(st.lists(st.lists(st.one_of(V4, st.just("?")), max_size=3), max_size=5), NETWORKS)
 def test_inside(addresses: list[list[str]], network: str) -> None:
     hosts = [
-        read_host(complete({"host": {"name": f"h{number}"}, "addresses": [{"family": "inet", "address": address} for address in own]}))
+        read_host(
+            complete(
+                {
+                    "host": {"name": f"h{number}"},
+                    "addresses": [{"family": "inet", "address": address, "prefix_length": 24} for address in own],
+                }
+            )
+        )
         for number, own in enumerate(addresses)
     ]
     every = [(host.name, address) for host, own in zip(hosts, addresses, strict=True) for address in own]
