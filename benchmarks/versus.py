@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Analyse the same records with another commit's code and with this tree's, in turns, and print how they compare.
 
-    benchmarks/versus.py 00e316b [--hosts 1000] [--fault S35] [--generation legacy] [--seed 7] [--record PATH] [--repeat 3]
+    benchmarks/versus.py 00e316b [--hosts 1000] [--fault S35] [--generation legacy] [--seed 7] [--record PATH] [--repeat 3] [--live]
 
 As in a playbook, each role's checks and the diagnosis with its reports are processes of their own. Of several turns the fastest
 counts. Processor time and memory are the operating system's figures; written is what lies in the record afterwards and did not before.
@@ -20,12 +20,19 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 COLLECTION = "ansible_collections/midonet/diagnostics"
-FIGURES = {"cpu_s": "processor time, s", "peak_mib": "peak memory, MiB", "written_kib": "written a host, KiB", "causes": "causes"}
+FIGURES = {
+    "cpu_s": "processor time, s",
+    "after_s": "after last answer, s",
+    "peak_mib": "peak memory, MiB",
+    "written_kib": "written a host, KiB",
+    "causes": "causes",
+}
 
 
 def _builds(commit: str, directory: Path) -> dict[str, Path]:
@@ -60,17 +67,29 @@ def _bytes(record: Path) -> int:
     return sum(path.stat().st_size for path in record.rglob("*") if path.is_file())
 
 
-def _measure(collections: Path, record: Path, directory: Path) -> dict[str, float]:
+def _measure(collections: Path, record: Path, directory: Path, live: bool) -> dict[str, float]:
     with tempfile.TemporaryDirectory(dir=directory) as copy:
         _raw_copy(record, Path(copy))
         before = _bytes(Path(copy))
-        environment = {**os.environ, "PYTHONPATH": str(collections), "PYTHONHASHSEED": "0"}
-        done = subprocess.run([sys.executable, __file__, "--analyse", copy], env=environment, stdout=subprocess.PIPE, text=True, check=True)
+        environment = {
+            **os.environ,
+            "PYTHONPATH": str(collections),
+            "PYTHONHASHSEED": "0",
+            "PYTHONDONTWRITEBYTECODE": "",
+            "PYTHONPYCACHEPREFIX": str(directory / "bytecode"),
+        }
+        done = subprocess.run(
+            [sys.executable, __file__, "--analyse", copy, *["--live"] * live],
+            env=environment,
+            stdout=subprocess.PIPE,
+            text=True,
+            check=True,
+        )
         hosts = len(list((record / "hosts").iterdir()))
         return {**json.loads(done.stdout), "written_kib": (_bytes(Path(copy)) - before) / 1024 / hosts}
 
 
-def _analyse(path: str) -> None:
+def _analyse(path: str, live: bool) -> None:
     """In a process with one build on its path."""
     try:
         from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline  # noqa: PLC0415
@@ -85,13 +104,33 @@ def _analyse(path: str) -> None:
 
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     pipeline.collection_checks()
-    for role in pipeline.roles():
-        _in_a_process(lambda role=role: pipeline.judge(Record.open(path), role))
+    with tempfile.TemporaryDirectory() as directory:
+        prepared = [Path(directory)] if live and hasattr(pipeline, "parts_of") else []
+        if prepared:
+            _in_a_process(lambda: _receive(pipeline, Record.open(path), *prepared))
+        before = _usage()[0] if prepared else 0
+        for role in pipeline.roles():
+            _in_a_process(lambda role=role: pipeline.judge(Record.open(path), role, *prepared))
     _in_a_process(report)
-    used = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
-    seconds, peak = sum(one.ru_utime + one.ru_stime for one in used), max(one.ru_maxrss for one in used)
+    seconds, peak = _usage()
     causes: list[Mapping[str, Any]] = json.loads((Path(path) / "diagnosis.json").read_text("utf-8"))["causes"]
-    print(json.dumps({"cpu_s": seconds, "peak_mib": peak / 1024, "causes": len(causes)}))
+    print(json.dumps({"cpu_s": seconds, "after_s": seconds - before, "peak_mib": peak / 1024, "causes": len(causes)}))
+
+
+def _usage() -> tuple[float, int]:
+    """CPU seconds and peak KiB of this process and its children."""
+    used = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
+    return sum(one.ru_utime + one.ru_stime for one in used), max(one.ru_maxrss for one in used)
+
+
+def _receive(pipeline: Any, record: Any, directory: Path) -> None:
+    parts = pipeline.parts_of(pipeline.collection_checks())
+    for host in record.hosts():
+        work = partial(pipeline.host_facts.prepare, record.path, host, parts, directory)
+        if "api" in record.planned_groups(host):
+            _in_a_process(partial(work, alone=True))
+        else:
+            work()
 
 
 def _in_a_process(work: Callable[[], object]) -> None:
@@ -112,10 +151,11 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--record", type=Path, action="append", default=[], help="an existing record; may be repeated")
     parser.add_argument("--repeat", type=int, default=3, help="how many turns each build gets (default 3)")
+    parser.add_argument("--live", action="store_true", help="make facts in advance, as the workers of a run on a large fleet do")
     parser.add_argument("--analyse", help=argparse.SUPPRESS)
     given = parser.parse_args()
     if given.analyse:
-        _analyse(given.analyse)
+        _analyse(given.analyse, given.live)
         return 0
     if not given.commit:
         parser.error("name a commit")
@@ -124,7 +164,9 @@ def main() -> int:
         builds = _builds(given.commit, directory)
         sizes = given.hosts or ([] if given.record else [300])
         for record in [*given.record, *(_record(directory, hosts, given) for hosts in sizes)]:
-            turns = [{build: _measure(path, record, directory) for build, path in builds.items()} for _unused in range(given.repeat)]
+            turns = [
+                {build: _measure(path, record, directory, given.live) for build, path in builds.items()} for _unused in range(given.repeat)
+            ]
             print(f"{record.name:<22}" + "".join(f"{build:>12}" for build in builds) + f"{'ratio':>8}")
             for figure, words in FIGURES.items():
                 old, new = (min(turn[build][figure] for turn in turns) for build in builds)

@@ -66,7 +66,7 @@ def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any,
 def batches(record: Record, parts: Collection[str] = (), prepared: Path | None = None) -> Iterator[Batch]:
     """The facts of all hosts, in no particular order.
 
-    parts     subsystems to keep besides what the fleet needs
+    parts     what checks need (Check.parts), besides what the fleet needs
     prepared  the directory that was given to prepare()
     """
     left = dict.fromkeys(record.hosts())
@@ -75,9 +75,9 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
         with contextlib.suppress(OSError, EOFError, pickle.UnpicklingError):
             kept, stamps, batch = pickle.loads(path.read_bytes())
             path.unlink()
-            valid = [
-                one for one in batch.hosts if one.name in left and set(kept) >= set(parts) and record.stamp(one.name) == stamps[one.name]
-            ]
+            if not set(kept) >= set(parts):
+                continue
+            valid = [one for one in batch.hosts if one.name in left and record.stamp(one.name) == stamps[one.name]]
             for host in valid:
                 del left[host.name]
             yield Batch(valid, [], batch.problems)

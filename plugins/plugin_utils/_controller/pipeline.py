@@ -138,7 +138,7 @@ class _Facts:
 
 
 def parts_of(checks: Iterable[Check]) -> frozenset[str]:
-    """The subsystems of a host's facts that these checks look at."""
+    """The parts of a host's facts that these checks look at."""
     return frozenset(part for check in checks for part in check.parts)
 
 
@@ -276,6 +276,7 @@ def _judged_anew(record: Record, wanted: Sequence[str], rules: _Rules, every: bo
         results = collect(found, every)
     except Exception:  # whatever it is: find out which check's it is
         results = collect(_one_by_one(checks, facts, rules), True)
+    facts.hosts.clear()
     with contextlib.suppress(RecordError):
         for one in results.values():
             stored.write(record, one, rules.stamp)

@@ -69,8 +69,10 @@ class Check:
 
     @cached_property
     def parts(self) -> frozenset[str]:
-        """The parts of a host's facts that it looks at."""
-        return frozenset(re.findall(r"\bfacts\.(\w+)", f"{'.'.join(self.subjects)} {self._text}"))
+        """The subsystems of a host's facts that it looks at ("stack"), and at least the fields that it reads ("stack.delta")."""
+        text = f"{'.'.join(self.subjects)} {self._text} reason"
+        subsystems = set(re.findall(r"\bfacts\.(\w+)", text))
+        return frozenset([*subsystems, *(f"{name}.{word}" for name in subsystems for word in re.findall(r"\w+", text))])
 
     @cached_property
     def lists(self) -> frozenset[str]:

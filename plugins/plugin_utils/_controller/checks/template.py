@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Any, NamedTuple
 
-from ..texts import catalogue, translated
+from ..texts import catalogue, t, translated
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
@@ -98,11 +98,11 @@ def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
 
 def _written(value: Any, spec: str) -> str:
     if value is None:
-        return "unknown"
+        return t("word.unknown")
     if isinstance(value, bool):
-        return "yes" if value else "no"
+        return t("word.yes" if value else "word.no")
     if isinstance(value, (list, tuple)):
-        return ", ".join(_written(one, spec) for one in value) or "none"
+        return ", ".join(_written(one, spec) for one in value) or t("word.none")
     if spec == WORDS_FORMAT:
         return _printable(str(catalogue()["purpose"].get(value, value)))
     if spec:

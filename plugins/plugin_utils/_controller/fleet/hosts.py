@@ -228,7 +228,7 @@ _KEPT = {
 
 
 def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | None = None) -> Host:
-    """Keep what the fleet needs of one host's facts. also: subsystems to keep in full; packer: compresses what is kept."""
+    """Keep what the fleet needs of one host's facts. also: what checks need (Check.parts); packer: compresses what is kept."""
     info, agent = facts["host"] or _INFO, facts["agent"]
     links, datapath, kernel, sockets = facts["links"], facts["datapath"], facts["kernel"], facts["sockets"]
     ports, stack = datapath and datapath["ports"], facts["stack"]
@@ -251,7 +251,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         "carrier_changes": {one["link"]: one["delta"] for one in (stack and stack["carrier_changes"]) or () if one["delta"]},
         "processes": [process for process in facts["processes"] or () if process["program"] != "qemu"],
         "addresses": facts["addresses"] and [row for row in facts["addresses"] if not str(row["address"]).startswith(("fe80:", "::1"))],
-        **{name: value for name, value in facts.items() if name in _KEPT or name in also},
+        **{name: value if name in _KEPT else _wanted(name, value, also) for name, value in facts.items() if name in _KEPT or name in also},
     }
     groups = tuple(map(intern, info["groups"] or ()))
     host = Host(info["name"] or "", groups, cast(Share, share), tuple(_sources(facts)), agent and agent["host_id"])
@@ -265,6 +265,10 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
     if packer:
         host.facts = cast(Share, packer.pack(share))
     return host
+
+
+def _wanted(name: str, subsystem: object, parts: Collection[str]) -> object:
+    return {key: value for key, value in subsystem.items() if f"{name}.{key}" in parts} if isinstance(subsystem, dict) else subsystem
 
 
 @lru_cache(maxsize=64)
