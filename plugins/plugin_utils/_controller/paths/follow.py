@@ -261,10 +261,10 @@ class _Walk:
         if self.a.port is None or self.a.end["outside"]:
             return ""
         sent = self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
-        if sent == 0 and any(flow["more"] for flow in self.matching(self.a) or () if not flow["tunnel_from"]):
-            return ""  # the counters were read before the traffic started, or during a pause
-        seen = None if sent is None else sent > 0
-        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), seen, _DATAPATH, sent, t("unseen.counters")) else ""
+        # The two readings may be too close together, or fall into a pause of the traffic. The flows then decide.
+        if sent is None or (sent == 0 and any(flow["more"] for flow in self.matching(self.a) or () if not flow["tunnel_from"])):
+            return ""
+        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), sent > 0, _DATAPATH, sent) else ""
 
     def _out(self, flows: list[PathFlow]) -> str:
         """What the host of the sender does with the packets."""

@@ -355,7 +355,6 @@ trace_fix:
 unseen:
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
   capture: a capture is missing, or a router changes the addresses
-  counters: its counters were read only once
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} goes out with the address of a router'
   silent: '{host} did not answer'

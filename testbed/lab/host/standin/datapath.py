@@ -24,6 +24,11 @@ TABLE = """\
 table bridge midonet {{
   counter hits {{ }}
   counter misses {{ }}
+  set known {{
+    type ether_addr . ether_addr . ipv4_addr . ipv4_addr . inet_proto
+    flags dynamic,timeout
+    timeout {seconds}s
+  }}
 {sets}
   chain prerouting {{
     type filter hook prerouting priority 0
@@ -41,9 +46,11 @@ SET = """\
   }}
 """
 FLOW = "ether saddr . ether daddr . ip saddr . ip daddr . ip protocol"
+# A lookup also increments the counter of an element, so hits are looked up in a set without counters.
 RULES = """\
-    iifname "{interface}" ether type ip {flow} @{interface} counter name hits update @{interface} {{ {flow} }} accept
-    iifname "{interface}" ether type ip counter name misses add @{interface} {{ {flow} }}
+    iifname "{interface}" ether type ip update @{interface} {{ {flow} }}
+    iifname "{interface}" ether type ip {flow} @known counter name hits update @known {{ {flow} }} accept
+    iifname "{interface}" ether type ip counter name misses add @known {{ {flow} }}
 """
 
 
@@ -88,6 +95,7 @@ def account(lab, known=frozenset()):
     there = {interface for _, _, _, interface in ports(lab) if interface}
     if new := sorted(there - known):
         table = TABLE.format(
+            seconds=FLOW_SECONDS,
             sets="".join(SET.format(interface=interface, seconds=FLOW_SECONDS) for interface in new),
             rules="".join(RULES.format(interface=interface, flow=FLOW) for interface in new),
         )

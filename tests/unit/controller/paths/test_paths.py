@@ -180,6 +180,12 @@ def test_a_vm_that_answers_some_pings() -> None:
     assert trace(facts)["kind"] == "few_answers"
 
 
+def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
+    facts = healthy()
+    facts["c2"]["datapath"]["ports"][0]["delta"] = None
+    assert trace(facts)["outcome"] == "works"
+
+
 def test_every_place_has_an_answer_and_a_fix() -> None:
     assert paths.PLACES.keys() <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
