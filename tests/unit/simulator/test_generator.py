@@ -189,15 +189,17 @@ def test_a_fault_says_what_is_expected(fault: str) -> None:
     assert not {root.partition("@")[0] for root in expected.roots} & expected.never
 
 
+@cache
+def with_traps(seed: int, *names: str) -> object:
+    made = generate.fleet(40, "v5", seed, (), names)[0]
+    # The flows of the smallest datapath tell of machines that start.
+    starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
+    return texts(dict(write.answers(made))), starting
+
+
 @pytest.mark.parametrize("trap", list(traps.TRAPS))
 def test_every_trap_is_in_the_evidence(trap: str) -> None:
-    def printed(seed: int, *names: str) -> object:
-        made = generate.fleet(40, "v5", seed, (), names)[0]
-        # The flows of the smallest datapath tell of machines that start.
-        starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
-        return texts(dict(write.answers(made))), starting
-
-    assert any(printed(seed) != printed(seed, trap) for seed in range(6))
+    assert any(with_traps(seed) != with_traps(seed, trap) for seed in range(6))
 
 
 def test_lost_evidence_is_lost_by_the_seed() -> None:

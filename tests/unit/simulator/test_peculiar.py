@@ -22,9 +22,9 @@ def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pyt
     idle = {(change["hosts"], change["item"]) for change in peculiar.every()[name]["changes"] if "item" in change}
     edited = peculiar.edited
 
-    def noted(item: str, said: Said, edits: list[dict[str, Any]]) -> Said:
-        idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(item, said, [one]) != said)
-        return edited(item, said, edits)
+    def noted(item: str, said: Said, edits: list[dict[str, Any]], round: int) -> Said:
+        idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(item, said, [one], round) != said)
+        return edited(item, said, edits, round)
 
     monkeypatch.setattr(write, "edited", noted)
     assert list(write.answers(fleet(14, generation, 1, oddity=name)[0]))
