@@ -16,7 +16,6 @@ import pickle
 import tempfile
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import ExitStack
-from itertools import pairwise
 from pathlib import Path
 from typing import IO, Any, NamedTuple
 
@@ -127,9 +126,6 @@ def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: b
         try:
             some = names[start : start + together]
             made = host_facts.build_each([_answer(record, name, topology, pack and not for_checks) for name in some])
-            for before, facts in pairwise(made):
-                if facts["about"] == before["about"]:
-                    facts["about"] = before["about"]  # a fifth of the memory
             hosts += [fleet.read_host(facts, parts, packer) for facts in made]
         except RecordError:
             raise

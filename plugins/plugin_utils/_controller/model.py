@@ -103,7 +103,11 @@ QuietRow = tuple[Status, str, str, str, str, str, dict[str, Any] | None]
 
 
 class Quiet(NamedTuple):
-    """All subjects of one check that passed or were skipped. counts: how many there are by host role, status and reason."""
+    """All subjects of one check that passed or were skipped.
+
+    counts  how many there are, by host role, status and reason
+    hosts   of these, and of those of the earlier checks of the same role
+    """
 
     check: str
     kind: str

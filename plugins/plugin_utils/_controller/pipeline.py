@@ -109,6 +109,8 @@ class _Facts:
             self.hosts += batch.hosts
             self.errors += batch.errors
             record.note(batch.problems)
+        for host in self.hosts:
+            host.name = sys.intern(host.name)
         self.hosts.sort(key=lambda host: host.name)
 
     @cached_property

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from typing import List, Literal, Mapping, Tuple, Union
 
@@ -68,3 +69,11 @@ class Output:
     truncated: bool = False
     reason: str = ""
     started: str = field(default="", compare=False)
+
+
+_WORD = re.compile(r"[0-9A-Za-z\[:][0-9A-Za-z.:_\[\]%@-]*")
+
+
+def is_word(value: object) -> bool:
+    """Whether a script accepts the value as a parameter: an address, host:port, integer or interface name."""
+    return _WORD.fullmatch(str(value)) is not None

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from pathlib import Path
 
-from .command import Command, Params
+from .command import Command, Params, is_word
 from .scrub import CLOSE, HOST_RULES, OPEN
 
 # A host accepts a longer argument, but every level of sh -c, sudo and ssh quotes it once more.
@@ -31,7 +31,6 @@ _TOKEN_KEY = re.compile(r"[0-9a-f]{64}")
 _NONCE = re.compile(r"[0-9a-f]{16,64}")
 _NAME = re.compile(r"[a-z][a-z0-9_]*")
 # Addresses, host:port, integers and interface names. Leading dashes and shell metacharacters are not allowed.
-_WORD = re.compile(r"[0-9A-Za-z\[:][0-9A-Za-z.:_\[\]%@-]*")
 _IN_WORD = re.compile(r"\w")
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 
@@ -125,11 +124,6 @@ def split(items: Sequence[Command], params: Params | None = None, limit: int = A
 def _fits(items: Sequence[Command], params: Params | None, limit: int) -> bool:
     longest = "f" * 64
     return len(compile_argument(items, longest, 9999.0, params, numbers=[99999] * len(items)).encode()) <= limit
-
-
-def is_word(value: object) -> bool:
-    """Whether a script accepts the value as a parameter: an address, host:port, integer or interface name."""
-    return _WORD.fullmatch(str(value)) is not None
 
 
 def quote(text: str) -> str:

@@ -20,6 +20,7 @@ delta() subtracts counters. The builder, its record type and a field of HostFact
 from __future__ import annotations
 
 import sys
+from functools import lru_cache
 from importlib import import_module
 from typing import Any, Dict, List, Literal, Mapping, Sequence, Tuple, TypedDict, cast
 
@@ -171,14 +172,13 @@ def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
 
 
 def _about(evidence: Evidence, state: str, reason: str, crash: Any = None) -> Dict[str, Any]:
-    return {
-        "state": state,
-        "reason": reason,
-        "evidence": sorted(evidence.items),
-        "cut": sorted(evidence.cut),
-        "unread": evidence.unread,
-        "crash": crash,
-    }
+    return _shared_about(state, reason, tuple(evidence.items), tuple(evidence.cut), evidence.unread, crash)
+
+
+@lru_cache(maxsize=512)
+def _shared_about(state: str, reason: str, items: Tuple[str, ...], cut: Tuple[str, ...], unread: int, crash: Any) -> Dict[str, Any]:
+    """The same on most hosts, so they share one object: do not change it."""
+    return {"state": state, "reason": reason, "evidence": sorted(items), "cut": sorted(cut), "unread": unread, "crash": crash}
 
 
 def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:

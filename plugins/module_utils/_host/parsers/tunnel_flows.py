@@ -59,15 +59,12 @@ def parse(text: str) -> Parsed[TunnelFlows]:
     data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": []}
     not_read = []
     for line in lines(text):
-        head = _HEAD.fullmatch(line.text) if line.terminated else None
-        peer = _PEER.fullmatch(line.text) if line.terminated else None
-        if head:
+        if line.terminated and (peer := _PEER.fullmatch(line.text)):
+            data["peers"].append(_peer(*peer.groups()))
+        elif line.terminated and (head := _HEAD.fullmatch(line.text)):
             data["seen"] = int(head.group(1))
             data["announced"] = None if head.group(2) == "?" else int(head.group(2))
             data["at_ms"] = 10 * int(head.group(3))
-        elif peer:
-            numbers = [int(one) for one in peer.groups()[2:]]
-            data["peers"].append(_peer(peer.group(1), peer.group(2), numbers))
         elif line.terminated and (loss := _LOSS.fullmatch(line.text)):
             data["losses"].append({"port": int(loss.group(1)), "kind": loss.group(2), "packets": int(loss.group(3))})
         elif line.text.strip():
@@ -75,8 +72,8 @@ def parse(text: str) -> Parsed[TunnelFlows]:
     return outcome(text, data, data["seen"] is not None, not_read)
 
 
-def _peer(address: str, direction: str, numbers: List[int]) -> Peer:
-    flows, packets, size, large, mean, dropped, used = numbers
+def _peer(address: str, direction: str, *numbers: str) -> Peer:
+    flows, packets, size, large, mean, dropped, used = map(int, numbers)
     return {
         "address": address,
         "direction": direction,

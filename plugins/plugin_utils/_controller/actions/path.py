@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ....module_utils._host.collector.script import is_word
+from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.facts.topology import Topology
 from .. import paths, pipeline
 from ..host_facts import facts_of

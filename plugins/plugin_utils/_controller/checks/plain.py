@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from operator import itemgetter
+from sys import intern
 from typing import Any, NamedTuple
 
 from ..model import QUIET, Finding, Quiet, QuietRow, Status
@@ -60,10 +61,12 @@ def judged_in_short(
     def findings() -> Iterator[Finding | Quiet]:
         for name, value, about in lists:
             fleet["about"][name] = about
+            if name not in referred_to and ("fleet", name) not in by_source:
+                continue
             is_long = isinstance(value, (list, Iterator, PackedList))
-            if name in referred_to or not is_long or any(one.check.lists - fleet.keys() for one in by_source.get(("fleet", name), ())):
+            if name in referred_to or not is_long or any(one.check.lists - fleet.keys() for one in by_source["fleet", name]):
                 fleet[name] = list(value) if is_long else value
-            elif ("fleet", name) in by_source:
+            else:
                 yield from _of_fleet(by_source.pop(("fleet", name)), ({**fleet, name: chunk} for chunk in chunks(value)))
         rest = [one for some in by_source.values() for one in some]
         yield from _of_fleet([one for one in rest if one.check.of_fleet], [fleet])
@@ -137,7 +140,7 @@ class _Evaluation:
     def flush(self) -> None:
         role_of = self._roles.get
         self._counts.update([(role_of(row[2], "fleet"), row[0], row[1]) for row in self._new])
-        self._hosts.update(map(itemgetter(2), self._new))
+        self._hosts.update(map(intern, set(map(itemgetter(2), self._new))))
         self._rows.extend(self._new)
         self._new = []
 

@@ -108,9 +108,7 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     bound = agents.router_bindings(fleet)
     yield gateways.build(fleet, bound)
     yield uplink_ports.build(fleet, bound)
-    ends = tunnels.build(fleet)
-    endpoints, (pairs, about_pairs) = ends["tunnel_endpoints"][0], ends.pop("tunnel_pairs")
-    yield ends
+    endpoints: list[Any] = tunnels.endpoints_of(fleet)
     yield dhcp.build(fleet, endpoints)
     asked = plan.build(fleet, endpoints)
     probed = server_paths.build(fleet, asked)
@@ -118,6 +116,9 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     del asked
     peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
     probed |= tunnel_traffic.build(fleet, endpoints, peers) | services.build(fleet)
+    ends = tunnels.build(fleet, endpoints, peers)
+    pairs, about_pairs = ends.pop("tunnel_pairs")
+    yield ends
     traffic = measured.Traffic(fleet, pairs or (), probed)
     yield agents.build(fleet, (pairs or ()) if traffic.unanswered else ())
     if traffic.unanswered:

@@ -38,25 +38,24 @@ class Traffic:
         """pairs: the tunnel pairs; lists: zookeeper_clients, cassandra_clients and tunnel_traffic."""
         self._fleet = fleet
         self._tried: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
+        self._tunnelled: dict[str, dict[str, str]] = defaultdict(dict)
         self._live: dict[tuple[str, str], str] = {}
         self._pinged: dict[str, list[str]] = defaultdict(list)
-        self._connected: dict[str, list[str]] = defaultdict(list)
+        self._attempts: dict[str, dict[str, str]] = defaultdict(dict)  # by client, then by server
         self._answering: set[str] = set()
         self.unanswered: list[tuple[str, str]] = []  # (host, peer) of the pairs that lost every ping
         for row in pairs:
             if row["received"]:
-                self._pinged[row["host"]].append(intern(row["to_address"]))
-                self._answering.add(row["peer"])
+                self._pinged[intern(row["host"])].append(intern(row["to_address"]))
+                self._answering.add(intern(row["peer"]))
             elif row["received"] == 0:
                 self.unanswered.append((row["host"], row["peer"]))
         for row in chain(lists["zookeeper_clients"][0] or (), lists["cassandra_clients"][0] or ()):
             if row["result"] and row["server"]:
                 self._try(intern(row["host"]), row["peer"], intern(row["server"]), intern(row["result"]))
         for row in lists["tunnel_traffic"][0] or ():
-            there = fleet.by_name.get(row["peer"])
-            if there is not None and row["arrived"] is not None:
-                for key in _tunnel_keys(there):
-                    self._tried[row["peer"], key][row["host"]] = "open" if row["arrived"] else "lost"
+            if row["peer"] in fleet.by_name and row["arrived"] is not None:
+                self._tunnelled[intern(row["peer"])][intern(row["host"])] = "open" if row["arrived"] else "lost"
         for host in fleet.hosts:
             for row in host.section("zookeeper").get("peers") or ():
                 self._try(host.name, fleet.named(host_of(str(row.get("server")))), str(row.get("server")), str(row.get("result")))
@@ -65,10 +64,8 @@ class Traffic:
 
     def _try(self, client: str, host: str, server: str, result: str) -> None:
         port = server.rpartition(":")[2]
-        if result in ("open", "refused"):
-            self._connected[client].append(server)
         self._tried[host, f"tcp/{port}"][client] = result
-        self._tried[client, intern(f"tcp/{port} out")][server] = result
+        self._attempts[client][server] = result
 
     def _growth(self, name: str, key: str) -> Facts:
         """How the counters grew of the host's tunnel port for a key ("udp/6677"); empty when it has none."""
@@ -91,7 +88,8 @@ class Traffic:
         """Whether anything came back from an address."""
         if address in self._pinged.get(host, ()):
             return {"outcome": "works", "seen": f"{address} answers pings"}
-        port = next((server.rpartition(":")[2] for server in self._connected.get(host, ()) if host_of(server) == address), None)
+        answered = (server for server, result in self._attempts.get(host, {}).items() if result in ("open", "refused"))
+        port = next((server.rpartition(":")[2] for server in answered if host_of(server) == address), None)
         return UNMEASURED if port is None else {"outcome": "works", "seen": f"{address} answers on port {port}"}
 
     def tunnelled(self, host: str, peer: str) -> Measured:
@@ -112,11 +110,16 @@ class Traffic:
 
     def _tunnels_from(self, peer: str) -> Mapping[str, str]:
         """By sender, whether tunnel packets reached a host."""
-        return {client: result for key in self._keys(peer) for client, result in self._tried.get((peer, key), {}).items()}
+        return self._tunnelled.get(peer, {})
 
-    def _keys(self, peer: str) -> list[str]:
-        there = self._fleet.by_name.get(peer)
-        return _tunnel_keys(there) if there else []
+    def _results(self, host: str, key: str) -> Mapping[str, str]:
+        """How traffic ended, by client; for outgoing traffic, by server."""
+        if not key.startswith("tcp/"):
+            return self._tunnels_from(host) if key in _tunnel_keys(self._fleet.by_name[host]) else {}
+        if not key.endswith(" out"):
+            return self._tried.get((host, key), {})
+        port = key.removesuffix(" out").replace("tcp/", ":")
+        return {server: result for server, result in self._attempts.get(host, {}).items() if server.endswith(port)}
 
     def clients(self, host: str, key: str) -> Collection[str]:
         """Who tried to open a connection."""
@@ -126,7 +129,7 @@ class Traffic:
         """The measured result of traffic to a service from these clients (None for all). `stopped_by` is the firewall's predicted
         action.
         """
-        tried = self._tried.get((host, key), {})
+        tried = self._results(host, key)
         mine = {client: result for client, result in tried.items() if clients is None or client in clients}
         failures = _FAILURES.get(stopped_by, ())
         if "open" not in tried.values() and stopped_by == "reject":

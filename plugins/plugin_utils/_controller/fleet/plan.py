@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, TypedDict
 
-from ....module_utils._host.collector.script import is_word
+from ....module_utils._host.collector.command import is_word
 from . import server_paths, servers, tunnels
 from .hosts import Entry, Fleet, Host, is_everywhere, most_common
 

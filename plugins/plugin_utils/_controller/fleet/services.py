@@ -272,7 +272,9 @@ def _sessions_with_source(fleet: Fleet, servers: list[Host]) -> tuple[Entry | No
     tried = any(host.section("nsdb").get("zookeeper") is not None for host in fleet.agents)
     if not servers or not tried:
         return None, about("not_applicable", NO_SECOND_ROUND if servers else "the inventory has no ZooKeeper server")
-    return _sessions(fleet, servers), about("known", "", shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents])
+    return _sessions(fleet, servers), about(
+        "known", "", shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents[:50]]
+    )
 
 
 def _sessions(fleet: Fleet, servers: list[Host]) -> Entry:

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import combinations
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal, NamedTuple, TypedDict
 
 from ....module_utils._host.facts.tunnels import Peer
 from .hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
@@ -74,12 +74,37 @@ def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]
         nothing = about("not_applicable", why, (_ITEM,))
         return {"tunnel_traffic": (None, nothing), "tunnel_coverage": (None, nothing)}
     ends = _index(fleet, endpoints, told)
-    entries = [entry for host in told for entry in _sent(fleet, host, ends)]
+    entries = fleet.new_list()
+    tested: dict[str, list[str]] = {}  # each pair once, under its first name
+    for host in told:
+        sent = _sent(fleet, host, ends)
+        entries.extend(_bounded(sent, plan))
+        for one, other in (sorted((host.name, entry["peer"])) for entry in sent if entry["peer"] and entry["arrived"] is not None):
+            if other not in tested.setdefault(one, []):
+                tested[one].append(other)
     source = about("known", "", (_ITEM,), fleet.shared("overlay.tunnel_zones"))
     return {
-        "tunnel_traffic": (_bounded(entries, plan), source),
-        "tunnel_coverage": ([_coverage(fleet, endpoints, entries)], source),
+        "tunnel_traffic": (entries, source),
+        "tunnel_coverage": ([_coverage(fleet, endpoints, tested)], source),
     }
+
+
+class _Received(NamedTuple):
+    """What a host received from one sender between the samples. active is None if the flows ended in between."""
+
+    active: bool | None = False
+    packets: int = 0
+    largest_bytes: int = 0
+    dropped: int = 0
+
+    def plus(self, row: Peer) -> _Received:
+        states = (self.active, row["delta"] and row["delta"]["active"])
+        active = True if True in states else None if None in states else False
+        largest = max(self.largest_bytes, row["largest_mean_bytes"])
+        return _Received(active, self.packets + _grown(row, "packets"), largest, self.dropped + _grown(row, "dropped_packets"))
+
+
+_NOTHING = _Received()
 
 
 @dataclass(frozen=True)
@@ -89,7 +114,8 @@ class _Ends:
     owners: Mapping[str, str]
     addresses: Mapping[str, str]
     members: frozenset[str] | None  # addresses in tunnel zones, of hosts outside of the inventory, too; None when they are not all known
-    received: Mapping[tuple[str, str], list[Peer]]  # (host, from which host)
+    received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
+    samples: Mapping[str, tuple[float | None, float | None]]  # by host: when it took the first, and the seconds until the second
 
 
 def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
@@ -99,16 +125,18 @@ def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
     senders: dict[str, list[str]] = {}
     for entry in endpoints:
         senders.setdefault(str(entry["address"]), []).append(str(entry["host"]))
-    received: dict[tuple[str, str], list[Peer]] = {}
+    received: dict[str, dict[str, _Received]] = {}
     for host in told:
+        mine = received[host.name] = {}
         for row in _rows(host, "from"):
             for sender in senders.get(row["address"]) or [fleet.named(row["address"])]:
-                received.setdefault((host.name, sender), []).append(row)
+                mine[sender] = mine.get(sender, _NOTHING).plus(row)
     return _Ends(
         owners,
         {name: address for address, name in owners.items()},
         None if members is None else frozenset(str(member["address"]) for member in members),
         received,
+        {host.name: (asked_at(host), _seconds(host)) for host in fleet.hosts},
     )
 
 
@@ -149,8 +177,8 @@ def _sent(fleet: Fleet, host: Host, ends: _Ends) -> list[TunnelTraffic]:
 
 def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> TunnelTraffic:
     there = fleet.by_name.get(peer)
-    received = ends.received.get((peer, host.name), [])
-    arrived = _arrived(host, there, received, row) if there is not None else False
+    received = ends.received.get(peer, {}).get(host.name, _NOTHING)
+    arrived = _arrived(host, there, received, row, ends) if there is not None else False
     return {
         "host": host.name,
         "peer": peer,
@@ -158,42 +186,41 @@ def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> Tunne
         "to_address": row["address"],
         "sent": _grown(row, "packets"),
         "sent_large": _grown(row, "large_packets"),
-        "seconds": _seconds(host),
+        "seconds": ends.samples[host.name][1],
         "arrived": arrived,
-        "received": None if arrived is None else sum(_grown(one, "packets") for one in received),
-        "received_largest_bytes": None if arrived is None else max((one["largest_mean_bytes"] for one in received), default=0),
-        "dropped": None if arrived is None else sum(_grown(one, "dropped_packets") for one in received),
-        "reason": _why_not(host, there, peer) if arrived is None else None,
+        "received": None if arrived is None else received.packets,
+        "received_largest_bytes": None if arrived is None else received.largest_bytes,
+        "dropped": None if arrived is None else received.dropped,
+        "reason": _why_not(host, there, peer, ends) if arrived is None else None,
     }
 
 
-def _overlap(host: Host, other: Host) -> bool:
+def _overlap(host: Host, other: Host, ends: _Ends) -> bool:
     """Whether some moment lies between the samples of both: always in one run, not always in a record made of several."""
-    begins = [(began, _seconds(one) or 0) for one in (host, other) if (began := asked_at(one)) is not None]
+    begins = [(began, seconds or 0) for began, seconds in (ends.samples[host.name], ends.samples[other.name]) if began is not None]
     return len(begins) < 2 or max(began for began, _length in begins) <= sum(min(begins)) + _SLACK_S
 
 
-def _arrived(host: Host, there: Host, received: list[Peer], sent: Peer) -> bool | None:
+def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _Ends) -> bool | None:
     """Whether the far end received anything from this host between its samples; None if unknown."""
-    if not _overlap(host, there):
+    if not _overlap(host, there, ends):
         return None
-    if there.facts["tunnels"] is None:
+    if there.name not in ends.received:
         # Too many flows to sum them; but ports that received nothing received nothing from this host either. Counters that began anew in
         # between have no difference, and tell nothing.
         deltas = [port["delta"] for port in there.tunnel_ports.values()]
         return False if deltas and all(delta and delta["rx_packets"] == 0 for delta in deltas) else None
-    if _seconds(there) is None:
+    if ends.samples[there.name][1] is None:
         return None
-    seen = {row["delta"] and row["delta"]["active"] for row in received}
-    if True in seen:
+    if received.active:
         return True
     # Its flows ended between the samples. What is still sent would have made new ones.
     idle = sent["idle_s"]
-    return None if None in seen and (idle is None or idle > _STILL_S) else False
+    return None if received.active is None and (idle is None or idle > _STILL_S) else False
 
 
-def _why_not(host: Host, there: Host | None, peer: str) -> str:
-    if there is not None and not _overlap(host, there):
+def _why_not(host: Host, there: Host | None, peer: str, ends: _Ends) -> str:
+    if there is not None and not _overlap(host, there, ends):
         return f"{peer} was sampled at another time"
     if there is not None and there.facts["tunnels"] is None:
         return there.why("tunnels")
@@ -213,21 +240,23 @@ def _bounded(entries: list[TunnelTraffic], plan: Mapping[str, list[str]]) -> lis
     return sorted(chosen, key=lambda one: (one["host"], one["peer"], one["to_address"]))
 
 
-def _coverage(fleet: Fleet, endpoints: list[Endpoint], entries: list[TunnelTraffic]) -> TunnelCoverage:
+def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list[str]]) -> TunnelCoverage:
     """How many pairs of hosts in one zone exchanged packets, so that the way between them was tested."""
     zones: dict[str, set[str]] = {}
     for endpoint in endpoints:
         if endpoint["address"] and endpoint["zone"]:
             zones.setdefault(endpoint["zone"], set()).add(endpoint["host"])
-    tested = {frozenset((entry["host"], entry["peer"])) for entry in entries if entry["peer"] and entry["arrived"] is not None}
+    count = sum(map(len, tested.values()))
     pairs = sum(len(members) * (len(members) - 1) // 2 for members in zones.values()) if zones else None
-    quiet = next((pair for members in zones.values() for pair in combinations(sorted(members), 2) if frozenset(pair) not in tested), None)
+    quiet = next(
+        (pair for members in zones.values() for pair in combinations(sorted(members), 2) if pair[1] not in tested.get(pair[0], ())), None
+    )
     unread = [host for host in fleet.agents if host.state("tunnels") == "unknown"]
     return {
         "host": "",
         "pairs": pairs,
-        "tested": len(tested) if pairs is None else min(len(tested), pairs),
-        "untested": None if pairs is None else max(0, pairs - len(tested)),
+        "tested": count if pairs is None else min(count, pairs),
+        "untested": None if pairs is None else max(0, pairs - count),
         "example": list(quiet or ()),
         "unread": [host.name for host in unread][:3],
         "unread_count": len(unread),

@@ -123,10 +123,8 @@ FULL_MESH = 30  # up to so many hosts, each probes all others
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
-def build(fleet: Fleet) -> Lists:
-    endpoints = endpoints_of(fleet)
+def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]]) -> Lists:
     ends = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    plan = plan_probes(ends)
     topology = fleet.shared("overlay.tunnel_zones")
     state = "known" if fleet.rows("members") is not None else "unknown"
     return {

@@ -11,8 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from ....module_utils._host.collector.command import Output
-from ....module_utils._host.collector.script import is_word
+from ....module_utils._host.collector.command import Output, is_word
 from ..texts import t
 from .ends import End, Service, Site
 

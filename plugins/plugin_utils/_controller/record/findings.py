@@ -78,6 +78,7 @@ class Collector:
         self.results, self._roles = results, roles
         results.counts.update((check, {}) for check in results.asserts)
         self._hosts: set[str] = set()
+        self._quiet_hosts: Iterable[str] = ()
         self._listed: Counter[str] = Counter()
         self._pending: dict[tuple[str, bool], list[Finding]] = {}
 
@@ -85,7 +86,7 @@ class Collector:
         check, quiet = finding.check, finding.status in QUIET
         if not quiet:
             self._count(check, finding.status, 1)
-            self._hosts.add(finding.subject.host)
+        self._hosts.add(intern(finding.subject.host))
         if not quiet and self._listed[check] < _READABLE:
             self._listed[check] += 1
             self.results.findings.append(to_json(finding, self.results.asserts))
@@ -102,12 +103,12 @@ class Collector:
             counts[role, status, reason] += number
         stored["counts"] = sorted([*key, number] for key, number in counts.items())
         stored["subjects"] += _packed(subjects)
-        self._hosts.update(quiet.hosts)
+        self._quiet_hosts = quiet.hosts or self._quiet_hosts
 
     def finish(self) -> CheckResults:
         for check, quiet in list(self._pending):
             self._flush(check, quiet)
-        self.results.hosts = len(self._hosts - {""})
+        self.results.hosts = len(self._hosts.union(self._quiet_hosts) - {""})
         return self.results
 
     def _count(self, check: str, status: Status, number: int) -> None:
@@ -119,7 +120,7 @@ class Collector:
         stored = map(_row, found)
         if quiet:
             counts = Counter((self._roles.get(one.subject.host, "fleet"), one.status, one.reason) for one in found)
-            self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (one.subject.host for one in found), ()), stored)
+            self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (), ()), stored)
         else:
             self.results.packed.setdefault(check, []).extend(_packed(stored))
 
