@@ -84,6 +84,7 @@ topology:
         host_id: {description: UUID of the host., type: str}
         interface: {description: Name of the interface., type: str}
         port: {description: UUID of the virtual port., type: str}
+    listed_hosts: {description: IDs of the hosts whose own binding list was read; null if none was., type: list, elements: str}
     host_bindings:
       description: Each host's own binding list (up to 2015.06, which stores bindings twice); null if not requested.
       type: list
@@ -398,6 +399,7 @@ topology:
     bindings:
       - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, interface: eth2, port: b1f04378-f985-57e9-8084-c8089e46fa42}
     host_bindings: null
+    listed_hosts: null
     routers:
       - {id: 2eeccce9-c77e-56ef-bb96-3414788c985f, name: MidoNet Provider Router, admin_up: true, asn: 64513}
     ports:

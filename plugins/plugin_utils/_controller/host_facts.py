@@ -14,7 +14,7 @@ import json
 import os
 import pickle
 import tempfile
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import ExitStack
 from pathlib import Path
 from typing import IO, Any, NamedTuple
@@ -70,20 +70,14 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
     """
     left = dict.fromkeys(record.hosts())
     pack = len(left) > LARGE_FLEET
-    for path in sorted(prepared.glob("*.facts")) if prepared else ():
-        with contextlib.suppress(OSError, EOFError, pickle.UnpicklingError):
-            kept, stamps, batch = pickle.loads(path.read_bytes())
-            path.unlink()
-            if not set(kept) >= set(parts):
-                continue
-            valid = [one for one in batch.hosts if one.name in left and record.stamp(one.name) == stamps[one.name]]
-            for host in valid:
-                del left[host.name]
-            yield Batch(valid, [], batch.problems)
     # API hosts go first, because reading their answers takes the most memory.
+    yield from _prepared(record, parts, prepared.glob("*.api") if prepared else (), left)
     apis = [host for host in left if "api" in record.planned_groups(host)]
     yield _batch(record, apis, parts, pack, together=1)
-    hosts = [host for host in left if host not in apis]
+    for host in apis:
+        del left[host]
+    yield from _prepared(record, parts, prepared.glob("*.facts") if prepared else (), left)
+    hosts = list(left)
     work = [hosts[start : start + _BATCH] for start in range(0, len(hosts), _BATCH)]
     shares = max(1, min(_processors(), len(work)))
     with ExitStack() as stack:
@@ -92,11 +86,24 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
             yield (_next(others[number % shares - 1]) if number % shares else None) or _batch(record, some, parts, pack)
 
 
+def _prepared(record: Record, parts: Collection[str], paths: Iterable[Path], left: dict[str, None]) -> Iterator[Batch]:
+    """Use up files of prepare(). Yields the hosts whose evidence has not changed since, and removes them from `left`."""
+    for path in sorted(paths):
+        with contextlib.suppress(OSError, EOFError, pickle.UnpicklingError):
+            kept, stamps, batch = pickle.loads(path.read_bytes())
+            path.unlink()
+            if set(kept) >= set(parts):
+                valid = [one for one in batch.hosts if one.name in left and record.stamp(one.name) == stamps[one.name]]
+                for host in valid:
+                    del left[host.name]
+                yield Batch(valid, [], batch.problems)
+
+
 def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alone: bool = False) -> None:
     """Note that a host's answer is in the record at `path`. The caller that fills a batch makes its facts, for batches() to find.
 
     directory  for the queue and the results. It must be private to this run, because they are pickled.
-    alone      make this host's facts at once
+    alone      it is an API host, whose facts are made at once
     Raises OSError and RecordError.
     """
     directory.mkdir(mode=0o700, exist_ok=True)
@@ -113,7 +120,7 @@ def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alon
         hosts = sorted(set(map(json.loads, lines)))
     record = Record.open(path)
     stamps = {name: record.stamp(name) for name in hosts}
-    with tempfile.NamedTemporaryFile(dir=directory, suffix=".facts", delete=False) as stream:
+    with tempfile.NamedTemporaryFile(dir=directory, suffix=".api" if alone else ".facts", delete=False) as stream:
         pickle.dump((parts, stamps, _batch(record, hosts, parts, pack=True)), stream)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime
 import errno
 import json
+import re
 import shutil
 import sys
 import xml.etree.ElementTree as ET  # what we parse here is our own
@@ -140,6 +141,16 @@ def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> 
     record.update_manifest({"given": {"inventory": ["production", str(record.path / "theirs.yml")]}})
     command = pipeline.diagnose(record)["next"][0]["do"]
     assert "-i production" in command and "theirs.yml" not in command
+
+
+def test_a_binding_list_that_was_not_read_lacks_nothing(tmp_path: Path) -> None:
+    """Above a thousand hosts, most are not."""
+    record = write.write(generate.fleet(8, "legacy", 3)[0], tmp_path / "record")
+    for path in record.path.glob("hosts/*/topology.evidence"):
+        text, removed = re.subn(r"### /hosts/[^/]+/ports\n[^#]*interfaceName[^#]*", "", path.read_text(), count=1)
+        assert removed
+        path.write_text(text)
+    assert roots(pipeline.diagnose(record)) == []
 
 
 def test_an_interrupted_run_is_not_healthy(tmp_path: Path) -> None:

@@ -130,6 +130,10 @@ class Answers:
             return None
         return False if hosts.status is None or hosts.status >= _SERVER_ERROR else True if hosts.status == _OK else None
 
+    def answered(self, pattern: str) -> List[str]:
+        """The pattern's first group in each path that was answered successfully."""
+        return [match[1] for path, answer in self._answers.items() if answer.status == _OK and (match := re.fullmatch(pattern, path))]
+
     def rows(self, pattern: str, parse: Callable[[str], Parsed[List[Any]]]) -> Optional[List[Dict[str, Any]]]:
         """The rows of all responses whose path matches, or None if there are no such responses.
 

@@ -158,6 +158,7 @@ class Topology(TypedDict):
     zones: Annotated[list[rest_tunnel_zones.Zone] | None, "Tunnel zones."]
     members: Annotated[list[ZoneMember] | None, "Members of the tunnel zones."]
     bindings: Annotated[list[Binding] | None, "Virtual ports bound to interfaces."]
+    listed_hosts: Annotated[list[str] | None, "IDs of the hosts whose own binding list was read; null if none was."]
     host_bindings: Annotated[
         list[Binding] | None,
         "Each host's own binding list (up to 2015.06, which stores bindings twice); null if not requested.",
@@ -264,6 +265,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         ),
         "bindings": _long(evidence, _bindings(all_ports, answers)),
         "host_bindings": _long(evidence, _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING)),
+        "listed_hosts": answers.answered(r"/hosts/([^/]+)/ports") or None,
         "routers": _renamed(answers.rows(r"/routers", rest_routers.parse), _ROUTER),
         "ports": _of_routers(all_ports),
         "all_ports": all_ports,

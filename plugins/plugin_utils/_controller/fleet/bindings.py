@@ -73,6 +73,7 @@ def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
     whole = fleet.is_complete(*_BINDINGS)
     sides, two = _by_host_side(fleet), _has_two_sides(fleet)
     every_host = not two if sides is None else fleet.is_complete(*_HOST_BINDINGS)
+    listed = set(fleet.topology["listed_hosts"] or ())
 
     def name_of(identity: str) -> str:
         return fleet.member(identity) or hosts.get(identity) or identity
@@ -85,6 +86,9 @@ def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
         told = True if active.get(port) is not None else False if tells is False or not _ID.fullmatch(port) else None
         up = _is_up(host, interface)
         told_to = (set() if two else {identity}) if sides is None else sides.get(port, set())
+        # Only the first thousand lists are read. An agent that has plugged the port in must have been told.
+        unread = sides is not None and identity not in listed
+        plugged = unread and interface in (host.port_names or ())
         yield {
             "host": host.name,
             "interface": interface,
@@ -96,9 +100,9 @@ def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
             "interface_up": up,
             "active": active.get(port),
             "active_told": told,
-            "told_to_host": identity in told_to or (False if every_host else None),
+            "told_to_host": identity in told_to or plugged or (False if every_host and not unread else None),
             "stale_on": _found(every_host, map(name_of, told_to - {identity})),
-            "reason": _reason(fleet, host, up, told, whole, every_host),
+            "reason": _reason(fleet, host, up, told, whole, every_host and not unread),
         }
 
 
