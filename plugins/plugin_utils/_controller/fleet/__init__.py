@@ -120,7 +120,7 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     pairs, about_pairs = ends.pop("tunnel_pairs")
     yield ends
     traffic = measured.Traffic(fleet, pairs or (), probed)
-    yield agents.build(fleet, (pairs or ()) if traffic.unanswered else ())
+    yield agents.build(fleet, traffic.missed())
     if traffic.unanswered:
         pairs = server_paths.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
     yield {"tunnel_pairs": (pairs and iter(pairs), about_pairs)}

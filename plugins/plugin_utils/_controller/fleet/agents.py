@@ -77,11 +77,12 @@ _VTEP_UDP_PORT = 4789
 _DATAPATH = "midonet"
 
 
-def build(fleet: Fleet, pairs: Iterable[Entry]) -> Lists:
+def build(fleet: Fleet, lost: Counter[str]) -> Lists:
+    """lost: by host, how many others that can ping their peers cannot ping it."""
     api = fleet.shared("overlay.hosts")
     zones = fleet.shared("overlay.tunnel_zones")
     return {
-        "hosts": (_hosts(fleet, pairs), about()),
+        "hosts": (_hosts(fleet, lost), about()),
         "agents": (_agents(fleet), about("known", "", ("agent.host_id", "agent.config"), [*api, *zones])),
         "agent_settings": (
             _settings(fleet),
@@ -91,10 +92,8 @@ def build(fleet: Fleet, pairs: Iterable[Entry]) -> Lists:
     }
 
 
-def _hosts(fleet: Fleet, pairs: Iterable[Entry]) -> Iterator[Entry]:
+def _hosts(fleet: Fleet, lost: Counter[str]) -> Iterator[Entry]:
     """One entry a host: its answer, and how many others that could ping their peers could not ping it."""
-    working = {pair["host"] for pair in pairs if pair["loss_ratio"] is not None and pair["loss_ratio"] < 1}
-    lost = Counter(pair["peer"] for pair in pairs if pair["loss_ratio"] == 1 and pair["host"] in working)
     return (
         {
             "host": host.name,

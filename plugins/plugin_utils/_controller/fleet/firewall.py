@@ -220,9 +220,9 @@ def _far(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
 
 def _networks(host: Host) -> Iterator[tuple[str, str]]:
     """The networks of a host with their interfaces."""
-    for row in host.rows("addresses"):
-        if row.get("family") == "inet" and row.get("scope") == "global" and row.get("prefix_length") is not None:
-            yield f"{row['address']}/{row['prefix_length']}", str(row.get("link") or "")
+    for address, link, _number, length, _is_default in host.sources:
+        if not address.startswith(("127.", "169.254.")):
+            yield f"{address}/{length}", link
 
 
 # --- what becomes of it
@@ -254,7 +254,7 @@ def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
     for packet, verdict, seen in _judged(host, firewall, service, traffic):
         told = {"verdict": verdict.outcome, "rule": verdict.rule, "packets": verdict.packets, "measured": seen}
         entries.append({**blank, **told, "source": packet.source or None})
-    entry = min(entries, key=_rank)
+    entry = min(entries, key=_rank) if len(entries) > 1 else entries[0]
     # By which address and interface a packet comes is not known of a host that told but some of them.
     doubt = service.doubt or ("" if host.is_complete("addresses") else host.why("addresses"))
     if entry["verdict"] == "undecidable" and host.get("addresses") is None:

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
-from typing import Annotated, Any, NamedTuple, TypedDict
+from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.facts.links import Growth as LinkGrowth
+from . import ip
 from .entry import UNMEASURED, HostEntry, Measured, PairEntry
-from .hosts import TERMINAL_LINKS, Entry, Facts, Fleet, Host, Lists, about, host_of, is_ipv4, lower, most_common
+from .hosts import TERMINAL_LINKS, Entry, Facts, Fleet, Host, Lists, about, host_of, lower, most_common
 from .measured import Traffic
 from .routing import RouteTable
 
@@ -101,12 +102,7 @@ _LINK_FIELDS = (
 _NO_UPLINKS = ("tap", "tn", "midonet", "metadata", *TERMINAL_LINKS)
 
 
-class Target(NamedTuple):
-    """An address that a host must reach, for what, and whose it is."""
-
-    address: str
-    purpose: str
-    peer: str
+Target = tuple[str, str, str]  # an address that a host must reach, the purpose, and whose address it is
 
 
 def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traffic: Traffic) -> Lists:
@@ -118,15 +114,11 @@ def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traf
     for host in fleet.hosts:
         own = ends.get(host.name)
         targets = list(_targets(fleet, host, ends, plan))
-        told = {target.address for target in targets}
-        every = _ways(
-            host, [*targets, *(one for one in _further_peers(fleet, host, ends, callers) if one.address not in told)], own, traffic
-        )
-        to = [way for way in every if way["address"] in told]
-        ways.extend([*to, *(way for way in every[len(to) :] if not _is_usual(way))])
+        to, further = _ways(host, targets, _further_peers(fleet, host, ends, callers), own, traffic)
+        ways.extend([*to, *(way for way in further if not _is_usual(way))])
         routing.append(_routing(host))
         neighbours.extend(_neighbours(host, to, macs))
-        used.extend(_used_links(host, every, own, uplinks.get(host.name, ())))
+        used.extend(_used_links(host, [*to, *further], own, uplinks.get(host.name, ())))
     without = sum(entry["default_routes"] == 0 for entry in routing)
     for entry in routing:
         entry["default_expected"] = 2 * without <= len(routing) and not fleet.by_name[entry["host"]].is_plain_router
@@ -145,11 +137,11 @@ def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traf
 
 def _targets(fleet: Fleet, host: Host, ends: dict[str, Entry], plan: dict[str, list[str]]) -> Iterator[Target]:
     for peer in plan.get(host.name, ()):
-        yield Target(ends[peer]["address"], "tunnel", peer)
+        yield (ends[peer]["address"], "tunnel", peer)
     for purpose in ("zookeeper", "cassandra"):
         for server in host.servers(purpose):
             address = host_of(server)
-            yield Target(address, purpose, fleet.named(address))
+            yield (address, purpose, fleet.named(address))
 
 
 def _callers(plan: dict[str, list[str]]) -> dict[str, list[str]]:
@@ -164,10 +156,10 @@ def _callers(plan: dict[str, list[str]]) -> dict[str, list[str]]:
 def _further_peers(fleet: Fleet, host: Host, ends: dict[str, Entry], callers: dict[str, list[str]]) -> Iterator[Target]:
     """Peers outside the host's own sample: hosts that probe it, and destinations of its flows, which are known without the API."""
     for peer in callers.get(host.name, ()):
-        yield Target(ends[peer]["address"], "tunnel", peer)
+        yield (ends[peer]["address"], "tunnel", peer)
     for row in host.section("tunnels").get("peers") or ():
         if row.get("direction") == "to" and (peer := fleet.named(str(row.get("address")))):
-            yield Target(str(row["address"]), "tunnel", peer)
+            yield (str(row["address"]), "tunnel", peer)
 
 
 def _is_usual(way: Entry) -> bool:
@@ -176,19 +168,29 @@ def _is_usual(way: Entry) -> bool:
     return usable or way["found"] is None
 
 
-def _ways(host: Host, targets: Iterable[Target], own: Entry | None, traffic: Traffic) -> list[Entry]:
+def _ways(
+    host: Host, targets: list[Target], more: Iterable[Target], own: Entry | None, traffic: Traffic
+) -> tuple[list[Entry], list[Entry]]:
+    """The routes to the targets, and those to `more` that are unusual or add a route."""
     table = RouteTable.of(host)
     mine = {source[0] for source in host.sources}
     # A route that was cut off may have been the better one.
     whole = host.facts["routes"] is not None and host.is_complete("routes")
     tunnel_end = (own["address"] or "", own["link"] or "") if own else ("", "")
     tunnel_link = own["link"] if own and _has_address(host, own) else None
-    entries = []
-    for address, purpose, peer in dict.fromkeys(targets):
-        if address in mine or not is_ipv4(address):
+    told = {target[0] for target in targets}
+    to: list[Entry] = []
+    further: list[Entry] = []
+    usual: dict[tuple[int, str], Entry] = {}  # by route and purpose: most targets share one
+    for address, purpose, peer in dict.fromkeys([*targets, *(one for one in more if one[0] not in told)]):
+        if address in mine or ip.ipv4(address) is None:
             continue
         route, sure = table.decide(address, *tunnel_end) if purpose == "tunnel" else table.decide(address)
-        known = whole and sure
+        if sure and (same := usual.get((id(route), purpose))):
+            if address in told:
+                to.append({**same, "peer": peer, "address": address})
+            continue
+        entries, known = to if address in told else further, whole and sure
         usable = route is not None and route.get("type") == "unicast" and not route.get("linkdown")
         found = route if route and known else {}
         entries.append(
@@ -207,7 +209,9 @@ def _ways(host: Host, targets: Iterable[Target], own: Entry | None, traffic: Tra
                 "measured": UNMEASURED if usable else traffic.reached(host.name, address),
             }
         )
-    return entries
+        if sure and usable and _is_usual(entries[-1]):
+            usual[id(route), purpose] = entries[-1]
+    return to, further
 
 
 def _has_address(host: Host, own: Entry) -> bool:

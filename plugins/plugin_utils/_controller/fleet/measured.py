@@ -12,7 +12,7 @@ An entry that is deduced from configuration carries `measured`, and the checks l
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 from sys import intern
@@ -83,6 +83,10 @@ class Traffic:
             own: Mapping[str, int] = next((line for line in config.get("servers") or () if line.get("id") == config.get("my_id")), {})
             for port in (own.get("peer_port") or 2888, own.get("election_port") or 3888):
                 self._live[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
+
+    def missed(self) -> Counter[str]:
+        """By host, how many others that can ping some peer cannot ping it."""
+        return Counter(peer for host, peer in self.unanswered if host in self._pinged)
 
     def reached(self, host: str, address: str) -> Measured:
         """Whether anything came back from an address."""

@@ -10,7 +10,7 @@ from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.facts.server_pings import ServerPing
-from . import servers
+from . import ip, servers
 from .entry import PairEntry
 from .firewall import way_out
 from .hosts import NO_SECOND_ROUND, Entry, Fleet, Host, Lists, about, host_of
@@ -133,7 +133,7 @@ def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerP
     Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
     any ping at all while servers accept connections, that holds for every pair.
     """
-    known = Networks(f"{row['address']}/{row['prefix_length']}" for host in fleet.hosts for row in host.facts["addresses"] or ())
+    known = Networks({ip.subnet(source[0], source[3]) for host in fleet.hosts for source in host.sources})
 
     def networks(row: Mapping[str, Any]) -> frozenset[str]:
         """Those of the two ends; one or none when both are in one, or not known."""

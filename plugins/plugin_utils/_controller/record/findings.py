@@ -15,7 +15,7 @@ import zlib
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import astuple, dataclass, field
-from itertools import chain, starmap
+from itertools import chain, islice, starmap
 from sys import intern
 from typing import Any
 
@@ -129,21 +129,29 @@ def write(record: Record, results: CheckResults, stamp: str) -> None:
     """Keep results in the record. stamp: identifies everything that they were made from. Raises RecordError."""
     lines = ",\n".join(json.dumps(one, sort_keys=True) for one in results.findings)
     rest = {name: value for name, value in vars(results).items() if name != "findings"}
-    body = f'"findings": [\n{lines}\n], {_ENCODE(rest)[1:]}\n'
-    record.write_text(f"findings/{safe_name(results.role)}.json", f"{_head(stamp, body)}\n{body}")
+
+    def body() -> Iterator[str]:  # in pieces, because this is when memory is at its peak
+        yield f'"findings": [\n{lines}\n], '
+        yield from islice(json.JSONEncoder().iterencode(rest), 1, None)
+        yield "\n"
+
+    record.write_stream(f"findings/{safe_name(results.role)}.json", chain([_head(stamp, body()), "\n"], body()))
 
 
 def read(record: Record, role: str, stamp: str) -> CheckResults | None:
     """The results that write() kept with this stamp; None if there are none, or if the file was changed."""
     try:
         head, _newline, body = record.files.read("findings", f"{safe_name(role)}.json", cap=JSON_CAP)[0].decode().partition("\n")
-        return CheckResults(**json.loads("{" + body)) if head == _head(stamp, body) else None
+        return CheckResults(**json.loads("{" + body)) if head == _head(stamp, [body]) else None
     except (OSError, TypeError, ValueError):
         return None
 
 
-def _head(stamp: str, body: str) -> str:
-    return f'{{"stamp": "{hashlib.sha256((stamp + body).encode()).hexdigest()}",'
+def _head(stamp: str, body: Iterable[str]) -> str:
+    digest = hashlib.sha256(stamp.encode())
+    for part in body:
+        digest.update(part.encode())
+    return f'{{"stamp": "{digest.hexdigest()}",'
 
 
 def _packed(entries: Iterable[Any]) -> Iterator[str]:
