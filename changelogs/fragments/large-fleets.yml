@@ -1,8 +1,6 @@
 ---
 minor_changes:
-  - Slices collected with ``gather`` share one probe plan, so a merged record finds faults between them (``midonet_slice``, ``midonet_plan``).
-  - A run shows a counter while it waits for hosts, prints certain causes after the first round, and ends with a diagnosis on Ctrl-C.
-  - "``midonet_keep_records`` keeps only the last records."
+  - troubleshoot - large fleets are analysed in less time and memory, and most of the parsing is done while hosts are still answering.
+  - record - ``findings/*.json`` shows the first 50 findings of each check and compresses the rest. Scripts should read ``diagnosis.json``.
 bugfixes:
-  - The record of an interrupted run is incomplete, never healthy.
-  - Artifacts that AWX passes to the next job of a workflow are no longer refused as unknown options.
+  - troubleshoot - with MidoNet up to 2015.06 and more than 1,000 hosts, ports were reported as missing from binding lists that had not been read.

@@ -135,18 +135,22 @@ def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1) -> 
     raise AssertionError(f"no fleet is large enough for {faults}")
 
 
-def _diagnosed(made: World, lose: float) -> tuple[dict[str, Any], float]:
+def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
         write(made, path, lose)
         before = sum(os.times()[:4])
-        return pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
+        told, seconds = pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
+        if twice:
+            pipeline.every_finding(Record.open(path))
+            assert pipeline.diagnose(Record.open(path)) == told, "the compiled checks and the evaluator disagree"
+        return told, seconds
 
 
-def examine(case: Case) -> Verdict:
-    """Generate the fleet, write its record, judge it as a run would, take the causes."""
+def examine(case: Case, twice: bool = False) -> Verdict:
+    """Generate the fleet, write its record, judge it as a run would, take the causes. twice: compare with the reference evaluator."""
     made, expected = fleet(case.hosts, case.generation, case.seed, case.faults, oddity=case.peculiar)
-    told, seconds = _diagnosed(made, case.lose)
+    told, seconds = _diagnosed(made, case.lose, twice)
     named: dict[bool, set[str]] = {True: set(), False: set()}
     cards = 0
     for cause in told["causes"]:

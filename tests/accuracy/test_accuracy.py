@@ -48,4 +48,4 @@ def _param(case: Case, reason: str, size: str) -> object:
 
 @pytest.mark.parametrize("case", [*_cases(), *_peculiar()])
 def test_the_cause_is_named(case: Case) -> None:
-    assert examine(case).problems() == []
+    assert examine(case, twice=True).problems() == []

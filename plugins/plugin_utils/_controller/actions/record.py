@@ -67,6 +67,8 @@ class ActionModule(FleetAction):
 
     def _open(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Validate options, inventory, commands and checks, then create the record."""
+        if (count := len(task_vars.get("ansible_play_hosts_all") or ())) > _SLOW_HOSTS:
+            self.say(t("progress.inventory", n=count))
         settings = Settings(self, task_vars)
         options = settings.options
         hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
@@ -113,6 +115,8 @@ class ActionModule(FleetAction):
         settings = Settings(self, task_vars)
         refuse_unused_tools("analyse", settings.options, settings.extra_vars)
         record = record_named(settings.options)
+        if len(record.hosts()) > _SLOW_HOSTS:
+            self.say(t("progress.analysing", n=len(record.hosts())))
         rules = self._rules_for(settings, record)
         directory = self._with_room(record.path, len(record.hosts()))
         if settings.options["anonymise"]:
@@ -392,6 +396,7 @@ _FOR_EVER_S = 1e9
 
 _MOST_FLOWS = 200_000  # that a host is asked to print for a trace
 
+_SLOW_HOSTS = 200  # above this, say at once what takes the time
 _NOTES = 5  # merge notes to print
 
 

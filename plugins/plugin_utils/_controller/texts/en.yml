@@ -84,6 +84,8 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
+  inventory: reading the variables of {n:host}
+  analysing: analysing {n:host}
   asking: asking
   deadline: at most {seconds} s per host and round
   round: collect {n}

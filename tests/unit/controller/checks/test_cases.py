@@ -5,13 +5,15 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from dataclasses import replace
+from datetime import date
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, packed, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -23,7 +25,16 @@ LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
-    return checks.evaluate([CHECKS[one] for one in ids], built, fleet.build(built), LIMITS)
+    """The evaluator's findings, after making sure that the compiled checks on compressed facts agree with them."""
+    chosen, packer = [CHECKS[one] for one in ids], packed.Packer()
+    found = checks.evaluate(chosen, built, fleet.build(built), LIMITS)
+    hosts = [fleet.read_host(facts, pipeline.parts_of(chosen), packer) for facts in built]
+    wanted = checks.Wanted({}, lambda _check: frozenset())
+    short = list(checks.judged_in_short(chosen, [one.facts for one in hosts], fleet.lists(hosts), LIMITS, (), date.today(), wanted))
+    assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)
+    rows = [row[:6] for one in short if not isinstance(one, Finding) for row in one.rows]
+    assert sorted(rows) == sorted((one.status, one.reason, *one.subject[1:]) for one in found if one.status in QUIET)
+    return found
 
 
 @pytest.fixture(scope="module")
@@ -126,9 +137,7 @@ def test_every_check_has_its_three_cases() -> None:
 
 def test_a_silent_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
-    silent = [
-        facts.build({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES
-    ]
+    silent = [facts.build({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
     found = judge(list(CHECKS), silent)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)
