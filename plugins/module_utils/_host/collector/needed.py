@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reduce configuration files and command lines to an allowlist, because no keyword list catches every secret.
 
-Each command declares its allowlist in roles/*/commands.yml. Other values become ***, comments are emptied, and the line count is preserved.
+Each command declares its allowlist in roles/*/commands.yml. Switches, sizes and timeouts also stay, so that hosts can be compared.
+Other values become ***, comments are emptied, and the line count is preserved.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -25,11 +26,15 @@ _TRAILER = re.compile(r""""[^"]*"|'[^']*'|(?P<rest>\s#|\s//|(?<=["']);(?=\s*[A-Z
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
 # Values that only open a block.
 _OPENING = re.compile(r"(?:[\[{|>][-+]?)?\s*")
+_SWITCH = re.compile(r"(?:true|false)\s*")
+# A number may be a PIN, so the setting's name must say that it is a quantity.
+_QUANTITY_NAME = re.compile(r"(?i)(?:time|timeout|interval|keepalive|retry|size|buffer|_count|limit|threads|threshold|_ms|_[km]b)$")
+_QUANTITY = re.compile(r""""?[0-9]{1,10} ?(?:ms|[smh]|[kKMG]i?B?)?"?\s*""")
 
 # The PID, parent PID and age precede the command line.
 _PROCESS = re.compile(r"(\s*[0-9]+\s+[0-9]+\s+[0-9:-]+\s+)(\S.*)", re.DOTALL)
 _INTERPRETER = re.compile(r"(?:\S*/)?(?:python[0-9.]*|sh|bash|dash|env)")
-_ARGUMENT = re.compile(r"(?:[a-z][\w-]*\.)+[A-Z]\w*|-Xm[sx][0-9]+[kKmMgG]?")
+_ARGUMENT = re.compile(r"(?:[a-z][\w-]*\.)+[A-Z]\w*|-X(?:m[sxn]|ss|X:[A-Za-z]+Size=)[0-9]+[kKmMgG]?|-XX:[+-]\w+")
 _PROPERTY = re.compile(r"-D([\w.-]+)=\S*")
 
 
@@ -59,11 +64,15 @@ def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
         return comment.group(), kept
     if setting is not None:
         kept = _is_wanted(setting.group(2), names)
-        return (_value_only(line) if kept or _OPENING.fullmatch(setting.group(3)) else setting.group(1) + HIDDEN), kept
+        return (_value_only(line) if kept or _is_harmless(*setting.group(2, 3)) else setting.group(1) + HIDDEN), kept
     if _STATEMENT.match(line):
         kept = _is_wanted(line.split(maxsplit=1)[0], names)
     whole = kept or _SECTION.fullmatch(line.strip()) or _OBJECT.fullmatch(line) or _WORDLESS.fullmatch(line)
     return (_value_only(line) if whole else "#"), kept
+
+
+def _is_harmless(name: str, value: str) -> bool:
+    return bool(_OPENING.fullmatch(value) or _SWITCH.fullmatch(value) or (_QUANTITY.fullmatch(value) and _QUANTITY_NAME.search(name)))
 
 
 def _value_only(line: str) -> str:
@@ -75,7 +84,7 @@ def _value_only(line: str) -> str:
 
 
 def arguments(text: str, names: Sequence[str]) -> str:
-    """Reduce a process list to program names and, for Java, the class, heap size and allowed -D properties."""
+    """Reduce a process list to program names and, for Java, the class, memory sizes, -XX switches and allowed -D properties."""
     return "\n".join(_process(line, names) for line in text.split("\n"))
 
 

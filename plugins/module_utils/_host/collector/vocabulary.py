@@ -120,22 +120,22 @@ master match matcher material materializ math matter mawk max maxbuffer maxdev m
 mcount mean meaningless meant measur measurement mebibyt mechanism med media medium meet megabit megaflow mem member membership memlock
 memory memtabl mention merchantability merg merkl mesg mesh messag messenger met metadata metatdata meter method metric mgmt mib micro
 microsecond microsystem middl midokura midolman midonet midonetrc midpoint might migrat migration millisecond mim min mind minimal minimum
-minion minu minut mirror misalign miscellaneou misconfiguration misformatt mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap
-mmapp mmm mmmm mock mod model modern modifiabl modification modifier modify modinfo modprob modul moduledir modulu moment monitor monotonic
-monotonicity monstartup month montor mor most motd mount mov movement mpath mpl mrout mrt msec msg mss mtl mtu much multi multibinder
-multibyt multicast multicolumn multihop multipart multipath multipl multiplex multipoint multiprotocol must mutabl mutat mutation mutex
-mutual myid myself mysql nack nam namespac nanosecond nascent nat nativ natural naw ncat ndzh neccesary neccessary necessary need negat
-negation negativ negative negato negligenc negotiabl negotiat negotiation nei neigh neighbor neighbour neighor neither nelink nest net
-netcat netconf netdev netlink netmask netn netrc netscap netstat netty network netzwerk neutral neutron never new newaddr newbest newer
-newest newleader newlin newlink next nexthop nexthopo nfs nft nhg nhgnam nhrp nht nhtyp nic nicht nie niet nio nlri nmda nnn nobody nocheck
-nod nodegraph nodepath nodetool nofil nohup nom nomatch nominal non nonblock nonc nonetheless nonexist nonexistant nonexistent nonzero
-nopeer nor normal normaliz northbound not notation notfound noth notic notification notify notproduct nova now nowrap nproc nsdb nsenter nsf
-nsid nstat ntpctl ntpdc ntpq ntpstat nul null nullabl num number numeric numerical nve nyi oam obj object obscur observ observabl observer
-observerinfo obsolescenc obsolet obtain occasion occur occuranc occurr occurrenc ocsp octet odd oder ofctl off offer offload offset often
-oid okay old older oldest omit omitt onc one ongo only onstartup onto oop opaqu opcod opdracht open openat openfabric openrc openssl
-openstacksdk oper operat operation operational operator operazion opposit ops optimal optimis optimiz optimization option optional
-optionality optlen oracl orden order ordering ordinal ordinary orf org orient origin original originat originator orphan ospf otc other
-otherwis ouptut our ourselv out outbound outcom outdat outer outermost outgo outnam output outq outsid outstand ovd ovdsb over overall
+minion minor minu minut mirror misalign miscellaneou misconfiguration misformatt mismatch misplac miss mix mjethanandani mkdir mlag mlockall
+mmap mmapp mmm mmmm mock mod model modern modifiabl modification modifier modify modinfo modprob modul moduledir modulu moment monitor
+monotonic monotonicity monstartup month montor mor most motd mount mov movement mpath mpl mrout mrt msec msg mss mtl mtu much multi
+multibinder multibyt multicast multicolumn multihop multipart multipath multipl multiplex multipoint multiprotocol must mutabl mutat
+mutation mutex mutual myid myself mysql nack nam namespac nanosecond nascent nat nativ natural naw ncat ndzh neccesary neccessary necessary
+need negat negation negativ negative negato negligenc negotiabl negotiat negotiation nei neigh neighbor neighbour neighor neither nelink
+nest net netcat netconf netdev netlink netmask netn netrc netscap netstat netty network netzwerk neutral neutron never new newaddr newbest
+newer newest newleader newlin newlink next nexthop nexthopo nfs nft nhg nhgnam nhrp nht nhtyp nic nicht nie niet nio nlri nmda nnn nobody
+nocheck nod nodegraph nodepath nodetool nofil nohup nom nomatch nominal non nonblock nonc nonetheless nonexist nonexistant nonexistent
+nonzero nopeer nor normal normaliz northbound not notation notfound noth notic notification notify notproduct nova now nowrap nproc nsdb
+nsenter nsf nsid nstat ntpctl ntpdc ntpq ntpstat nul null nullabl num number numeric numerical nve nyi oam obj object obscur observ
+observabl observer observerinfo obsolescenc obsolet obtain occasion occur occuranc occurr occurrenc ocsp octet odd oder ofctl off offer
+offload offset often oid okay old older oldest omit omitt onc one ongo only onstartup onto oop opaqu opcod opdracht open openat openfabric
+openrc openssl openstacksdk oper operat operation operational operator operazion opposit ops optimal optimis optimiz optimization option
+optional optionality optlen oracl orden order ordering ordinal ordinary orf org orient origin original originat originator orphan ospf otc
+other otherwis ouptut our ourselv out outbound outcom outdat outer outermost outgo outnam output outq outsid outstand ovd ovdsb over overall
 overflow overhead overlap overlapp overlay overload overrid overridden oversiz overwrit overwritten ovs ovsdb own owner ownership pack
 packag packet pad padd pag pager pair par parallel param parameter parameteriz paren parent parenthes parenthesi park pars parsabl parseabl
 parser part partial participant participat participation particualr particular partion partition partitioner party pas pass passiv passphras

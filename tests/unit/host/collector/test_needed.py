@@ -1,4 +1,4 @@
-"""Configuration and command lines keep exactly the values that facts need."""
+"""Configuration and command lines keep the values that facts need, and tuning."""
 
 from __future__ import annotations
 
@@ -75,6 +75,14 @@ def test_what_no_fact_reads_goes() -> None:
 
 def test_a_list_below_a_needed_key_stays() -> None:
     assert cut("cassandra.config", "a: 1\ndata_file_directories:\n  - /data\n") == "a: ***\ndata_file_directories:\n  - /data\n"
+
+
+def test_tuning_stays_but_no_other_number() -> None:
+    tuning = 'session_timeout = 4000\n"bgp_holdtime"="3s"\nenabled: false\n'
+    assert cut("agent.config", tuning) == tuning
+    assert cut("agent.config", f"pin = 4711\naccount = 4711\ntimeout = {CANARY}") == "pin = ***\naccount = ***\ntimeout = ***"
+    java = " 13  1 02:03 java -Xss160k -XX:+UseSerialGC -XX:MaxDirectMemorySize=8m"
+    assert cut("agent.processes", f"{java} -XX:OnError={CANARY}") == java
 
 
 def test_arguments() -> None:
