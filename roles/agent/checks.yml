@@ -52,7 +52,10 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    fails_when: restarts_last_hour >= limit('agent_restarts_fail')
+    # A loop that began minutes ago has not reached the hourly limit yet.
+    fails_when: >-
+      restarts_last_hour >= limit('agent_restarts_fail')
+      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600)
     log: agent
     warns_when: restarts_last_hour >= limit('agent_restarts_warn')
     message:

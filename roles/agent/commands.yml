@@ -80,7 +80,8 @@ commands:
         /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \
         /var/log/zookeeper/zookeeper*.out /etc/cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \
         /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml /var/log/tomcat*/catalina.out \
-        /var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midonetrc; do
+        /var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midonetrc \
+        /var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do
         [ ! -e "$file" ] || set -- "$@" "$file"
       done
       [ $# -eq 0 ] || stat -L -c '%Y %s %a %U %n' "$@"

@@ -122,8 +122,8 @@ checks:
     where: by_agent or known(neighbour_state)
     skip_when: state == 'idle_admin'
     skip_reason: the session is administratively shut down
-    # STALE, DELAY and PROBE are ordinary ageing.
-    fails_when: neighbour_state in ['failed', 'incomplete'] or (neighbour_state == 'absent' and state != 'established')
+    # STALE, DELAY and PROBE are ordinary ageing. The entry also ages out while a prefix limit keeps the daemon from connecting.
+    fails_when: neighbour_state in ['failed', 'incomplete'] or (neighbour_state == 'absent' and state not in ['established', 'idle_max_prefixes'])
     message: "{address} does not answer ARP in {namespace}: {neighbour_state}"
     remedy:
       - when: by_agent

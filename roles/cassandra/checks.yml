@@ -11,8 +11,16 @@ checks:
     subject: {kind: server}
     fails_when: not running
     log: cassandra
-    message: Cassandra is not running on {host}
-    remedy: Check free disk space and the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
+    message:
+      - when: &heap_dump any(one.kind == 'heap_dump' and one.service == 'cassandra' and one.age_s < 86400 for one in facts.files.found)
+        text: Cassandra is not running on {host} and left a heap dump, as it does after an OutOfMemoryError
+      - Cassandra is not running on {host}
+    remedy:
+      - when: *heap_dump
+        text: >-
+          Raise MAX_HEAP_SIZE in cassandra-env.sh on {host}, move the *.hprof file out of /var/lib/cassandra or /var/log/cassandra, then run
+          `service cassandra start`.
+      - Check free disk space and the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
 
   - id: cassandra.config.files
     asserts: Cassandra's configuration file exists.
@@ -59,7 +67,8 @@ checks:
     subjects: fleet.ring
     subject: {kind: server, name: address, key: key}
     none_reason: the inventory has no Cassandra server
-    fails_when: down_views > 0 and (up_views > 0 or down_nodes > limit('cassandra_down_nodes_tolerated'))
+    fails_when: rejects_tables or (down_views > 0 and (up_views > 0 or down_nodes > limit('cassandra_down_nodes_tolerated')))
+    log: cassandra
     warns_when: down_views > 0 or not normal or missing_views > 0 or (known(other_schema) and other_schema)
     message:
       - when: down_views > 0

@@ -334,8 +334,8 @@ checks:
     fails_when: >-
       delta.reverse_path_drops > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
       and delta.reverse_path_drops >= limit('underlay_link_drop_fail_ratio') * delta.received_packets
-    warns_when: delta.reverse_path_drops > limit('underlay_stack_drops_per_s') * max(delta.seconds, 5)
-    # The filter also drops stray broadcasts of other networks.
+      and counters.reverse_path_drops * max(delta.seconds, 5) < 3600 * delta.reverse_path_drops
+    # A small share of the traffic, or drops that have gone on for over an hour, may be stray broadcasts: a cause only if something else fails.
     info_when: delta.reverse_path_drops > 2
     message: >-
       the reverse path filter (rp_filter) dropped {delta.reverse_path_drops} packets in {delta.seconds:.0f} s: the route back to their senders

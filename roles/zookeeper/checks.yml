@@ -138,6 +138,8 @@ checks:
     warns_when: voters == 2 or voters == 4 or voters == 6
     message:
       fail:
+        - when: not same_list and voters == 1
+          text: zoo.cfg lists no other voter, so ZooKeeper starts standalone; most other servers list IDs {common_ids}
         - when: not same_list
           text: the server list in zoo.cfg (IDs {listed}) differs from most other servers (IDs {common_ids})
         - when: not my_id_listed

@@ -931,7 +931,9 @@ unusual-network:
     - {hosts: gw1, set: links.eth0.speed_mbps, to: 100}
     - {hosts: gw1, set: links.eth0.addresses, to: [$H.management/9]}
     - {hosts: gw1, set: links.underlay.more_missed, to: 12}
-    - {hosts: gw1, set: machine.reverse_path_drops, to: 40}
+    - {hosts: gw1, set: machine.reverse_path_drops, to: 180}
+    - {hosts: gw2, item: underlay.activity, round: 1, regex: [['(TcpExt:(?: \d+){29}) 0', '\1 7000000']]}
+    - {hosts: gw2, item: underlay.activity, round: 2, regex: [['(TcpExt:(?: \d+){29}) 0', '\1 7000600']]}
     - {hosts: gw1, set: machine.reassembly_failures, to: 9}
     - {hosts: gw2, item: underlay.ip_link, regex: [['(eth1: .* qdisc )\S+', '\1tbf']]}
     - {hosts: gw2, item: underlay.ip_neigh, regex: [['(eth1 lladdr) .*', '\1 00:00:5e:00:01:07 PERMANENT']]}

@@ -73,6 +73,11 @@ afterwards, and [test_mechanisms.py](../tests/unit/controller/causes/test_mechan
 | commit | known kinds: named | other kinds: named or listed | right host | alarms in healthy fleets |
 | --- | ---: | ---: | ---: | ---: |
 | 7071485 | 21 of 30 | 4 of 15 | 41 of 45 | 2 of 11 |
+| 8561e6f | 25 of 30 | 10 of 15 | 40 of 45 | 0 of 15 |
+
+The second trial passed its evidence through the scrubber, as a real run does. It also had 30 small cases, of which 25 were right. Seven
+of its cases turned out to be wrongly written, and count as misses here. With those corrected, the same code scored 27 of 30 on known
+kinds, 11 of 15 on other kinds and 29 of 30 on small cases. Four faulty fleets were called healthy, with only a warning on the right host.
 
 Three more rounds, written after reading the checks and aimed at their gaps, had 8 of 39, 11 of 22 and 6 of 22 faults of known kinds named
 at first try. Most misses showed the true cause next to one of its effects, instead of above it.

@@ -19,12 +19,14 @@ argument_specs:
         type: raw
         default: 2
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
-          for a few seconds. A number.
+          for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
+          (within 12 minutes by default). A number.
       agent_restarts_fail:
         type: raw
         default: 5
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
-          for a few seconds. A number.
+          for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
+          (within 12 minutes by default). A number.
       agent_log_errors_warn:
         type: raw
         default: 0

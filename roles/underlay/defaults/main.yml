@@ -58,7 +58,7 @@ underlay_link_slow_mbps: 1000
 # Number of link losses per hour that counts as flapping. The check fails at twice this number if the link is still flapping.
 underlay_link_losses_warn: 5
 
-# Packets per second that the reverse path filter may drop, or that may fail reassembly, without a warning.
+# Packets per second that the reverse path filter may drop, or that may fail reassembly, without an alarm.
 underlay_stack_drops_per_s: 10
 
 # Warn when this fraction of the conntrack table is in use (0 to 1).

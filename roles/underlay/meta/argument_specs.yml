@@ -125,7 +125,7 @@ argument_specs:
       underlay_stack_drops_per_s:
         type: raw
         default: 10
-        description: Packets per second that the reverse path filter may drop, or that may fail reassembly, without a warning.
+        description: Packets per second that the reverse path filter may drop, or that may fail reassembly, without an alarm.
           A number.
       underlay_conntrack_warn_ratio:
         type: raw

@@ -46,7 +46,7 @@ _SERVICES: Tuple[Tuple[str, str], ...] = (
     ("agent", r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/"),
     ("api", r"/etc/midonet-cluster/|/etc/midonet/|/usr/share/midonet-api/|/var/log/(?:tomcat|midonet-cluster)|/root/\.midonetrc"),
     ("zookeeper", r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/"),
-    ("cassandra", r"/etc/cassandra/|/var/log/cassandra/"),
+    ("cassandra", r"/etc/cassandra/|/var/(?:log|lib)/cassandra/"),
 )
 _KINDS: Tuple[Tuple[str, str], ...] = (
     ("heap_dump", r"\.hprof$"),

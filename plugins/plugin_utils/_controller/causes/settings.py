@@ -17,7 +17,7 @@ _HEADING = re.compile(r"### (.*)|(?:Settings|Features) for (\S+):")
 _PAIR = re.compile(r'"?([\w/-][^=:"]*?)"? ?[=:]\s*"?(.*?)"?')
 _SIZE = re.compile(r"(-X(?:m[xsn]|ss))(\w+)")
 _LINK = re.compile(r"\d+: ([^\s:@]+)\S* <(\S*)>(.*)")
-_LINK_OPTION = re.compile(r"\b(qlen|vlan protocol|(?<=802\.1Q )id|gso_max_size|gro_max_size|numtxqueues) (\S+)")
+_LINK_OPTION = re.compile(r"\b(master|qlen|vlan protocol|(?<=802\.1Q )id|gso_max_size|gro_max_size|numtxqueues) (\S+)")
 _ROUTE_OPTION = re.compile(r"\b(via|mtu(?: lock)?|advmss|hoplimit|window|encap) (\S+)")
 # Secrets, and values that are either measurements or a host's own.
 _IGNORED = re.compile(

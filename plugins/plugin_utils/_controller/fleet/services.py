@@ -96,6 +96,7 @@ class RingNode(HostEntry):
     states: Annotated[list[str] | None, "States that the views name."]
     normal: Annotated[bool | None, "Whether all views say normal."]
     down_nodes: Annotated[int | None, "Nodes of the ring that some view has down."]
+    rejects_tables: Annotated[bool, "Whether its schema differs and it recently rejected requests for tables that it does not know."]
     other_schema: Annotated[bool | None, "Whether its schema is another than that of most nodes; null when nobody tells."]
 
 
@@ -458,15 +459,28 @@ def _ring(fleet: Fleet) -> list[Entry]:
     # Who told but a part of its view does not miss the rest.
     whole = {viewer for viewer in views if fleet.by_name[viewer].is_complete("cassandra", "cassandra.nodetool_status")}
     entries = [_node(fleet, address, rows, len(views), whole) for address, rows in sorted(seen.items())]
+    # A node that is cut off sees all others as down, which says nothing about them.
+    cut_off = {entry["host"] for entry in entries if 2 * entry["down_views"] > len(views)}
+    for entry in entries:
+        if entry["host"] not in cut_off:
+            entry["down_for"] = [viewer for viewer in entry["down_for"] if viewer not in cut_off]
+            entry["down_views"] = len(entry["down_for"])
     down = sum(1 for entry in entries if entry["down_views"])
     schemas = _schemas(fleet)
     common = most_common(schemas.values())
     for entry in entries:
         entry["down_nodes"] = down
         entry["other_schema"] = schemas[entry["address"]] != common if entry["address"] in schemas else None
+        entry["rejects_tables"] = bool(entry["other_schema"]) and _rejects_tables(fleet.by_name.get(entry["host"]))
     told = {entry["host"] for entry in entries}
     silent = (host for host in fleet.hosts if host.is_in("cassandra") and host.name not in told and not views)
-    return entries + [{**_unseen(host), "down_nodes": None, "other_schema": None} for host in silent]
+    return entries + [{**_unseen(host), "down_nodes": None, "other_schema": None, "rejects_tables": False} for host in silent]
+
+
+def _rejects_tables(host: Host | None) -> bool:
+    log = (host.section("cassandra").get("log") if host else None) or {}
+    recent = (str(one["message"]) for one in log.get("newest") or () if (one["age_s"] or 0) < 600)
+    return any("UnknownColumnFamily" in message or "UnknownTable" in message for message in recent)
 
 
 def _schemas(fleet: Fleet) -> dict[str, str]:

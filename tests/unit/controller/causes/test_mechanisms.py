@@ -38,6 +38,18 @@ HOLD_TIMER = to("speakers.0.peers.0.answers", False) + edit("bgp.neighbours", " 
 SLOW = to("zookeeper.latency_ms", (0, 900, 31000)) + restarts(29, "compute01")
 UNREACHED = to("filtered_ports", [2181, 9042])
 STOPPED = to("zookeeper.running", False)
+HEAP_DUMP = edit("agent.files", r"\Z", "1795317000 2100000000 600 cassandra /var/lib/cassandra/java_1794917247.hprof\n")
+CUT_OFF = [
+    change
+    for host, others in (("cas1", "[12]"), ("cas2", "0"), ("cas3", "0"))
+    for change in edit("cassandra.nodetool_status", rf"UN(  172.16.{others})", r"DN\1", host)
+]
+OWN_SCHEMA = [
+    change
+    for host in ("cas1", "cas2", "cas3")
+    for change in edit("cassandra.nodetool_details", r"0\.12, ", "0.12]\n\t\t86afa796-d883-3932-aa73-6b017cef0d19: [", host)
+]
+PREFIX_LIMIT = edit("bgp.summary", " 2$", " Idle (PfxCt)") + edit("bgp.sessions", "Established.*", "Idle")
 SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1tbf")
 
 
@@ -76,6 +88,12 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         ("cas1", to("routes", []), "no default route"),
         ("cas1", to("clock.skew_s", 47.5) + to("clock.synced", False), "time sources"),
         ("cas1", to("clock.skew_s", 47.5), "the clock is 47."),
+        ("gw1", to("agent.restarts", [(700, 29), (420, 29), (185, 29)]) + to("agent.uptime_s", 180), "restarted 3 times"),
+        ("gw1", PREFIX_LIMIT + edit("bgp.neighbours", "^203.*", ""), "prefix limit"),
+        ("zk1", edit("zookeeper.config", "^server.*", "") + edit("zookeeper.*", "follower", "standalone"), "standalone"),
+        ("cas1", to("cassandra.running", False) + HEAP_DUMP, "heap dump"),
+        ("cas1", CUT_OFF + to("cassandra.log", [(9, "ERROR", "A.java (line 1)", "SSL handshake error")]), "SSL handshake"),
+        ("cas1", OWN_SCHEMA + to("cassandra.log", [(9, "WARN", "A.java (line 1)", "UnknownColumnFamilyException reading")]), "schema"),
     ],
 )
 def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_path: Path) -> None:
@@ -87,6 +105,7 @@ def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_pat
     [
         ("compute02", edit("underlay.link_settings", "0x800003df", "0x61c10001") + LOSSY, "firmware-version 0x61c10001"),
         ("compute02", edit("underlay.ip_link", r"(eth1: .*mtu \d+)", r"\1 xdp") + LOSSY, "eth1: xdp"),
+        ("compute02", edit("underlay.ip_link", "(eth1: .*) state", r"\1 master br-ex state") + LOSSY, "eth1: master br-ex"),
         ("compute02", edit("agent.processes", "Xmx2048M", "Xmx256M") + restarts(1), "-Xmx 256M"),
         ("zk1", edit("zookeeper.config", "syncLimit=5", "syncLimit=1") + STOPPED, "syncLimit 1 (2 others: 5)"),
         ("zk1", edit("agent.files", "644 root", "600 root") + STOPPED, "600 root"),

@@ -856,7 +856,7 @@
 - {check: underlay.route.unusual, host: c1, item: underlay.ip_addr, expect: unknown}
 
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: fail, says: "4000 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 4000']}
-- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: warn, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
+- {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "400 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 400'], and: [{host: c1, item: underlay.activity, round: 2, replace: ["10593497", "10597187"]}]}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, round: 2, expect: info, says: "20 packets", regex: ['(TcpExt:(?: \d+){29}) 0', '\1 20']}
 - {check: underlay.route.rp_filter, host: c1, item: underlay.activity, expect: unknown}
 
