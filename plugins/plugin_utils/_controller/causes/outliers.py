@@ -152,6 +152,8 @@ def _best(lines: list[_Line]) -> Iterator[Difference]:
     """The lines by score, without repetitions."""
     while lines:
         best = max(lines, key=lambda one: one.score)
+        # "eth1: master br0" says more than that br0 exists.
+        best = max((one for one in lines if one.gist == best.gist), key=lambda one: (bool(one.place.name), one.score))
         yield best.difference
         rest = (one._replace(score=one.score * _SAME_SUBSYSTEM) if one.place.path == best.place.path else one for one in lines)
         lines = [one for one in rest if one.score > _WORTH_TELLING and one.gist != best.gist]
