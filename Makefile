@@ -38,7 +38,8 @@ pythons_2.18 := 3.13 3.12 3.11
 pythons_2.19 := 3.13 3.12 3.11
 pythons_2.20 := 3.13 3.12
 pythons_2.21 := 3.13 3.12
-matrix := 2.16 2.19 2.20 2.21
+pythons_2.22 := 3.13
+matrix := 2.16 2.19 2.20 2.21 2.22
 
 .PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
@@ -198,7 +199,7 @@ bench-collect: .venv/.run ## CPU time to query one host, compared with ansible -
 bench-host: .venv/.run ## what a run costs each host, compared with an earlier commit (needs root, sshd and git; ARGS="--against COMMIT")
 	.venv/bin/python benchmarks/host.py $(ARGS)
 
-matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20 and 2.21, where their Pythons exist
+matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done
 
 matrix-%: FORCE

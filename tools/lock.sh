@@ -23,6 +23,7 @@ include='-r base.txt\n'
 options="$options --constraint base.txt $(sed -n 's/^\([a-z0-9-]*\)==.*/--no-emit-package \1/p' base.txt)"
 for each in run core-2.16 core-2.18 core-2.19 connections; do lock $each 3.11; done
 for each in core-2.20 core-2.21; do lock $each 3.12; done
+lock core-2.22 3.13
 lock molecule 3.11 --constraint run.txt
 lock lint 3.11 --constraint run.txt
 # These two share an environment.
