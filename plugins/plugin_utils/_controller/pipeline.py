@@ -417,7 +417,8 @@ def diagnose(record: Record) -> dict[str, Any]:
     """
     result = _diagnosed(record)
     with contextlib.suppress(RecordError):
-        encoder = json.JSONEncoder(sort_keys=True, allow_nan=False, indent=1 if len(record.hosts()) <= _INDENTED_HOSTS else None)
+        layout: dict[str, Any] = {"indent": 1} if len(record.hosts()) <= _INDENTED_HOSTS else {"separators": (",", ":")}
+        encoder = json.JSONEncoder(sort_keys=True, allow_nan=False, check_circular=False, **layout)
         record.write_stream("diagnosis.json", map("".join, chunks(chain(encoder.iterencode(result), "\n"))))
     return result
 

@@ -17,6 +17,7 @@ otherwise than by default is read as a record too, as long as it begins with a t
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from . import _logtime, _signatures
@@ -195,7 +196,7 @@ def _time(said: Dict[str, Optional[str]]) -> str:
     if said.get("month") in _MONTHS:
         return f"{said['year']}-{_MONTHS.index(said['month'] or '') + 1:02d}-{said['day']} {said['clock']}"
     time = said.get("time") or ""
-    old = re.fullmatch(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)", time)
+    old = re.fullmatch(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)", time) if time.endswith("M") else None
     if old is None or old.group(1) not in _MONTHS:
         return time
     hour = int(old.group(4)) % 12 + (12 if old.group(6) == "PM" else 0)
@@ -222,8 +223,11 @@ def _belongs(record: Record, line: str) -> None:
 
 def _classify(record: Record) -> None:
     """Classify a record by its message, or else by the top of its stack trace, which is often the only mention of a full disk."""
-    name = (record["file"] or "").lower()
-    table, benign = next((table, benign) for word, table, benign in _TABLES if word in name)
-    said = "\n".join([record["message"], *record["stack"]])
-    record["signature"] = _signatures.find(record["message"], table) or _signatures.find(said, table)
-    record["benign"] = any(words in said for words in benign)
+    record["signature"], record["benign"] = _meaning((record["file"] or "").lower(), record["message"], *record["stack"])
+
+
+@lru_cache(maxsize=512)  # a service in trouble repeats itself
+def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]:
+    table, benign = next((table, benign) for word, table, benign in _TABLES if word in file)
+    said = "\n".join([message, *stack])
+    return _signatures.find(message, table) or _signatures.find(said, table), any(words in said for words in benign)

@@ -24,7 +24,7 @@ from ..packed import chunks
 from .names import safe_name
 from .record import JSON_CAP, Record
 
-_READABLE = 50  # findings of one check that are written out
+_READABLE = 10  # findings of one check that are written out
 _CHUNK = 500
 _ENCODE = json.JSONEncoder(sort_keys=True, check_circular=False, separators=(",", ":")).encode
 

@@ -58,7 +58,7 @@ class RoleFindings(TypedDict):
     stamp: Annotated[str, "By what it can be told whether the findings still hold: everything that they were created of."]
     asserts: Annotated[dict[str, str], "By check id the sentence that is true when the check passes; all checks that were checked."]
     tool_errors: Annotated[list[str], "What failed in this program, one line each."]
-    findings: Annotated[list[StoredFinding], "The first 50 findings of each check that neither passed nor were skipped."]
+    findings: Annotated[list[StoredFinding], "The first 10 findings of each check that neither passed nor were skipped."]
     packed: Annotated[dict[str, list[str]], "By check ID, all such findings, compressed. Read diagnosis.json instead."]
     quiet: Annotated[dict[str, Any], "By check ID, counts of the subjects that passed or were skipped, and some subjects, compressed."]
     counts: Annotated[dict[str, dict[str, int]], "By check id how many findings of each status there are; all checks that were checked."]
