@@ -159,7 +159,7 @@ class _Walk:
         too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
         if not (lost or too_large):
             return ""
-        self.hop(self.b, t("hop.through", tap=link["name"]), False, _LINKS, passed)
+        self.hop(self.b, t("hop.through", tap=link["name"]), False, _FLOWS, passed)
         self.wrong = str(link["mtu"])
         return "tap_mtu" if too_large else "tap_drops"
 
