@@ -44,9 +44,9 @@ try lossy '% of the packets from 10.0.0.41' spine1 "iptables -I $drop -d 172.16.
 try stale-arp 'to the MAC address' compute1 "$arp fa:16:3e:99:99:99" "$arp fa:16:3e:00:00:2c"
 try withheld 'could not be looked at' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
 pings -s 1400 $to
-try maybe-too-large 'MTU may be too low' spine1 'iptables -I FORWARD -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
+try maybe-too-large 'MTU may be too low' spine1 'iptables -I FORWARD -d 172.16.2.44 -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
 try tap-mtu 'too large for tap' compute4 'ip link set $tap mtu 1000' 'ip link set $tap mtu 1450'
-more=midonet_probe=true try too-large 'large ones' spine1 'iptables -I FORWARD -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
+more=midonet_probe=true try too-large 'large ones' spine1 'iptables -I FORWARD -d 172.16.2.44 -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
 pings $to
 try undone "$works"
 
