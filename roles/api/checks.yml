@@ -58,6 +58,7 @@ checks:
     skip_reason: the API does not answer, or this host has no client credentials
     fails_when: known(login) and not login.accepted
     warns_when: open
+    log: api
     message:
       fail:
         - when: login.blamed == 'identity_service'

@@ -459,9 +459,9 @@ def _pings(world: World, host: Host, probes: tuple[str, list[str], int], chance:
 
 
 def _pinged_servers(fleet: Fleet) -> dict[str, list[str]]:
-    """By host, the ZooKeeper and Cassandra servers that it pings: only their first few users do."""
-    pinged = [*fleet.of("zookeeper"), *fleet.of("cassandra")]
-    return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged, *fleet.of("api")][:8]}
+    """By host, the servers that it pings: only their first few users do."""
+    pinged = [*fleet.of("zookeeper"), *fleet.of("cassandra"), *fleet.of("api")]
+    return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged][:8]}
 
 
 def _server(world: World, host: Host, address: str, chance: random.Random) -> str:

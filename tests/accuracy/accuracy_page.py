@@ -74,10 +74,15 @@ afterwards, and [test_mechanisms.py](../tests/unit/controller/causes/test_mechan
 | --- | ---: | ---: | ---: | ---: |
 | 7071485 | 21 of 30 | 4 of 15 | 41 of 45 | 2 of 11 |
 | 8561e6f | 25 of 30 | 10 of 15 | 40 of 45 | 0 of 15 |
+| 1f014d3 | 28 of 30 | 13 of 15 | 44 of 45 | 0 of 15 |
 
 The second trial passed its evidence through the scrubber, as a real run does. It also had 30 small cases, of which 25 were right. Seven
 of its cases turned out to be wrongly written, and count as misses here. With those corrected, the same code scored 27 of 30 on known
 kinds, 11 of 15 on other kinds and 29 of 30 on small cases. Four faulty fleets were called healthy, with only a warning on the right host.
+
+The third trial was run like the second, and 29 of its 30 small cases were right. One faulty fleet was called healthy: packet loss to the
+API server, which the generator did not ping. Titles were graded by reading them. The patterns written in advance, which miss synonyms,
+accept 27 known kinds and 27 small cases. The author had seen the collector's underlay commands and the generator's model.
 
 Three more rounds, written after reading the checks and aimed at their gaps, had 8 of 39, 11 of 22 and 6 of 22 faults of known kinds named
 at first try. Most misses showed the true cause next to one of its effects, instead of above it.

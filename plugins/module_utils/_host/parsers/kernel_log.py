@@ -52,6 +52,7 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ("netdev_watchdog", r"NETDEV WATCHDOG: (\S{1,64}) \("),
     ("netdev_watchdog", r"(?:([a-z][\w.-]{1,15}): )?(?:Detected (?:Hardware|Tx) Unit Hang|TX timeout detected|tx_timeout recovery)"),
     ("card_failed", r"(\S{1,16}): (?:Network adapter has been stopped because it has over heated|PCIe link lost)"),
+    ("card_failed", r"\b(?:ixgbe|i40e|ice|igb|e1000e|tg3|bnx2x|bnxt_en|mlx[45]_core) (\S{12}): .{0,5}PCIe Bus Error: .{0,30}\(Fatal\)"),
     ("transceiver_rejected", r"[Uu]nsupported Q?SFP.{0,20}? module"),
     ("allocation_failed", r"page allocation failure"),
     ("file_table_full", r"VFS: file-max limit [0-9]+ reached"),

@@ -161,6 +161,8 @@ def _service(finding: Finding) -> dict[str, Any]:
     """Protocol and port as a finding's key or name tells them: tcp/2181, tcp/2181 out, gre, 10.0.0.1:2181."""
     for text in (finding.subject.key.removesuffix(" out"), finding.subject.name):
         protocol, slash, port = text.partition("/")
+        if text == "gre":
+            return {"protocol": text}
         if slash and protocol.isalpha() and port.isdigit():
             return {"protocol": protocol, "port": int(port)}
         _unused, colon, port = text.rpartition(":")

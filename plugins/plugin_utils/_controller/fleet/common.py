@@ -167,7 +167,7 @@ def _named_programs(command: str, host: Host) -> list[str]:
 # Signatures of the kernel's log that mean that something is wrong now, and what they mean.
 _TROUBLES = {
     "netdev_watchdog": "the card of {} stopped sending",
-    "card_failed": "the card of {} overheated or left the PCIe bus",
+    "card_failed": "the network card {} overheated or had a PCIe failure",
     "hung_task": "{} hung",
     "soft_lockup": "a CPU was stuck (soft lockup)",
     "kernel_oops": "a kernel oops occurred",

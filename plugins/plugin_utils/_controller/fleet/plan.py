@@ -9,7 +9,8 @@ from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.collector.command import is_word
 from . import server_paths, servers, tunnels
-from .hosts import Entry, Fleet, Host, is_everywhere, most_common
+from .firewall import way_out
+from .hosts import Entry, Fleet, Host, host_of, is_everywhere, most_common
 
 
 class RoundTwo(TypedDict, total=False):
@@ -44,7 +45,9 @@ def build(fleet: Fleet, endpoints: list[Entry], sliced: bool = False) -> dict[st
         params = _usable({**_probes(ends.get(host.name), peers.get(host.name, [])), **_servers_of(host, fallback), **_voters(fleet, host)})
         if params:
             asked[host.name] = params
-    apis = [address for host in fleet.hosts if host.is_in("api") and (address := _first_address(host))]
+    # Of an API server's networks, agents certainly share the one that leads to ZooKeeper.
+    nsdb = next(map(host_of, fallback["zookeeper"]), "")
+    apis = [address for host in fleet.hosts if host.is_in("api") and (address := way_out(host, nsdb)[0] or _first_address(host))]
     for name, more in server_paths.plan(fleet, asked, apis).items():
         asked.setdefault(name, {}).update(_usable(more))
     return asked

@@ -50,6 +50,12 @@ OWN_SCHEMA = [
     for change in edit("cassandra.nodetool_details", r"0\.12, ", "0.12]\n\t\t86afa796-d883-3932-aa73-6b017cef0d19: [", host)
 ]
 PREFIX_LIMIT = edit("bgp.summary", " 2$", " Idle (PfxCt)") + edit("bgp.sessions", "Established.*", "Idle")
+NO_GRE: Changes = [
+    {"host": "A", "tunnels": "gre"},
+    {"host": "A", "packet_filter": {"text": "-A INPUT -p gre -j DROP", "stops": "drop", "protocol": "gre"}},
+    *to("tunnel_rx.more_packets", 0),
+]
+BUS_ERROR = to("machine.kernel_log", [(90, "ixgbe 0000:04:00.1: PCIe Bus Error: severity=Uncorrected (Fatal), type=Transaction Layer")])
 SHAPED = ("underlay.ip_link", r"(eth1: .*qdisc )\S+", r"\1tbf")
 
 
@@ -80,6 +86,10 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         ("cas1", [{"host": "A", "append": "routes", "value": {"destination": "172.16.2.0/24", "type": "blackhole"}}], "blackhole"),
         ("cas1", to("machine.available_ratio", 0.004) + edit("cassandra.native_handshake", "(?s).+", "") + UNREACHED, "memory"),
         ("gw1", to("filesystems./.used_ratio", 1.0) + to("speakers.0.daemon", False), "100% full"),
+        ("gw1", NO_GRE, "the firewall drops gre"),
+        ("gw1", BUS_ERROR + to("links.underlay.carrier", False), "PCIe"),
+        ("api1", [{"host": "A", "loss_to": 0.3}], "were lost"),
+        ("api1", to("api.accepts_login", False) + to("api.log", [(5, "ERROR", "auth", "PKIX path validation failed")]), "PKIX"),
         ("zk1", UNREACHED, "zk1 is unreachable"),
         ("zk1", edit("zookeeper.mntr", r"(open_file.*\t).*", r"\g<1>4095") + UNREACHED, "4095 open files"),
         ("zk1", to("machine.iowait", 0.7) + SLOW, "I/O wait"),
