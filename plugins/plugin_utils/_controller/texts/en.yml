@@ -119,7 +119,7 @@ title:
   rest: the rest
   share: "{n} of {total:host}"
   no_server: no client reaches any server
-  clue: "{title} (this can be harmless, but nothing else explains the symptoms)"
+  clue: "{title} (not conclusive by itself, but nothing else explains the symptoms)"
   partition: nothing passes {where}
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect what they share, or the check itself"
