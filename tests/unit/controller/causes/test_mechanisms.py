@@ -78,7 +78,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         ("compute02", restarts(139), "signal 11"),
         ("compute02", [{"host": "A", "loss_to": 0.4}, *LOSSY], "were lost"),
         ("compute02", to("routes.0.via", "172.16.1.254"), "via 172.16.1.254"),
-        ("compute02", edit(*SHAPED) + LOSSY, "can be harmless"),
+        ("compute02", edit(*SHAPED) + LOSSY, "not conclusive"),
         ("compute02", edit(*SHAPED) + edit(*SHAPED, "compute03") + LOSSY, "were lost"),
         ("gw1", to("machine.available_ratio", 0.004) + HOLD_TIMER, "memory"),
         ("gw1", to("links.uplink.rx.more_errors", 600) + HOLD_TIMER, "600 receive"),
