@@ -64,8 +64,8 @@ class PackedDict(Mapping[str, Any]):
         value = self._values[place]
         return value and _unpack(value, sample)
 
-    def get(self, name: str, default: Any = None) -> Any:  # twice as fast as the inherited one
-        place, sample = self._columns.get(name) or (None, b"")
+    def get(self, key: str, default: Any = None) -> Any:  # twice as fast as the inherited one
+        place, sample = self._columns.get(key) or (None, b"")
         return default if place is None else (value := self._values[place]) and _unpack(value, sample)
 
     def __iter__(self) -> Iterator[str]:
