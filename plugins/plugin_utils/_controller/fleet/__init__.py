@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Facts that exist only between hosts: tunnels, the ensemble, clocks, bindings. PRIVATE to the collection: may change without notice.
 
-``build`` makes lists of subjects out of every host's facts; ``round_two`` says what a host is asked next. What could not be
+``build`` makes lists of subjects out of every host's facts; ``plan_whole`` says what a host is asked next. What could not be
 learnt stays in the lists with null leaves and a reason: a host that is silent must not look like a host without faults.
 FleetFacts describes the result: each file declares its own lists and their entries.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
@@ -42,7 +42,7 @@ from . import (
 from .entry import About
 from .hosts import Entry, Fleet, Host, Lists, about, index, read_host
 
-__all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host", "round_two"]
+__all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host"]
 
 
 class FleetFacts(
@@ -144,11 +144,3 @@ def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
     fleet = index(sorted(hosts, key=lambda host: host.name))
     sliced = any(row["alive"] and row["id"] not in fleet.by_id for row in fleet.topology["hosts"] or ())
     return plan.build(fleet, tunnels.endpoints_of(fleet), sliced)
-
-
-def round_two(fleet: Mapping[str, Any], host: str) -> dict[str, Any]:
-    """A host's command parameters for the second round.
-
-    RoundTwo describes them. A parameter that is not known is left out, and with it the items that need it.
-    """
-    return dict((fleet.get("round_two") or {}).get(host) or {})

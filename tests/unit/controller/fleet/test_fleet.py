@@ -106,32 +106,32 @@ def test_a_large_fleet_is_sampled(count: int) -> None:
 
 
 def test_round_two(every: list[dict[str, Any]]) -> None:
-    asked = fleet.round_two(fleet.build(every), "c1")
+    asked = fleet.build(every)["round_two"].get("c1", {})
     assert asked["tunnel_address"] == "172.16.0.11"
     assert asked["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
     assert asked["tunnel_payload"] == "1472"
     assert asked["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
     assert asked["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
     assert asked["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
-    assert set(fleet.round_two(fleet.build(every), "a1")) == {"zookeeper_servers", "server_addresses", "server_payload"}
-    assert fleet.round_two(fleet.build(every), "z1") == {
+    assert set(fleet.build(every)["round_two"].get("a1", {})) == {"zookeeper_servers", "server_addresses", "server_payload"}
+    assert fleet.build(every)["round_two"].get("z1", {}) == {
         "zookeeper_peers": ["10.0.0.17:3888", "10.0.0.18:3888"],
         "server_addresses": ["10.0.0.17", "10.0.0.18"],
         "server_payload": "1472",
     }
-    assert fleet.round_two(fleet.build(every), "k1") == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
-    assert fleet.round_two(fleet.build(every), "nobody") == {}
+    assert fleet.build(every)["round_two"].get("k1", {}) == {"server_addresses": ["10.0.0.20"], "server_payload": "1472"}
+    assert fleet.build(every)["round_two"].get("nobody", {}) == {}
 
 
 def test_what_is_no_address_is_not_asked_for(every: list[dict[str, Any]]) -> None:
     mine = copy.deepcopy(next(one for one in every if one["host"]["name"] == "c1"))
     mine["agent"]["config"]["zookeeper_servers"] = ["10.0.0.16:2181;10.0.0.17:2181", "10.0.0.18:2181", "$(reboot)"]
     built = fleet.build([mine, *(one for one in every if one["host"]["name"] != "c1")])
-    assert fleet.round_two(built, "c1")["zookeeper_servers"] == ["10.0.0.18:2181"]
+    assert built["round_two"].get("c1", {})["zookeeper_servers"] == ["10.0.0.18:2181"]
 
 
 def test_round_two_without_an_api_host(every: list[dict[str, Any]]) -> None:
-    asked = fleet.round_two(fleet.build(one for one in every if one["host"]["name"] != "a1"), "c1")
+    asked = fleet.build(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
     assert set(asked) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
 
 
@@ -176,8 +176,8 @@ def test_a_host_without_its_tunnel_address_is_not_asked_to_ping(every: list[dict
     changed = copy.deepcopy(every)
     changed[0]["addresses"] = [row for row in changed[0]["addresses"] if row["address"] != "172.16.0.11"]
     built = fleet.build(changed)
-    assert "tunnel_address" not in fleet.round_two(built, "c1")
-    assert "172.16.0.11" in fleet.round_two(built, "c2")["tunnel_peers"]
+    assert "tunnel_address" not in built["round_two"].get("c1", {})
+    assert "172.16.0.11" in built["round_two"].get("c2", {})["tunnel_peers"]
 
 
 @pytest.mark.parametrize(("apart_s", "holders"), [(12, 1), (600, 2)])
