@@ -192,7 +192,7 @@ def _outputs(said: Answers, round: int, fleet: Fleet, name: str, lose: float) ->
             started=_instant(moment, "Z"),
         )
         if drawn("lost", *whose, item, round) < lose:
-            output = replace(output, state="timeout", exit_code=None, stdout="", stderr="", reason="it still running after 5 s")
+            output = replace(output, state="timeout", exit_code=None, stdout="", stderr="", reason="still running after 5 s")
         outputs.append(output)
     return outputs
 

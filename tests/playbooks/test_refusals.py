@@ -12,20 +12,22 @@ EMPTY_COMPUTE = "all: {children: {compute: {hosts: {}}, zookeeper: {hosts: {z1: 
 
 @pytest.mark.parametrize(
     ("option", "said"),
-    variants([
-        ("midonet_host_deadlin=5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
-        ("midonet_host_deadline=abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
-        ("midonet_fail_on=fial", "did you mean fail?"),
-        ("midonet_layers=underlai", "did you mean underlay?"),
-        ("midonet_color=blue", "midonet_color=blue is not one of auto, always, never"),
-        ("midonet_compute_group=nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
-        ("midonet_skip_evidence=underlay.ip_lnk", "there is no such command; did you mean underlay.ip_link?"),
-        ("midonet_waivers=nowhere.yml", "midonet_waivers=nowhere.yml: there is no such file"),
-        ("midonet_check_paths=nowhere.yml", "midonet_check_paths=nowhere.yml: there is no such file"),
-        ("midonet_record_dir=/proc/x", "/proc/x"),
-        ("overlay_tunnel_drop_fail_rati=1", "did you mean overlay_tunnel_drop_fail_ratio?"),
-        ("overlay_tunnel_drop_fail_ratio=much", "overlay_tunnel_drop_fail_ratio"),
-    ]),
+    variants(
+        [
+            ("midonet_host_deadlin=5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
+            ("midonet_host_deadline=abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
+            ("midonet_fail_on=fial", "did you mean fail?"),
+            ("midonet_layers=underlai", "did you mean underlay?"),
+            ("midonet_color=blue", "midonet_color=blue is not one of auto, always, never"),
+            ("midonet_compute_group=nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
+            ("midonet_skip_evidence=underlay.ip_lnk", "there is no such command; did you mean underlay.ip_link?"),
+            ("midonet_waivers=nowhere.yml", "midonet_waivers=nowhere.yml: there is no such file"),
+            ("midonet_check_paths=nowhere.yml", "midonet_check_paths=nowhere.yml: there is no such file"),
+            ("midonet_record_dir=/proc/x", "/proc/x"),
+            ("overlay_tunnel_drop_fail_rati=1", "did you mean overlay_tunnel_drop_fail_ratio?"),
+            ("overlay_tunnel_drop_fail_ratio=much", "overlay_tunnel_drop_fail_ratio"),
+        ]
+    ),
 )
 def test_options(shop, option, said):
     ended = shop.play("troubleshoot", "-e", option)

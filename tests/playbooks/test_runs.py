@@ -241,13 +241,15 @@ def test_a_role_alone(shop):
 
 @pytest.mark.parametrize(
     ("option", "said"),
-    variants([
-        ("midonet_fail_on=fial", "did you mean fail?"),
-        ("zookeeper_fail_on=fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
-        ("zookeeper_fail_onn=fail", "did you mean zookeeper_fail_on?"),
-        ("zookeeper_latency_fail_ms=much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
-        ('{"zookeeper_latency_fail_ms": [1]}', "is not a number"),
-    ]),
+    variants(
+        [
+            ("midonet_fail_on=fial", "did you mean fail?"),
+            ("zookeeper_fail_on=fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
+            ("zookeeper_fail_onn=fail", "did you mean zookeeper_fail_on?"),
+            ("zookeeper_latency_fail_ms=much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
+            ('{"zookeeper_latency_fail_ms": [1]}', "is not a number"),
+        ]
+    ),
 )
 def test_a_wrong_option_of_a_role_alone(shop, option, said):
     (shop.path / "role.yml").write_text(ROLE)

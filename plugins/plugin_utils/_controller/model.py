@@ -35,8 +35,10 @@ LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
 def duration(seconds: float) -> str:
     """A time in words, in the largest unit of which there are at least two."""
-    size, unit = next(((size, unit) for size, unit in ((86400, "days"), (3600, "h"), (60, "min")) if seconds >= 2 * size), (1, "s"))
-    return f"{seconds / size:.0f} {unit}"
+    size, unit = next(
+        ((size, unit) for size, unit in ((86400, "{} days"), (3600, "{} h"), (60, "{} min")) if seconds >= 2 * size), (1, "{} s")
+    )
+    return unit.format(f"{seconds / size:.0f}")
 
 
 def crash_text(error: Exception) -> str:

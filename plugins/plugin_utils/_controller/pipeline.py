@@ -204,7 +204,7 @@ class _Rules:
     def of(cls, record: Record, same_run: bool = False) -> _Rules:
         manifest = record.rules
         limits, today = _limits_of(record), _day_of(record)
-        written = [path.read_text("utf-8") for path in _check_files()] + [texts.t("word.language")]
+        written = [path.read_text("utf-8") for path in _check_files()] + [str(texts.catalogue())]
         facts = _stamp_of_facts(record, same_run)
         given = (manifest.get("checks"), manifest.get("waivers"))
         used = (facts, _version_of_code("plugin_utils/_controller/checks"), written, given, limits, str(today))

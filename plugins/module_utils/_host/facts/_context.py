@@ -251,7 +251,7 @@ def ratio(bad: Optional[float], good: Optional[float]) -> Optional[float]:
 
 
 def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[str]:
-    """"legacy" (up to 2015.06), "v5" or None. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
+    """ "legacy" (up to 2015.06), "v5" or None. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
     versions = _VERSION.findall(_stdout(outputs, "agent.packages"))
     if versions:
         # MidoNet was numbered by year (2014.11 … 2015.06) before it was numbered 5.

@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ..model import Cause, Difference
-from ..texts import t
+from ..texts import catalogue, fact_name, fact_value, t, translated
 from .settings import READERS, settings
 
 MOST_PEERS = 50
@@ -35,7 +35,6 @@ _WORTH_TELLING = 0.45
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
-_UNITS = {"mbps": "Mb/s", "ratio": "%", "bytes": "bytes", "s": "s", "ms": "ms"}
 # Names and numbers that are a host's own.
 _OWN = re.compile(
     r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
@@ -287,19 +286,19 @@ class _Shared:
     def __init__(self, facts: Mapping[str, Any]) -> None:
         host = facts["host"] or {}
         self._names = {name for name in (host.get("name"), host.get("hostname")) if name}
-        self._addresses = {str(one["address"]): f"own address of {one['link']}" for one in facts["addresses"] or ()}
+        self._addresses = {str(one["address"]): t("outlier.own_address", link=one["link"]) for one in facts["addresses"] or ()}
         for route in facts["routes"] or ():
             if route["gateway"]:
-                self._addresses[route["gateway"]] = f"gateway on {route['link']}"
+                self._addresses[route["gateway"]] = t("outlier.gateway", link=route["link"])
             elif route["source"]:
-                self._addresses[route["destination"]] = f"network of {route['link']}"
+                self._addresses[route["destination"]] = t("outlier.network", link=route["link"])
 
     def __call__(self, text: str, identifiers: bool = True) -> str:
         if not identifiers and _MAC_OR_IP.fullmatch(text) is None and text not in self._names:
             return text
         for name in self._names:
             if name in text:
-                text = re.sub(rf"(?<![\w-]){re.escape(name)}(?![\w-])", "own name", text)
+                text = re.sub(rf"(?<![\w-]){re.escape(name)}(?![\w-])", t("outlier.own_name"), text)
         return text if text.isalpha() else _OWN.sub(self._word, _COUNTERS.sub("", text))
 
     def _word(self, found: re.Match[str]) -> str:
@@ -311,37 +310,41 @@ class _Shared:
 
 def _text(place: Place, mine: Any, values: Mapping[Place, Sequence[Any]]) -> str:
     theirs, count = values.get(place, ()), len(values.get(place.around, ()))
-    path, name = (part.replace("delta.", "").replace(".", " ").replace("_", " ") for part in (place.path, place.name))
-    if path.endswith(":"):
-        path, name = path[:-1].removeprefix("underlay "), place.name
+    if place.path.endswith(":"):  # a command's ID, and a setting as the host prints it
+        path, name = place.path[:-1], translated(place.name)
+    else:
+        path, name = (re.sub("[._]", " ", fact_name(part.replace("delta.", ""))) for part in (place.path, place.name))
+        name = name.removesuffix(" " + place.name.rpartition("_")[2]) if _unit(place) else name
     if not name:
-        what = f"{mine if isinstance(mine, str) else place.row}{' is missing' if mine is None else ''}"
-        return f"{path}: {what} ({len(theirs)} of {count} others have it)"
-    word, _space, last = name.rpartition(" ")
-    unit = _UNITS.get(last, "")
-    if not count:
-        return f"{f'{path} {place.row}'.strip()}: {word if unit else name} {_value(mine, unit)}"
-    others = _summary([*theirs, *[None] * (count - len(theirs))], unit)
-    return f"{f'{path} {place.row}'.strip()}: {word if unit else name} {_value(mine, unit)} ({count} other{'s' * (count > 1)}: {others})"
+        what = mine if isinstance(mine, str) else place.row
+        return t("outlier.no_row" if mine is None else "outlier.row", where=path, what=what, n=len(theirs), total=count)
+    others = _summary([*theirs, *[None] * (count - len(theirs))], place)
+    return t("outlier.value", where=f"{path} {place.row}".strip(), name=name, value=_value(mine, place), n=count, others=others)
 
 
 def _once(place: Place, mine: Features, once: Features) -> str:
-    """What a property was in the last healthy run, where it has changed."""
+    """A property's value in the last healthy run, if it has changed."""
     if place.around not in once or _same(place, once, mine):
         return ""
     if not place.name:
-        return f"; {'new' if place in mine else 'gone'} since the last healthy run"
-    return f"; {_value(once.get(place), _UNITS.get(place.name.rpartition('_')[2], ''))} in the last healthy run"
+        return t("outlier.new" if place in mine else "outlier.gone")
+    return t("outlier.was", value=_value(once.get(place), place))
 
 
-def _summary(theirs: Sequence[Any], unit: str) -> str:
-    told = Counter(theirs).most_common()
-    if len(told) > 2 and all(map(_is_number, theirs)):
-        return f"{_value(min(theirs))} to {_value(max(theirs), unit)}"
-    return ", ".join(_value(value, unit) for value, _number in told[:2])
+def _summary(theirs: Sequence[Any], place: Place) -> str:
+    common = Counter(theirs).most_common()
+    if len(common) > 2 and all(map(_is_number, theirs)):
+        return t("outlier.range", low=f"{min(theirs):,}", high=_value(max(theirs), place))
+    return ", ".join(_value(value, place) for value, _number in common[:2])
 
 
-def _value(value: Any, unit: str = "") -> str:
+def _unit(place: Place) -> str:
+    return str(catalogue()["unit"].get(place.name.rpartition("_")[2], ""))
+
+
+def _value(value: Any, place: Place) -> str:
     if _is_number(value):
-        return f"{value:,} {unit}".strip()
-    return {None: t("word.none"), True: t("word.yes"), False: t("word.no")}.get(value, str(value))
+        return f"{value:,} {_unit(place)}".strip()
+    if isinstance(value, bool):
+        return t("word.yes" if value else "word.no")
+    return fact_value(place.name, str(value)) if value else t("word.none")

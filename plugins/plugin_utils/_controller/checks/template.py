@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Any, NamedTuple
 
-from ..texts import catalogue, t, translated
+from ..texts import catalogue, fact_value, t, translated
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
@@ -44,17 +44,18 @@ class Template:
         """The first sentence that applies. The values it reads are recorded in frame."""
         for when, pieces in self.sentences:
             if when is None or when.run(frame):
-                filled = [(literal, expression.run(frame) if expression else "", spec) for literal, expression, spec in pieces]
-                if all(value is not None for _literal, value, _spec in filled):
+                values = [expression.run(frame) if expression else "" for _literal, expression, _spec in pieces]
+                if None not in values:
                     break
         text = ""
-        for literal, value, spec in filled:
+        for (literal, expression, spec), value in zip(pieces, values, strict=True):
             text += literal
-            written = _written(value, spec)
+            in_command = self.has_commands and text.count("`") % 2
+            written = _written(value, spec, expression.text if expression and not in_command else "")
             if self.has_commands and written:
                 # Values come from hosts and tenants: they must not start a command, or be more than one word of it.
                 written = written.replace("`", "'")
-                written = shlex.quote(written) if text.count("`") % 2 else written
+                written = shlex.quote(written) if in_command else written
             text += written
         return text
 
@@ -96,18 +97,19 @@ def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
         raise ExpressionError(f'the format "{spec}" does not fit {source}') from None
 
 
-def _written(value: Any, spec: str) -> str:
+def _written(value: Any, spec: str, path: str) -> str:
+    """Format a value. It is translated only if `path` names the fact it came from."""
     if value is None:
         return t("word.unknown")
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")
     if isinstance(value, (list, tuple)):
-        return ", ".join(_written(one, spec) for one in value) or t("word.none")
+        return ", ".join(_written(one, spec, path) for one in value) or t("word.none")
     if spec == WORDS_FORMAT:
         return _printable(str(catalogue()["purpose"].get(value, value)))
     if spec:
         return format(value, spec)
-    return f"{value:g}" if isinstance(value, float) else _printable(translated(str(value)))
+    return f"{value:g}" if isinstance(value, float) else _printable(fact_value(path, str(value)) if path else str(value))
 
 
 def _printable(text: str) -> str:

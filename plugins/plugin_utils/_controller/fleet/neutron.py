@@ -30,11 +30,14 @@ class NeutronFacts(TypedDict):
 _ITEM = "topology.neutron"
 # By list: what an entry is called, and the fields that must be equal.
 _COMPARED: dict[str, tuple[str, dict[str, str]]] = {
-    "networks": ("network", {}),
-    "ports": ("port", {"mac": "MAC address", "addresses": "addresses", "security_groups": "security groups", "admin_up": "admin_state_up"}),
-    "floating_ips": ("floating address", {"port": "port"}),
-    "security_groups": ("security group", {}),
-    "security_group_rules": ("security group rule", {}),
+    "networks": ("network {}", {}),
+    "ports": (
+        "port {}",
+        {"mac": "MAC address {}", "addresses": "addresses {}", "security_groups": "security groups {}", "admin_up": "admin_state_up {}"},
+    ),
+    "floating_ips": ("floating address {}", {"port": "port {}"}),
+    "security_groups": ("security group {}", {}),
+    "security_group_rules": ("security group rule {}", {}),
 }
 _Row = Mapping[str, Any]
 
@@ -89,7 +92,8 @@ def _compare(fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> Iterator[N
         for key, text in found:
             row = theirs.get(key) or ours[key]
             used_on = running.get(_tap(row.get("port") or key), "")
-            label = f"{kind} {row.get('address') or row.get('name') or key}" + (f" of group {row['group']}" if row.get("group") else "")
+            label = kind.format(row.get("address") or row.get("name") or key)
+            label = f"{label} of group {row['group']}" if row.get("group") else label
             yield {**whole, "host": used_on, "name": label, "key": key, "difference": text, "in_use": bool(used_on)}
         if not found:
             yield whole
@@ -124,7 +128,7 @@ def _differences(theirs: _Row | None, ours: _Row | None, fields: Mapping[str, st
         one, other = _shown(theirs[field]), _shown(ours[field])
         # Clients leave fields out, but a floating address without a port really has none.
         if one != other and (field == "port" or None not in (theirs[field], ours[field])):
-            yield f"has {label} {one} in Neutron but {other} in MidoNet"
+            yield f"has {label.format(one)} in Neutron but {other} in MidoNet"
 
 
 def _bindings(fleet: Fleet, ports: Iterable[NeutronPort], running: Mapping[str, str]) -> Iterator[tuple[str, str]]:
@@ -151,4 +155,4 @@ def _tap(port: str) -> str:
 
 
 def _shown(value: object) -> str:
-    return ", ".join(sorted(value)) or "none" if isinstance(value, list) else str(value).lower()
+    return ", ".join(sorted(value)) or "no value" if isinstance(value, list) else "no value" if value is None else str(value).lower()

@@ -8,7 +8,7 @@
     1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536
     ==== stderr
     ip: something went wrong
-    ==== underlay.routes round=1 state=timeout ms=5000 truncated reason=it still running after 5 s
+    ==== underlay.routes round=1 state=timeout ms=5000 truncated reason=still running after 5 s
     ==== end
 
 A section begins with a line "==== ITEM", followed by what is known about it; all of that is optional, so that one

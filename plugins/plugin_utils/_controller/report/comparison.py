@@ -71,7 +71,7 @@ def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict
         kind = _kind(pair)
         if kind:
             explained = explained_then if kind in ("cleared", "untold") else explained_now
-            sorted_out[kind].append({**translated_fields(_change(pair)), "cause": explained.get(key, "")})
+            sorted_out[kind].append({**_change(pair), "cause": explained.get(key, "")})
     causes = {
         "new": [one for one in map(_cause(pairs, now=True), after.diagnosis["causes"]) if not one["known"]],
         "still": [one for one in map(_cause(pairs, now=True), after.diagnosis["causes"]) if one["known"]],
@@ -155,7 +155,7 @@ def _change(pair: _Pair) -> dict[str, Any]:
     """A finding with its previous state."""
     told = pair.told
     full = finding_dict(told)
-    return {
+    change = {
         "check": told.check,
         "subject": full["subject"],
         "layer": told.layer,
@@ -165,6 +165,7 @@ def _change(pair: _Pair) -> dict[str, Any]:
         "reason": pair.after.reason if pair.after else "",
         "values": _different(pair),
     }
+    return translated_fields(change)
 
 
 def _different(pair: _Pair) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..texts import count, t
+from ..texts import count, fact_name, t
 from .page import Page
 from .plain import hosts, label, listed, moment, plain, shorten, value_text
 
@@ -115,4 +115,5 @@ class _Comparison(Page):
 
 
 def _change(name: str, change: Mapping[str, Any]) -> str:
-    return f"{plain(name)} {shorten(value_text(change['before']), 60)} → {shorten(value_text(change['after']), 60)}"
+    before, after = (shorten(value_text(change[side], name), 60) for side in ("before", "after"))
+    return f"{plain(fact_name(name))} {before} → {after}"

@@ -53,6 +53,7 @@ class Page:
 
     def put(self, lead: str, text: str, style: str = "", most: int = 0, right: str = "") -> None:
         """Add wrapped text after `lead`, with a hanging indent."""
+        lead = f" {t('word.ok')} " if lead == " ok " else lead
         room = self.width - width_of(lead)
         if right and (room - width_of(right) - 2 < 30):
             right = ""

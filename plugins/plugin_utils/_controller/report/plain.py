@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from ..texts import catalogue, t
+from ..texts import catalogue, fact_value, t
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -155,13 +155,13 @@ def with_commands(remedy: str) -> list[tuple[str, bool]]:
     return [(piece, bool(number % 2)) for number, piece in enumerate(re.split(r"`([^`]+)`", plain(remedy)))]
 
 
-def value_text(value: object) -> str:
-    """Format a finding's value."""
+def value_text(value: object, path: str = "") -> str:
+    """Format the value of the fact at `path`."""
     if isinstance(value, list):
-        return ", ".join(map(value_text, value)) or t("word.none")
+        return ", ".join(value_text(one, path) for one in value) or t("word.none")
     if value is None or isinstance(value, bool):
         return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
-    return plain(value) or t("word.none")
+    return plain(fact_value(path, str(value))) or t("word.none")
 
 
 def moment(stamp: object) -> str:

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from ..model import Finding
-from ..texts import count, t, translated
+from ..texts import catalogue, count, t, translated
 from .plain import hosts, listed, natural, plain
 from .types import NotChecked, Outcome
 
@@ -85,7 +85,7 @@ def interrupted() -> NotChecked:
 def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = [t("gap.smoke")] if kind == "smoke" else []
-    parts += [t("gap.layers", layers=", ".join(layers))] if layers else []
+    parts += [t("gap.layers", layers=", ".join(catalogue()["layer"].get(one, one) for one in layers))] if layers else []
     parts += [t("gap.limit", n=hosts_left_out)] if hosts_left_out else []
     return "; ".join(parts)
 

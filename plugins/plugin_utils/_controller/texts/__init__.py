@@ -21,8 +21,12 @@ T = TypeVar("T")
 _DIRECTORY = Path(__file__).parent
 _PLACEHOLDER = re.compile(r"\{(\d)\}")
 # Where sentences are joined, outermost first.
-_JOINTS = [re.compile(one) for one in (r"(; )", r"(: )", r"( \(|\)$)", r"(, )")]
+_JOINTS = [re.compile(one) for one in (r"(; )", r"(: )", r"( \(|\)$)", r"(, )", r"(?<=[a-z)])( )(?=\d+$)")]
 _TEXT_FIELDS = frozenset(("title", "message", "remedy", "reason", "because", "text", "unread", "tool_errors"))
+_STATE_FIELD = re.compile(
+    r"(?:answer|blamed|direction|error|filtered|group|kind|last|mode|outcome|programs?|purpose|results?|ruok|service|states?|type|used_for"
+    r"|verdict|wanted_from|what)$"
+)
 _LONGEST = 600  # characters; this bounds the recursion on hostile text
 
 
@@ -35,8 +39,10 @@ def catalogue() -> dict[str, dict[str, Any]]:
     for language in dict.fromkeys(("en", os.environ.get("MIDONET_LANGUAGE", "en"))):
         path = _DIRECTORY / f"{language}.yml"
         if path.is_file():
-            for section, texts in yaml.load(path.read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader)).items():
-                found.setdefault(section, {}).update(texts)
+            # Dropping empty entries before parsing keeps English from paying for them.
+            filled = b"\n".join([line for line in path.read_bytes().splitlines() if not line.endswith(b': ""')])
+            for section, texts in yaml.load(filled, getattr(yaml, "CSafeLoader", yaml.SafeLoader)).items():
+                found.setdefault(section, {}).update(texts or {})
     return found
 
 
@@ -61,6 +67,21 @@ def count(number: int, noun: str) -> str:
     """ "1 host", "10,000 hosts". Nouns that the catalogue does not list get a regular English plural."""
     forms: list[str] = catalogue()["nouns"].get(noun) or [f"# {noun}", f"# {noun}s"]
     return forms[0 if number == 1 else -1].replace("#", f"{number:,}")
+
+
+def fact_name(path: str) -> str:
+    """A fact's path, such as "delta.rx_errors", in the current language."""
+    names = catalogue()["facts"]
+    return re.sub(r"\w+", lambda word: names.get(word[0], word[0]), path) if names else path
+
+
+def fact_value(path: str, value: str) -> str:
+    """The value of the fact at `path` in the current language. Single words are only translated in states: a host may be named "leader"."""
+    texts = catalogue()
+    state = texts["states"].get(value)
+    if texts["sentences"]:
+        state = state or texts["purpose"].get(value)
+    return str(state) if state and _STATE_FIELD.search(path) else translated(value)
 
 
 def translated(english: str) -> str:

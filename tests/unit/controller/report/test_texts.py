@@ -11,25 +11,34 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.expression import Frame, Scope
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html, path_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.path_screen import machine_screen, path_screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.recheck import changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from report_cases import broken_fleet, healthy_fleet
 from test_html import Page
 
 ROOT = Path(__file__).resolve().parents[4]
+# What the demo's reports quote from hosts, and the ID of a known log message.
+FROM_HOSTS = """
+have been disconnected for 30000 milliseconds, so exiting; No space left on device; Exception when following the leader
+chrony unicast disk_full
+"""
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 
 
 @pytest.fixture(scope="module")
 def english():
-    return runpy.run_path(str(ROOT / "tools/extract_texts.py"))["texts"]()
+    return yaml.load(Path(texts.__file__).with_name("en.yml").read_text("utf-8"), yaml.CSafeLoader)
 
 
 @pytest.fixture
@@ -38,8 +47,8 @@ def other_language(english, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
 
     def foreign(value):
         if isinstance(value, dict):
-            return {key: foreign(one) for key, one in value.items()}
-        return [*map(foreign, value)] if isinstance(value, list) else re.sub(r"({.*?}|`.*?`)|[A-Za-z]+", lambda m: m[1] or "語", value)
+            return {key: foreign(one or key) for key, one in value.items()}
+        return [*map(foreign, value)] if isinstance(value, list) else re.sub(r"({.*?}|`.*?`)|[A-Za-z_]+", lambda m: m[1] or "語", value)
 
     shutil.copy(Path(texts.__file__).with_name("en.yml"), tmp_path)
     language = foreign(english)
@@ -68,28 +77,46 @@ def test_no_english_is_left_but_the_data(material) -> None:
     assert compile_template("{name} is down", SCOPE).render(Frame({"name": "eth1"}, {})) == "停止: eth1"
 
 
-def english_left(record: Path) -> set[str]:
-    """Pairs of words in the reports of `record` that come from neither its hosts nor a command."""
+def english_in(text: str) -> set[str]:
+    """Plain words outside commands. IDs, paths and host names contain a dot, a slash or a digit."""
+    return {*re.findall(r"(?<![\w./=:-])[A-Za-z][a-z_]+(?![\w/=-]|\.\w)", re.sub(r"`.*?`|ansible.*", "", text))}
 
-    def pairs(text: str) -> set[str]:
-        return {*re.findall(r"(?<![\w./-])(?=([A-Za-z][a-z]+ [a-z]{2,})(?![\w./-]))", text)}
 
-    opened = Record.open(record)
-    printed = " ".join(path.read_text(errors="replace") for path in record.glob("hosts/*/*.evidence"))
-    made = pipeline.diagnose(opened)
-    assert pipeline.render(opened, made) == []
-    page = Page(re.sub(r"(?s)<(code|pre|samp)\b.*?</\1>", "", (record / "report.html").read_text()).replace("<", "|<"))
-    cases = [f"{one.get('message')}|{one.text}" for one in ElementTree.parse(record / "junit.xml").iter()]
-    shown = "|".join([screen(made, 2000), markdown(made), page.text, *cases])
-    return pairs(re.sub(r"`.*?`|ansible.*", "", shown)) - pairs(re.sub(r"(?m)^.*reason=.*", "", printed))
+def prose(page: str) -> str:
+    return Page(re.sub(r"(?s)<(code|pre|samp)\b.*?</\1>", "", page).replace("<", "\n<")).text
 
 
 @pytest.mark.usefixtures("other_language")
-def test_one_file_translates_all_reports_of_a_record(tmp_path: Path) -> None:
-    record = shutil.copytree(ROOT / "inventories/demo-record", tmp_path / "record")
+def test_one_file_translates_reports_comparisons_and_rechecks(tmp_path: Path) -> None:
+    before, after = (Record.open(shutil.copytree(ROOT / "inventories" / name, tmp_path / name)) for name in ("demo-healthy", "demo-record"))
     for lost in ("api1/topology", "gw1/underlay", "zk1/zookeeper"):
-        (record / f"hosts/{lost}.evidence").unlink()
-    assert english_left(record) == set()
+        (after.path / f"hosts/{lost}.evidence").unlink()
+    made, compared = pipeline.diagnose(after), pipeline.compare(before, after)
+    assert pipeline.render(after, made) == []
+    shown = [screen(made, 2000), markdown(made), comparison_screen(compared, 2000), changes(compared)[1]]
+    shown += [prose((after.path / name).read_text()) for name in ("report.html", "comparison.html")]
+    shown += [one.text or "" for one in ElementTree.parse(after.path / "junit.xml").iter()]
+    assert english_in("\n".join(shown)) - english_in(FROM_HOSTS) == set()
+
+
+@pytest.mark.usefixtures("other_language")
+def test_one_file_translates_trace_and_locate() -> None:
+    cases = runpy.run_path(str(ROOT / "tests/unit/controller/paths/test_paths.py"))
+    ends = [end for end, _host in cases["both"](cases["topology"]())]
+    shown = [machine_screen(ends[0], [], True)]
+    for inject, *_expected in cases["BREAKS"].values():
+        facts = cases["healthy"]()
+        inject(facts)
+        path = cases["trace"](facts)
+        shown.append(path_screen(ends, path, [], width=2000))
+    assert english_in("\n".join([*shown, prose(path_html(ends, path, [], []))])) == {"blue"}  # the network's name
+
+
+@pytest.mark.usefixtures("other_language")
+def test_states_are_translated_but_names_and_commands_are_not() -> None:
+    scope = Scope(dict.fromkeys(("name", "mode"), SCOPE.names["name"]), {})
+    template = compile_template("{name} {mode} `{mode}`", scope, has_commands=True)
+    assert template.render(Frame({"name": "leader", "mode": "leader"}, {})) == "leader 語 `leader`"
 
 
 @pytest.mark.usefixtures("other_language")
