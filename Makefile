@@ -93,7 +93,7 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_info_modules.py --check
 	.venv/bin/python tools/generate_texts.py --check
 
-generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
+generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector, the *_info modules and the language files
 	.venv/bin/python tools/generate_items.py
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_fault_table.py

@@ -47,7 +47,7 @@
     midonet_run_layer: agent
     midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
 
-- name: "BGP: the sessions of the gateways with their upstream routers"
+- name: "BGP: sessions between gateways and their upstream routers"
   ansible.builtin.import_playbook: _check_layer.yml
   tags: [bgp]
   vars:
@@ -68,7 +68,7 @@
     midonet_run_layer: topology
     midonet_run_hosts: "{{ midonet_api_group | default('api') }}"
 
-- name: "VMs: the interfaces of virtual machines and their bindings"
+- name: "VMs: interfaces and their bindings"
   ansible.builtin.import_playbook: _check_layer.yml
   tags: [vm]
   vars:

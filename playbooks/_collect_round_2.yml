@@ -1,5 +1,5 @@
 ---
-# Run the commands that need the answers of other hosts, and read the counters again.
+# Run the commands that depend on other hosts, and read the counters again.
 
 - name: Plan round 2
   hosts: localhost:all
@@ -32,7 +32,7 @@
   vars:
     midonet_run_record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   tasks:
-    - name: Run the commands that need the answers of other hosts
+    - name: Run the commands that depend on other hosts
       midonet.diagnostics.collect:
         record: "{{ midonet_run_record }}"
         round: 2

@@ -14,7 +14,7 @@
   become: false
   tags: [always]
   tasks:
-    - name: Take the addresses of VMs from a record of the last minutes
+    - name: Reuse VM addresses from a recent record
       midonet.diagnostics.path:
         record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
         state: reuse
@@ -40,7 +40,7 @@
   become: false
   tags: [always]
   tasks:
-    - name: Find the machines and their hosts
+    - name: Find the VMs and their hosts
       midonet.diagnostics.path:
         record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
       delegate_to: localhost

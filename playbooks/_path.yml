@@ -14,7 +14,7 @@
   vars:
     midonet_run_record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   tasks:
-    - name: Show where the machines are and where packets end
+    - name: Show where the VMs are and where packets are lost
       midonet.diagnostics.path:
         record: "{{ midonet_run_record }}"
         state: show

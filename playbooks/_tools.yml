@@ -11,7 +11,7 @@
   vars:
     midonet_run_tools: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['tools'][inventory_hostname] }}"
   tasks:
-    - name: Start or undo the tools of the host
+    - name: Start or undo the opt-in tools on the host
       midonet.diagnostics.collect:
         record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
         round: "{{ 4 if midonet_run_undo | default(false) else 3 }}"

@@ -5,7 +5,7 @@
 #
 # Accepts an IP, floating IP, MAC address, port UUID, tap or name. With midonet_record, no host is contacted.
 
-- name: Find the machine and ask its host
+- name: Find the VM and query its host
   ansible.builtin.import_playbook: _find.yml
   vars: {midonet_run_kind: locate}
 

@@ -6,7 +6,7 @@
 #
 # Machines are named as for locate; "external" is any address outside. With midonet_record nobody is asked.
 
-- name: Find the machines and ask their hosts
+- name: Find the VMs and query their hosts
   ansible.builtin.import_playbook: _find.yml
   vars: {midonet_run_kind: trace}
 
@@ -19,5 +19,5 @@
   ansible.builtin.import_playbook: _tools.yml
   vars: {midonet_run_undo: true}
 
-- name: Show where packets end
+- name: Show where packets are lost
   ansible.builtin.import_playbook: _path.yml

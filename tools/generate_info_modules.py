@@ -91,12 +91,23 @@ def document(name: str, part: str) -> Any:
 # --- what a module returns --------------------------------------------------------------------------------------------
 
 
+def _worded(text: str, kind: str) -> str:
+    """Expand the shorthand of annotations: "Packets sent (count)" to "Number of packets sent", "It is up" to "Whether it is up"."""
+    lowered = text if re.match(r"\w\w*[A-Z]|Open vS|Tomcat|Cassandra", text) else text[:1].lower() + text[1:]
+    if kind == "boolean" and not re.match(r"Whether|True|False|One of|802", text):
+        text = f"Whether {lowered}"
+    elif " (count)" in text and not re.match(r"How|The|Total|Maximum|Number|[\w ]*\blimit\b", text):
+        text = f"Number of {lowered}"
+    text = re.sub(r" \((?:count|bytes|id)\)", "", re.sub(r"\bnull: any", "null means any", text))
+    return text + "." if text.endswith(")") else text
+
+
 def described(schema: dict[str, Any], returned: str = "") -> dict[str, Any]:
     """A value's JSON Schema in the form in which Ansible documents a return value."""
     kind = _kind(schema)
     values = [value for value in schema.get("enum", ()) if value is not None]
-    sentences = [schema.get("description", "").strip()]
-    if values:
+    sentences = [_worded(schema.get("description", "").strip(), kind)]
+    if not all(re.search(rf"\b{value}\b", sentences[0]) for value in values):
         sentences.append("One of " + ", ".join(f"V({value})" for value in values) + ".")
     found: dict[str, Any] = {"description": " ".join(one for one in sentences if one)}
     if returned:  # Ansible wants it of the outermost values only
@@ -197,7 +208,7 @@ def everything() -> str:
             value["description"] = f"See RV(midonet.diagnostics.{module}#module:{name})."
         facts[name] = value
     facts["about"] = {
-        "description": "By subsystem, how well it is known, as in RV(midonet.diagnostics.datapath_info#module:about).",
+        "description": "How complete each subsystem's data is, as in RV(midonet.diagnostics.datapath_info#module:about).",
         "type": "dict",
     }
     known = result(EVERYTHING, "compute1")["ansible_facts"]["midonet"]

@@ -1,3 +1,3 @@
 ---
 release_summary: >-
-  The first release walks a fleet from raw evidence to a named cause, on live hosts and on a record that somebody else filled.
+  The first release finds the root cause of connectivity problems in a MidoNet cloud, on live hosts or from a saved record.

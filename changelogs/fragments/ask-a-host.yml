@@ -1,10 +1,9 @@
 ---
 major_changes:
-  - midonet_facts - is asked like ``setup``, for instance with ``gather_subset=links,clock``. What is named is asked of any host, whatever its groups.
+  - midonet_facts - works like ``setup``, for example with ``gather_subset=links,clock``. Named subsets are collected regardless of the host's groups.
 minor_changes:
-  - all modules that return facts - ``query`` takes a JMESPath expression that is evaluated on the controller.
-  - the generations of MidoNet are called ``legacy`` (up to 2015.06) and ``v5``, in facts, in ``commands.yml`` and in checks. ``A`` and ``B`` in earlier
-    records and checks are still read.
-  - an address of a host that a device outside the fleet answers for is a finding of ``underlay.addr.unique``. The diagnosis names the maker of its
-    network card when the Python package netaddr is installed.
-  - the commands on a host are the first that the kernel ends when memory runs out there.
+  - All modules that return facts accept ``query``, a JMESPath expression that is evaluated on the controller.
+  - MidoNet generations are now called ``legacy`` (up to 2015.06) and ``v5``. ``A`` and ``B`` still work in older records and checks.
+  - >-
+    ``underlay.addr.unique`` reports a device outside the fleet that answers for a host's address, and names its vendor if netaddr is installed.
+  - If a host runs out of memory, the kernel kills the collection's commands first.

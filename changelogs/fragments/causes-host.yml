@@ -2,8 +2,8 @@
 minor_changes:
   - New checks cover reverse path drops, bonds and LACP, link speed, flapping links, netem, netmasks, outdated permanent ARP entries, conntrack,
     reassembly, memory and swap, CPU and I/O wait, shared host names, an agent that ran out of memory, and ZooKeeper's session timeout.
-  - A value that can be unusual and right, such as a slower card, is reported only when it explains something that nothing else does.
-  - Hung cards, soft lockups, crashes and rejected transceivers in the kernel's log are causes of what follows from them.
+  - An unusual but possibly harmless value, such as a slower card, is reported only when it explains something that nothing else does.
+  - Hung cards, soft lockups, crashes and rejected transceivers in the kernel log are reported as causes.
   - When Java refuses to start the agent, the cause quotes the reason.
   - A suspected host is also compared with its peers by offloads, network sysctls, and UDP and listen queue errors.
 bugfixes:

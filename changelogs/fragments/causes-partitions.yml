@@ -1,8 +1,8 @@
 ---
 bugfixes:
-  - A rack that is cut off is one cause with everything that follows from it, at any size, also where only a sample of the hosts' pairs is pinged.
-  - A ZooKeeper server that hangs is the cause of a lost majority, and no longer a second one beside it.
-  - A lost route explains the pings of hosts that the host itself does not probe.
-  - Without the API, the interface that carries tunnels is known from what the datapath sends, and so is what follows when it fails.
+  - An isolated rack is reported as one cause at any fleet size, even if only a sample of host pairs is pinged.
+  - A hung ZooKeeper server is reported as the cause of a lost quorum, not as a separate fault.
+  - A missing route also explains lost pings from hosts that the affected host does not probe.
+  - If the API is unavailable, the tunnel interface is identified from the datapath's traffic.
 minor_changes:
-  - A warning from which a failure follows is reported as its cause, for example a log level that filled a disk, or a full table of connections.
+  - A warning that leads to a failure, such as debug logging that fills a disk, is reported as its cause.

@@ -1,4 +1,3 @@
 ---
 minor_changes:
-  - An analysis writes a fiftieth of what it wrote for a healthy fleet. Facts are no longer kept in the record, and ``findings/`` says in
-    full only what did not pass.
+  - Analysing a healthy fleet writes 98% less data. Records no longer store facts, and ``findings/`` only has details of checks that did not pass.

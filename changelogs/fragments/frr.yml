@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - Hosts of the group ``gateway`` without a MidoNet agent have the BGP sessions of their own FRR or Quagga checked, in all VRFs.
-  - Fleets without MidoNet are diagnosed without a word about it.
-  - Where both ends of a BGP session are hosts of the inventory, a stopped daemon or a wrong AS number at one end is the cause at both.
-  - The commands that the collector gives to ``vtysh`` and ``nodetool`` are not written to their histories.
+  - On ``gateway`` hosts without a MidoNet agent, the host's own FRR or Quagga sessions are checked in all VRFs.
+  - Reports for fleets without MidoNet no longer mention it.
+  - If both ends of a BGP session are in the inventory, a stopped daemon or wrong AS number at one end explains the failure at both.
+  - The collector's commands no longer appear in the ``vtysh`` and ``nodetool`` histories.

@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - Commands give way to a host's own programs at the processor and the disk, and no Java program is started where less than 300 MB of memory are free.
-  - Where standard input cannot be used, hosts get the script as plain text that their guards can read.
+  - Commands run at low CPU and I/O priority, and no JVM is started if less than 300 MB of memory is free.
+  - If standard input cannot be used, the script is passed as plain text that security tools can inspect.
 bugfixes:
-  - The shell files of a host's administrator are read and no longer run.
+  - Shell configuration files on hosts are now parsed instead of executed.

@@ -1,4 +1,4 @@
 ---
 minor_changes:
-  - With ``midonet_anonymise=true`` the playbook ``analyse`` works on a copy of the record without names and addresses, which can be given away.
-  - Equal secrets have equal numbers in a record instead of keyed hashes; ``gather`` keeps the hashes until its records are merged.
+  - With ``midonet_anonymise=true``, ``analyse`` creates a copy of the record without names and addresses, which you can share.
+  - Secrets in a record are numbered instead of hashed. ``gather`` keeps keyed hashes until its records are merged.

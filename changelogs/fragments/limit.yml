@@ -1,6 +1,7 @@
 ---
 minor_changes:
-  - With ``--limit``, the host that Ansible's recap marks as failed is one that the diagnosis is about, no longer the first of the run.
-  - A role that is used alone prints the causes of what failed, where, and what to do.
-  - The playbook ``compare`` writes ``comparison.html``, which shows what changed, the causes first.
-  - The reports can be read on a phone, and have no violation that axe-core finds.
+  - With ``--limit``, Ansible's recap marks an affected host as failed, instead of the first host in the run.
+  - A role used alone prints what failed, where, and how to fix it.
+  - >-
+    ``compare`` writes ``comparison.html``, which shows what changed, starting with the causes.
+  - The reports work on phones and pass the axe-core accessibility checks.

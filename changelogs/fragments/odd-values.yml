@@ -1,5 +1,5 @@
 ---
 bugfixes:
-  - A counter of carrier changes that is no number in the second sample no longer ends a run with an internal error.
-  - An archive that unpacks to far more than its size, or than the disk has room for, is refused.
-  - An answer from which secrets cannot be taken out within ``midonet_host_deadline`` is left out instead of holding up the run.
+  - A non-numeric carrier change counter in the second sample no longer causes an internal error.
+  - Archives are rejected if they expand excessively or would fill the disk.
+  - Output that cannot be scrubbed within ``midonet_host_deadline`` is discarded instead of holding up the run.

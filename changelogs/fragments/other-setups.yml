@@ -1,8 +1,5 @@
 ---
 bugfixes:
-  - ZooKeeper behind a load balancer, or behind one name for all servers, is no longer reported as a wrong list of servers on every agent.
-  - >-
-    A BGP session that exchanges no prefixes because FRR wants a route policy is reported with that reason and its fix, also on MidoNet gateways.
-  - >-
-    The fixes for a ZooKeeper or Cassandra server that refuses other hosts while it runs, for Cassandra nodes with separate rings, and for rules
-    of nftables now fit the problem.
+  - ZooKeeper behind a load balancer or a shared DNS name is no longer reported as a wrong server list on every agent.
+  - A missing FRR route policy is reported as the reason why a BGP session has no prefixes, including on MidoNet gateways.
+  - The suggested fixes for servers that refuse remote connections, split Cassandra rings and nftables rules are more accurate.

@@ -1,22 +1,17 @@
 ---
 minor_changes:
-  - >-
-    The packet filter is judged by all chains on a packet's way (raw, mangle, nat, prerouting, ingress, forwarded ports of containers), with
-    named sets, lists, ranges, negations, goto and marks.
-  - >-
-    Facts: rules of ``firewall`` have ``matches`` in place of ``protocol``, ``source``, ``ports`` and the like, and their chains have a hook.
+  - The firewall check follows every chain on a packet's path, including container port forwarding, and supports sets, ranges, negation, goto and marks.
+  - Rules in the ``firewall`` facts have ``matches`` instead of ``protocol``, ``source``, ``ports`` and so on, and chains have a hook.
 bugfixes:
   - >-
-    What is measured decides over what configuration seems to say. A rule that would stop traffic which arrives is a note; one that spares open
-    sessions and would refuse new ones is a warning; one whose victims time out is a cause, also where the rule is only half understood.
-  - Hosts with ufw, firewalld, nftables, Docker or Kubernetes are no longer said to drop what they let in.
-  - Routing rules and the tables that they lead to are followed; the next hops of one route are not taken for rival routes.
-  - Pings that the network filters are no fault where tunnel packets arrive.
-  - A rule that cannot be decided on paper, as one with an ipset, is a note as long as no traffic was seen to fail.
-  - Hosts without a default route are warned about only where most others have one.
-  - Addresses that several hosts have on purpose (service addresses, networks of containers) are no duplicates.
-  - Memory limits of containers, refusals to their processes, crashed programs and drives without a medium are no trouble of the host.
-  - ntpd that follows the host's own clock is not synchronised.
-  - >-
-    bgpd: AS numbers in dotted notation are read from JSON, ``shutdown rtt`` shuts no session down, and neighbours for IPv6 only are not missed
-    among those for IPv4.
+    Measurements take precedence over firewall rules. A blocking rule is a note if traffic still arrives, a warning if only new connections would fail, and
+    a cause if connections time out.
+  - Hosts with ufw, firewalld, nftables, Docker or Kubernetes are no longer reported as dropping traffic that they allow.
+  - Policy routing rules are followed, and multipath routes are no longer mistaken for conflicting routes.
+  - Filtered pings are not a fault if tunnel packets arrive.
+  - A rule that cannot be evaluated, such as one that uses an ipset, is only a note unless traffic fails.
+  - A missing default route only causes a warning if most other hosts have one.
+  - Deliberately shared addresses, such as service addresses and container networks, are not reported as duplicates.
+  - Container memory limits and denials, unrelated crashes and empty drives are not reported as host problems.
+  - ntpd is reported as unsynchronised if it follows the host's own clock.
+  - Dotted AS numbers in JSON, ``shutdown rtt`` and IPv6-only BGP neighbours are handled correctly.

@@ -1,4 +1,5 @@
 ---
 minor_changes:
-  - Commands on the screen and in the reports can be pasted. They have the inventory, ``--limit``, ``--become`` and options of the run.
-  - The option ``midonet_record`` also takes the name of a record in the directory of records.
+  - Suggested commands are ready to paste, with the run's inventory, ``--limit``, ``--become`` and options filled in.
+  - >-
+    ``midonet_record`` also accepts the name of a record in ``midonet_record_dir``.

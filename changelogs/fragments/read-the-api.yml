@@ -1,30 +1,20 @@
 ---
 bugfixes:
+  - Topology lists are no longer empty on MidoNet 5.x. They are read from the REST API, with midonet-cli as a fallback.
+  - midonet-cli listings no longer lose their first row or non-ASCII names.
+  - Announced networks and the DHCP MTU are also checked on MidoNet 5.x.
+  - API failures are reported with their reason, such as a hang, a database problem, a failed start, unreachable Keystone or a wrong password.
+  - An API that cannot read ZooKeeper is reported as a symptom of the ZooKeeper fault.
+  - A rejected password is reported as certain even if clocks could not be compared.
+  - An expired token, a rejected service account and a missing admin role are no longer mistaken for a wrong password in ``.midonetrc``.
+  - Login timeouts are also detected on hosts without ``curl``. An API that hangs or rejects its own token gets no further requests.
+  - If an API server shut itself down, the report quotes the reason instead of its shutdown messages.
+  - Long lists are read in seconds on hosts that have ``bash`` but neither ``curl`` nor ``nc``.
+  - An API that requires no login is also detected on 5.x.
+  - Agent restarts after a signal are counted, and failed starts due to a missing kernel module or ZooKeeper are recognised.
+  - The TCP flag NS is ignored when mm-dpctl prints it only because CWR is set.
   - >-
-    The virtual topology is read from the REST API, in a handful of requests and with one media type at a time, as MidoNet 5.x demands;
-    midonet-cli is asked only where the API cannot be. Before, most lists of 5.x were empty.
-  - Listings of midonet-cli keep their first row, which follows the prompt, and names that are not ASCII.
-  - Announced networks and the MTU that DHCP announces are checked on MidoNet 5.x, too.
-  - >-
-    An API in trouble is reported for what it is: it hangs, waits for ZooKeeper, cannot read its database, its web application has not started
-    (with the reason), Keystone is gone, the password is wrong or the token has expired. An API that hangs is asked nothing else.
-  - An API that cannot read ZooKeeper is no cause beside ZooKeeper, and a refused password is called certain where no clock could be compared.
-  - A token that has expired, and an API whose own account Keystone refuses, are no longer taken for a wrong password in ``.midonetrc``.
-  - >-
-    An API that does not answer a login, as when Keystone hangs, is reported, on hosts without ``curl``, too. One that refuses its own token
-    is asked nothing else.
-  - A user who is no administrator is told from a wrong password.
-  - Where an API server ended itself, its reason is quoted, and not what it said while it ended.
-  - Long lists are read in seconds on hosts that have neither ``curl`` nor ``nc``, only ``bash``.
-  - An API that answers without a login is reported as open to everybody, on 5.x, too.
-  - Restarts of an agent that was killed by a signal are counted, and failed starts without the kernel module or ZooKeeper are recognised.
-  - The TCP flag NS is no longer read where mm-dpctl prints it only for CWR.
-  - Up to 2015.06 a binding is stored at the port and at the host; where the two disagree, ``agent.bindings.agree`` reports it.
-  - >-
-    Lists of the REST API are asked for up to four at the same time, the most valuable first. Where Keystone keeps no tokens in a cache, a
-    run got only the first of them before the time-out.
-  - >-
-    What hosts of 2015.06 have of their bindings is a command of its own, ``topology.host_bindings``. A host whose list was not read in time
-    is not reported.
-  - A web application that has not started is one cause, and no longer a lost connection to ZooKeeper beside it.
-  - A login that is refused for an unknown reason sends to the log of the API, and not to the password in ``.midonetrc``.
+    ``agent.bindings.agree`` reports bindings that differ between port and host (up to 2015.06), and skips hosts whose list was not read in time.
+  - Up to four API lists are fetched in parallel, most important first, so that a slow Keystone no longer causes a timeout after the first.
+  - A web application that failed to start is no longer also reported as a lost ZooKeeper connection.
+  - If a login fails for an unknown reason, the fix points to the API log instead of the password.

@@ -1,5 +1,5 @@
 ---
 major_changes:
-  - The playbook ``recheck`` asks only the hosts that the causes of a record concern, and says what is fixed and what is left.
+  - The ``recheck`` playbook queries only the affected hosts, and shows what is fixed and what is left.
 bugfixes:
-  - Tunnel packets are no longer reported as lost between two hosts of a merged record that were asked at different times.
+  - Tunnel packets are no longer reported as lost between hosts in a merged record that were queried at different times.

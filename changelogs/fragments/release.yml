@@ -1,3 +1,3 @@
 ---
 trivial:
-  - The tarball can be built again byte by byte, and comes with checksums and a list of its dependencies.
+  - The tarball is reproducible, and comes with checksums and a list of its dependencies.

@@ -1,7 +1,6 @@
 ---
 minor_changes:
-  - Each run writes ``report.md``, a short report for a ticket. Nothing that a host says becomes markup, a link or a mention in it.
+  - Each run writes ``report.md``, a short report for tickets. Host output is escaped so that it cannot create markup, links or mentions.
   - >-
-    ``junit.xml`` has one case for each check and role of hosts, no longer one for each finding: a few hundred cases whatever the size of the
-    fleet.
-  - AWX gets the verdict and the causes, each with its fix, as artifacts of the job (``midonet_outcome``, ``midonet_causes``).
+    ``junit.xml`` has one case per check and host role instead of one per finding, which gives a few hundred cases at any fleet size.
+  - AWX receives the verdict, causes and fixes as job artifacts (``midonet_outcome``, ``midonet_causes``).

@@ -5,7 +5,7 @@ security_fixes:
   - A record from elsewhere cannot supply its own findings, put templates into suggested commands, or block the run with a named pipe.
   - The size limit for archives also counts headers and skipped files.
 bugfixes:
-  - A round logs in to the REST API once, also where scripts are sent as arguments (``su``, ``requiretty``).
+  - A round logs in to the REST API once, even if scripts are sent as arguments (``su``, ``requiretty``).
   - Tools written in Python leave no compiled files on hosts.
   - Names that look like URLs are no longer dropped from the topology.
   - Anonymised records no longer keep names with a Turkish dotted capital I.

@@ -1,9 +1,7 @@
 ---
 security_fixes:
   - >-
-    Of configuration files and command lines a record keeps only the values that facts read; all others become ``***``. What else looks like a
-    secret is still replaced, without taking along what stands around it.
+    Records keep only the required values from configuration files and command lines; all others become ``***``. Anything else that looks like a secret is
+    replaced without damaging the surrounding text.
 bugfixes:
-  - >-
-    UUIDs in the paths of the REST API are no longer taken for secrets where a name holds a letter like the Turkish ``İ`` or a word like ``basic``.
-    Tunnel zones had lost their members by that, and BGP peers their router.
+  - UUIDs in REST API paths are no longer mistaken for secrets when a name contains the Turkish ``İ`` or a word like ``basic``.

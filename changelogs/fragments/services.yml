@@ -1,16 +1,9 @@
 ---
 minor_changes:
-  - >-
-    ZooKeeper, Cassandra and the API are asked at the address and port where they listen; a refused connection counts as a dead service only
-    where the service is known to listen there.
-  - Log records and rows of Cassandra's ring are read whatever their layout; only regular files are read as logs.
+  - ZooKeeper, Cassandra and the API are queried at their actual listen address. A refused connection only counts as a failure at that address.
+  - Logs and Cassandra ring listings are parsed in any layout. Only regular files are read as logs.
   - The collector also runs under ksh93, mksh and yash.
-  - >-
-    A service that failed is reported with the last error of its own log, and with the fix for that error.
-  - >-
-    ZooKeeper's servers are compared as hosts, whether a list has their names or addresses. Servers that each stand alone and servers that refuse
-    all sessions are causes of their own.
-  - >-
-    A lost BGP session is reported with who ended it, why and when, and with the message of the peer's operator. A peer that restarts gracefully
-    and a BGP daemon without configuration are recognised.
-  - ZooKeeper's list of servers is also read where ``reconfigEnabled`` moved it out of zoo.cfg.
+  - A failed service is reported with the last error in its log and a fix for that error.
+  - ZooKeeper server lists can mix names and addresses. Standalone servers and servers that refuse all sessions are reported as causes.
+  - A lost BGP session shows which end closed it, when and why, and any shutdown message. Graceful restarts and unconfigured daemons are recognised.
+  - ZooKeeper's server list is also found when ``reconfigEnabled`` has moved it out of zoo.cfg.

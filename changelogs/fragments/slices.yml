@@ -1,3 +1,3 @@
 ---
 minor_changes:
-  - merge - say that tunnels between hosts of different records were not probed; the verdict names them in one line as not checked.
+  - merge - tunnels between hosts from different records are reported as not checked if they were not probed.

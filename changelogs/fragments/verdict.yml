@@ -3,4 +3,4 @@ major_changes:
   - >-
     A run ends with one of three verdicts, the same on screen, in reports and in ``diagnosis.json``: *healthy* (exit code 0), *faults* (2) or *incomplete* (2).
     Pipelines that want 0 for incomplete runs set ``midonet_accept_incomplete``.
-  - Hosts without a trace of a MidoNet agent have no MidoNet checks; where others of their group run one, the run is incomplete.
+  - MidoNet checks are skipped on hosts without an agent. If other hosts in their group have one, the run is incomplete.

@@ -10,5 +10,5 @@
   tasks:
     - name: Show the distribution and the agent's status
       ansible.builtin.debug:
-        msg: "{{ ansible_facts.distribution }}, agent {{ 'runs' if ansible_facts.midonet.agent.running else 'does not run' }}"
+        msg: "{{ ansible_facts.distribution }}, agent {{ 'is running' if ansible_facts.midonet.agent.running else 'is stopped' }}"
       when: ansible_facts.midonet.agent is not none

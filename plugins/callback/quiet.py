@@ -14,7 +14,7 @@ author:
 description:
   - Intended for this collection's playbooks. Prints one line per round, layer and error, followed by the diagnosis. There are no task
     banners and no recap.
-  - During collection, a counter shows how many have answered and which ones the run is waiting for. Without a terminal it is
+  - During collection, a counter shows how many hosts have answered and which ones the run is waiting for. Without a terminal it is
     printed every ten seconds.
   - Ctrl-C ends C(troubleshoot), C(smoke) and C(recheck) with the diagnosis of what was collected so far, and exit code 2.
     A second Ctrl-C ends the run at once.

@@ -84,8 +84,8 @@ bgp:
           elements: dict
           contains:
             name: {description: Name., type: str}
-            admin_up: {description: It is enabled., type: bool}
-            carrier: {description: It has a carrier., type: bool}
+            admin_up: {description: Whether it is enabled., type: bool}
+            carrier: {description: Whether it has a carrier., type: bool}
             oper_state: {description: The kernel's operational state., type: str}
         addresses: {description: 'Addresses in the namespace, in CIDR notation.', type: list, elements: str}
         router_id: {description: BGP identifier., type: str}
@@ -100,13 +100,13 @@ bgp:
             remote_as: {description: The peer's AS number., type: int}
             state: {description: 'State of the session. One of V(idle), V(idle_admin), V(idle_max_prefixes), V(connect),
                 V(active), V(open_sent), V(open_confirm), V(established), V(clearing), V(deleted), V(restarting).', type: str}
-            policy_blocked: {description: Prefixes are held back because no policy is configured; null when the session
-                is not established., type: bool}
-            prefixes_received: {description: Prefixes accepted from the peer (count); null when the session is not established.,
+            policy_blocked: {description: Whether prefixes are held back because no policy is configured; null when the
+                session is not established., type: bool}
+            prefixes_received: {description: Number of prefixes accepted from the peer; null when the session is not established.,
               type: int}
             uptime_s: {description: 'Time in this state, in seconds; null: never established.', type: int}
             neighbour_state: {description: 'The peer''s entry in the neighbour table of the namespace (reachable, stale,
-                failed, incomplete, …), absent when there is none; null when not known.', type: str}
+                failed, incomplete, …), absent when there is none; null if unknown.', type: str}
         sessions:
           description: Sessions in detail; null if unavailable.
           type: list
@@ -121,25 +121,25 @@ bgp:
             configured_hold_time_s: {description: 'Hold time configured here, in seconds; FRR only.', type: int}
             configured_keepalive_s: {description: 'Keepalive interval configured here, in seconds; FRR only.', type: int}
             connect_retry_s: {description: 'Connect retry interval, in seconds; FRR only.', type: int}
-            accepted_prefixes: {description: Prefixes accepted (count)., type: int}
-            in_queue: {description: Messages in the input queue (count)., type: int}
-            out_queue: {description: Messages in the output queue (count)., type: int}
-            notifications_sent: {description: Notifications sent since startup (count)., type: int}
-            notifications_received: {description: Notifications received since startup (count)., type: int}
-            connections_established: {description: Sessions established since startup (count)., type: int}
-            connections_dropped: {description: Sessions lost since startup (count)., type: int}
+            accepted_prefixes: {description: Number of prefixes accepted., type: int}
+            in_queue: {description: Number of messages in the input queue., type: int}
+            out_queue: {description: Number of messages in the output queue., type: int}
+            notifications_sent: {description: Number of notifications sent since startup., type: int}
+            notifications_received: {description: Number of notifications received since startup., type: int}
+            connections_established: {description: Number of sessions established since startup., type: int}
+            connections_dropped: {description: Number of sessions lost since startup., type: int}
             last_reset_s: {description: 'Time since the last reset, in seconds; null if never reset.', type: int}
             last_reset_reason: {description: 'The reason as the daemon prints it, with any shutdown message from the peer
                 in quotes.', type: str}
             local_as: {description: The AS number that the daemon uses towards the peer., type: int}
-            password: {description: The session is protected by a password; null if not reported., type: bool}
+            password: {description: Whether the session is protected by a password; null if not reported., type: bool}
         routes:
           description: The daemon's table; null if unavailable.
           type: dict
           contains:
-            networks: {description: Networks in the table (count)., type: int}
-            paths: {description: Paths in the table (count)., type: int}
-            complete: {description: The whole table was seen., type: bool}
+            networks: {description: Number of networks in the table., type: int}
+            paths: {description: Number of paths in the table., type: int}
+            complete: {description: Whether the whole table was seen., type: bool}
             default:
               description: Paths for the default route or 0.0.0.0/1.
               type: list
@@ -147,23 +147,23 @@ bgp:
               contains:
                 network: {description: The network in CIDR notation., type: str}
                 next_hop: {description: The next hop., type: str}
-                valid: {description: The path is valid., type: bool}
-                best: {description: It is the best path., type: bool}
+                valid: {description: Whether the path is valid., type: bool}
+                best: {description: Whether it is the best path., type: bool}
             own:
               description: Networks that this router originates.
               type: list
               elements: dict
               contains:
                 network: {description: The network in CIDR notation., type: str}
-                valid: {description: It can be announced., type: bool}
-                best: {description: 'It is in use, so it is announced.', type: bool}
+                valid: {description: Whether it can be announced., type: bool}
+                best: {description: 'Whether it is in use, so it is announced.', type: bool}
         zebra:
           description: The routing daemons and all their routes; null if not requested.
           type: dict
           contains:
             software: {description: 'The routing software. One of V(quagga), V(frr).', type: str}
             version: {description: Its release., type: str}
-            complete: {description: All routes were seen., type: bool}
+            complete: {description: Whether all routes were seen., type: bool}
             routes:
               description: One route per network and source.
               type: list
@@ -171,18 +171,18 @@ bgp:
               contains:
                 network: {description: The network in CIDR notation., type: str}
                 protocol: {description: 'The route''s source, such as kernel, connected, static or bgp.', type: str}
-                selected: {description: It is the selected route for its network., type: bool}
+                selected: {description: Whether it is the selected route for its network., type: bool}
                 distance: {description: Its administrative distance; lower is better., type: int}
                 metric: {description: Its metric; lower is better., type: int}
                 up_s: {description: Its age in seconds., type: int}
                 next_hops:
-                  description: The next hop.
+                  description: Its next hops.
                   type: list
                   elements: dict
                   contains:
                     address: {description: The gateway; null when directly connected., type: str}
                     link: {description: The interface., type: str}
-                    installed: {description: It is in the kernel's table., type: bool}
+                    installed: {description: Whether it is in the kernel's table., type: bool}
                     discards: {description: 'The discard type (blackhole, unreachable, …); null for a normal route.',
                       type: str}
         paths:
@@ -192,10 +192,10 @@ bgp:
           contains:
             network: {description: The network in CIDR notation., type: str}
             next_hop: {description: The next hop., type: str}
-            valid: {description: The path is valid., type: bool}
-            best: {description: It is the best path., type: bool}
-            multipath: {description: 'It is a multipath route, used alongside the best one.', type: bool}
-            internal: {description: It was learned from a peer of the same AS., type: bool}
+            valid: {description: Whether the path is valid., type: bool}
+            best: {description: Whether it is the best path., type: bool}
+            multipath: {description: 'Whether it is a multipath route, used alongside the best one.', type: bool}
+            internal: {description: Whether it was learned from a peer of the same AS., type: bool}
             metric: {description: Its multi-exit discriminator., type: int}
             local_preference: {description: Its local preference; higher is better., type: int}
             as_path: {description: 'The AS path, as printed.', type: str}
@@ -212,9 +212,9 @@ bgp:
               contains:
                 address: {description: The peer's address., type: str}
                 remote_as: {description: The peer's AS number; null for "external" and "internal"., type: int}
-                shutdown: {description: Administratively shut down., type: bool}
+                shutdown: {description: Whether it is administratively shut down., type: bool}
             networks: {description: Prefixes configured for announcement., type: list, elements: str}
-        has_router: {description: The daemon has a BGP router configured; null if it did not answer., type: bool}
+        has_router: {description: Whether the daemon has a BGP router configured; null if it did not answer., type: bool}
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
     log:
@@ -224,17 +224,18 @@ bgp:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
-        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
-        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
+        errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
+        warnings: {description: Number of entries at WARN in the part that was read., type: int}
+        errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
+          type: int}
         signatures:
-          description: Known messages by id.
+          description: Known messages by ID.
           type: list
           elements: dict
           contains:
             signature: {description: ID of a known message., type: str}
-            count: {description: Occurrences in the part of the log that was read (count)., type: int}
+            count: {description: Number of occurrences in the part of the log that was read., type: int}
             last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
             age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
@@ -244,8 +245,8 @@ bgp:
           elements: dict
           contains:
             logger: {description: Logger name; empty if the log has none., type: str}
-            errors: {description: Entries at ERROR or above (count)., type: int}
-            warnings: {description: Entries at WARN (count)., type: int}
+            errors: {description: Number of entries at ERROR or above., type: int}
+            warnings: {description: Number of entries at WARN., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
@@ -265,8 +266,9 @@ bgp:
         files: {description: The files that were found., type: list, elements: str}
         daemons: {description: 'Daemons that the host starts on its own, outside of the agent''s namespaces.', type: list,
           elements: str}
-        vtysh_enable: {description: vtysh manages the configuration., type: bool}
-        default_password: {description: A vty still has MidoNet's default password; null if no file sets one., type: bool}
+        vtysh_enable: {description: Whether vtysh manages the configuration., type: bool}
+        default_password: {description: Whether a vty still has MidoNet's default password; null if no file sets one.,
+          type: bool}
   sample:
     software: frr
     routers:
@@ -319,13 +321,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cassandra_info
-short_description: A Cassandra server and the ring as it sees it
+short_description: A Cassandra server and its view of the ring
 author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
@@ -48,8 +48,8 @@ cassandra:
   returned: when the host answered
   type: dict
   contains:
-    running: {description: Cassandra is running., type: bool}
-    native_answers: {description: The native port answers a CQL handshake correctly., type: bool}
+    running: {description: Whether Cassandra is running., type: bool}
+    native_answers: {description: Whether the native port answers a CQL handshake correctly., type: bool}
     native_versions: {description: Supported native protocol versions; null if not reported., type: list, elements: int}
     config:
       description: Settings from cassandra.yaml; null if it was not read. Unset values are null.
@@ -60,7 +60,7 @@ cassandra:
         listen_address: {description: Address for other servers., type: str}
         rpc_address: {description: Address for clients., type: str}
         native_transport_port: {description: TCP port of the native protocol., type: int}
-        start_native_transport: {description: The native protocol is enabled., type: bool}
+        start_native_transport: {description: Whether the native protocol is enabled., type: bool}
         max_heap_bytes: {description: 'Maximum heap size in cassandra-env.sh, in bytes; null if not set.', type: int}
     ring:
       description: The nodes of the ring as this node sees them; null if not reported.
@@ -70,35 +70,35 @@ cassandra:
         address: {description: The node's address., type: str}
         datacenter: {description: Its data centre., type: str}
         rack: {description: Its rack., type: str}
-        up: {description: This node sees it as up; null if unknown., type: bool}
+        up: {description: Whether this node sees it as up; null if unknown., type: bool}
         state: {description: 'Its state in the ring. One of V(normal), V(joining), V(leaving), V(moving), V(stopped).',
           type: str}
         load_bytes: {description: 'Size of its data, in bytes.', type: int}
         owns_ratio: {description: Its share of the data (0 to 1); null if not reported., type: float}
         host_id: {description: Its UUID., type: str}
     uptime_s: {description: 'Uptime, in seconds.', type: int}
-    native_transport: {description: The native transport is active., type: bool}
+    native_transport: {description: Whether the native transport is active., type: bool}
     heap_used_bytes: {description: 'Heap in use, in bytes.', type: int}
     heap_max_bytes: {description: 'Maximum heap size, in bytes.', type: int}
-    exceptions: {description: Uncaught exceptions since startup (count)., type: int}
+    exceptions: {description: Number of uncaught exceptions since startup., type: int}
     pools:
       description: Thread pools; null if unavailable.
       type: list
       elements: dict
       contains:
         name: {description: Name of the pool., type: str}
-        active: {description: Active tasks (count)., type: int}
-        pending: {description: Pending tasks (count)., type: int}
-        completed: {description: Completed tasks (count)., type: int}
-        blocked: {description: Currently blocked tasks (count)., type: int}
-        blocked_ever: {description: Blocked tasks since startup (count)., type: int}
+        active: {description: Number of active tasks., type: int}
+        pending: {description: Number of pending tasks., type: int}
+        completed: {description: Number of completed tasks., type: int}
+        blocked: {description: Number of currently blocked tasks., type: int}
+        blocked_ever: {description: Number of blocked tasks since startup., type: int}
     dropped:
       description: Messages dropped since startup, by type; null if unavailable.
       type: list
       elements: dict
       contains:
         type: {description: The message type., type: str}
-        count: {description: Dropped messages (count)., type: int}
+        count: {description: Number of dropped messages., type: int}
     schema_versions:
       description: The cluster's schema versions as seen by this node; null if unavailable.
       type: list
@@ -113,17 +113,18 @@ cassandra:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
-        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
-        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
+        errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
+        warnings: {description: Number of entries at WARN in the part that was read., type: int}
+        errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
+          type: int}
         signatures:
-          description: Known messages by id.
+          description: Known messages by ID.
           type: list
           elements: dict
           contains:
             signature: {description: ID of a known message., type: str}
-            count: {description: Occurrences in the part of the log that was read (count)., type: int}
+            count: {description: Number of occurrences in the part of the log that was read., type: int}
             last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
             age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
@@ -133,8 +134,8 @@ cassandra:
           elements: dict
           contains:
             logger: {description: Logger name; empty if the log has none., type: str}
-            errors: {description: Entries at ERROR or above (count)., type: int}
-            warnings: {description: Entries at WARN (count)., type: int}
+            errors: {description: Number of entries at ERROR or above., type: int}
+            warnings: {description: Number of entries at WARN., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
@@ -151,7 +152,7 @@ cassandra:
       description: Compactions; null if not requested.
       type: dict
       contains:
-        pending: {description: Pending compactions (count)., type: int}
+        pending: {description: Number of pending compactions., type: int}
         running:
           description: Running compactions.
           type: list
@@ -217,13 +218,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

@@ -50,13 +50,13 @@ datapath:
   returned: when the host answered
   type: dict
   contains:
-    exists: {description: The datapath exists., type: bool}
+    exists: {description: Whether the datapath exists., type: bool}
     name: {description: Its name., type: str}
     index: {description: Its interface index., type: int}
-    flows: {description: Installed flows (count)., type: int}
-    hits: {description: 'Packets that matched a flow, since the datapath was created (count).', type: int}
-    lost: {description: Upcalls that did not reach the agent since the datapath was created (count)., type: int}
-    misses: {description: 'Packets that matched no flow, since the datapath was created (count).', type: int}
+    flows: {description: Number of installed flows., type: int}
+    hits: {description: 'Number of packets that matched a flow, since the datapath was created.', type: int}
+    lost: {description: Number of upcalls that did not reach the agent since the datapath was created., type: int}
+    misses: {description: 'Number of packets that matched no flow, since the datapath was created.', type: int}
     linux_bridges:
       description: Linux bridges; null if not requested or brctl is missing.
       type: list
@@ -76,10 +76,10 @@ datapath:
           contains:
             provider: {description: system (the kernel) or netdev., type: str}
             name: {description: Its name., type: str}
-            flows: {description: Installed flows (count)., type: int}
-            hits: {description: Total flow hits (count)., type: int}
-            lost: {description: Total lost upcalls (count)., type: int}
-            misses: {description: Total flow misses (count)., type: int}
+            flows: {description: Number of installed flows., type: int}
+            hits: {description: Total flow hits., type: int}
+            lost: {description: Total lost upcalls., type: int}
+            misses: {description: Total flow misses., type: int}
             ports: {description: Names of its ports., type: list, elements: str}
         bridges:
           description: Bridges managed by ovs-vswitchd.
@@ -103,25 +103,25 @@ datapath:
         number: {description: Port number in the datapath., type: int}
         name: {description: The port or interface name., type: str}
         kind: {description: 'The port type, such as internal, netdev (an interface), gre or vxlan.', type: str}
-        rx_packets: {description: Packets received since the port was created (count)., type: int}
-        tx_packets: {description: Packets sent since the port was created (count)., type: int}
+        rx_packets: {description: Number of packets received since the port was created., type: int}
+        tx_packets: {description: Number of packets sent since the port was created., type: int}
         rx_bytes: {description: Bytes received since the port was created., type: int}
         tx_bytes: {description: Bytes sent since the port was created., type: int}
-        rx_errors: {description: Receive errors since the port was created (count)., type: int}
-        tx_errors: {description: Transmit errors since the port was created (count)., type: int}
-        rx_dropped: {description: Receive drops since the port was created (count)., type: int}
-        tx_dropped: {description: Transmit drops since the port was created (count)., type: int}
+        rx_errors: {description: Number of receive errors since the port was created., type: int}
+        tx_errors: {description: Number of transmit errors since the port was created., type: int}
+        rx_dropped: {description: Number of receive drops since the port was created., type: int}
+        tx_dropped: {description: Number of transmit drops since the port was created., type: int}
         delta:
           description: Counter deltas between the two samples; null without a second sample or after a reset.
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
-            rx_packets: {description: Packets received between the samples (count)., type: int}
-            rx_errors: {description: Receive errors between the samples (count)., type: int}
-            rx_dropped: {description: Receive drops and misses between the samples (count)., type: int}
-            tx_packets: {description: Packets sent between the samples (count)., type: int}
-            tx_errors: {description: Transmit errors between the samples (count)., type: int}
-            tx_dropped: {description: Transmit drops between the samples (count)., type: int}
+            rx_packets: {description: Number of packets received between the samples., type: int}
+            rx_errors: {description: Number of receive errors between the samples., type: int}
+            rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+            tx_packets: {description: Number of packets sent between the samples., type: int}
+            tx_errors: {description: Number of transmit errors between the samples., type: int}
+            tx_dropped: {description: Number of transmit drops between the samples., type: int}
             error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
             drop_ratio: {description: 'The share of dropped packets, in both directions (0 to 1).', type: float}
     delta:
@@ -129,9 +129,9 @@ datapath:
       type: dict
       contains:
         seconds: {description: 'Time between the two samples, in seconds.', type: float}
-        hits: {description: Packets that matched a flow in that time (count)., type: int}
-        lost: {description: Packets lost on the way to the agent in that time (count)., type: int}
-        misses: {description: Packets that matched no flow in that time (count)., type: int}
+        hits: {description: Number of packets that matched a flow in that time., type: int}
+        lost: {description: Number of packets lost on the way to the agent in that time., type: int}
+        misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
   sample:
     exists: true
@@ -153,7 +153,7 @@ tunnels:
   returned: when the host answered
   type: dict
   contains:
-    flows: {description: Flows that were summed (count)., type: int}
+    flows: {description: Number of flows that were summed., type: int}
     seconds: {description: Time between the two samples; null without a second one., type: float}
     peers:
       description: One entry for each peer and direction.
@@ -161,29 +161,31 @@ tunnels:
       elements: dict
       contains:
         address: {description: Tunnel address of the peer., type: str}
-        direction: {description: 'to: sent to the peer; from: received from it. One of V(to), V(from).', type: str}
-        flows: {description: Flows (count)., type: int}
-        packets: {description: Total packets in these flows (count)., type: int}
+        direction: {description: 'to: sent to the peer; from: received from it.', type: str}
+        flows: {description: Number of flows., type: int}
+        packets: {description: Total packets in these flows., type: int}
         bytes: {description: Total bytes in these flows., type: int}
-        large_packets: {description: Packets in flows that average at least 1200 bytes per packet (count)., type: int}
+        large_packets: {description: Number of packets in flows that average at least 1200 bytes per packet., type: int}
         largest_mean_bytes: {description: 'The highest mean packet size of any flow, in bytes.', type: int}
-        dropped_packets: {description: Packets in drop flows (count)., type: int}
+        dropped_packets: {description: Number of packets in drop flows., type: int}
         idle_s: {description: Seconds since any of the flows was last used; null if never., type: float}
         delta:
           description: Traffic between the two samples (a lower bound); null without a second sample.
           type: dict
           contains:
-            active: {description: A packet used one of the flows in that time; null when the flows were removed., type: bool}
-            packets: {description: Packets in that time (count)., type: int}
-            large_packets: {description: New packets in flows that average at least 1200 bytes per packet (count)., type: int}
-            dropped_packets: {description: New packets in drop flows (count)., type: int}
+            active: {description: Whether a packet used one of the flows in that time; null when the flows were removed.,
+              type: bool}
+            packets: {description: Number of packets in that time., type: int}
+            large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
+              type: int}
+            dropped_packets: {description: Number of new packets in drop flows., type: int}
     drops:
       description: Flows that drop packets from local ports.
       type: dict
       contains: &id001
         ports: {description: 'The five ports with the most packets, by name, or by number when they have none.', type: list,
           elements: str}
-        packets: {description: Packets on all ports between the samples (count)., type: int}
+        packets: {description: Number of packets on all ports between the samples., type: int}
     dead_ends:
       description: Flows that output to ports which the datapath no longer has.
       type: dict
@@ -192,11 +194,10 @@ tunnels:
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
       known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;
-      not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown), V(not_applicable).', 'C(reason):
-      Why it is not fully known; empty when it is.', 'C(evidence): IDs of the commands that were read.', 'C(cut): IDs
-      of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.', 'C(unread):
-      Lines of evidence that no parser understood (count).', 'C(crash): The internal error and its location; null if there
-      was none.']
+      not_applicable: this host has no such subsystem.', 'C(reason): Why it is not fully known; empty when it is.', 'C(evidence):
+      IDs of the commands that were read.', 'C(cut): IDs of commands whose output was truncated or only partly understood.
+      Lists built from them may be incomplete.', 'C(unread): Number of lines of evidence that no parser understood.',
+    'C(crash): The internal error and its location; null if there was none.']
   returned: when the host answered
   type: dict
   contains:

@@ -43,7 +43,7 @@ firewall:
   returned: when the host answered
   type: dict
   contains:
-    loaded: {description: Legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
+    loaded: {description: Whether legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
     chains:
       description: iptables chains.
       type: list
@@ -54,8 +54,8 @@ firewall:
         hook: {description: 'The netfilter hook (prerouting, input, forward, output, …); null for a regular chain.', type: str}
         priority: {description: Chains on the same hook are evaluated in this order., type: int}
         policy: {description: 'The default policy, ACCEPT or DROP; null for a chain that is only jumped to.', type: str}
-        packets: {description: Packets handled by the policy since the counters were reset (count)., type: int}
-        bytes: {description: Bytes handled by the policy since the counters were reset (bytes)., type: int}
+        packets: {description: Number of packets handled by the policy since the counters were reset., type: int}
+        bytes: {description: Bytes handled by the policy since the counters were reset., type: int}
         links: {description: The interfaces it applies to; empty for all., type: list, elements: str}
     rules:
       description: iptables rules.
@@ -65,7 +65,7 @@ firewall:
         chain: {description: The rule's chain. Rules are listed in order., type: str}
         target: {description: 'ACCEPT, DROP, REJECT, RETURN, DNAT, …, or another chain; null when the rule only counts.',
           type: str}
-        goto: {description: 'The rule is a goto, so evaluation does not return to this chain.', type: bool}
+        goto: {description: 'Whether the rule is a goto, so evaluation does not return to this chain.', type: bool}
         option: {description: 'The redirect target, or the mark to set.', type: str}
         matches:
           description: Conditions, all of which must hold; empty for any packet.
@@ -76,22 +76,22 @@ firewall:
                 with '' . ''. Null if not understood.', type: str}
             one_of: {description: 'The values, networks or ranges to match; eth+ stands for all names that begin with
                 eth, VALUE/MASK for some bits of a mark or of TCP''s flags.', type: list, elements: str}
-            negated: {description: The match is negated., type: bool}
-        packets: {description: Packets that matched since the counters were reset (count)., type: int}
-        bytes: {description: Bytes that matched since the counters were reset (bytes)., type: int}
+            negated: {description: Whether the match is negated., type: bool}
+        packets: {description: Number of packets that matched since the counters were reset., type: int}
+        bytes: {description: Bytes that matched since the counters were reset., type: int}
         text: {description: The rule as it was printed., type: str}
     firewalld:
       description: The firewalld configuration; null if it is not installed or was not queried.
       type: dict
       contains:
-        running: {description: The daemon is running., type: bool}
+        running: {description: Whether the daemon is running., type: bool}
         zones:
           description: Active zones.
           type: list
           elements: dict
           contains:
             name: {description: Name., type: str}
-            active: {description: It is the best path., type: bool}
+            active: {description: Whether the zone is active., type: bool}
             target: {description: 'The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%.', type: str}
             interfaces: {description: Interfaces bound to the zone., type: list, elements: str}
             sources: {description: Source networks bound to the zone., type: list, elements: str}
@@ -134,13 +134,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

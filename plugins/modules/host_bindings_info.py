@@ -13,7 +13,7 @@ version_added: 1.0.0
 description:
   - Returns this host's bindings in NSDB, and whether each interface exists and is in the datapath. On a host without
     a host ID, such as an API host, it returns the bindings of all hosts.
-  - Needs C(midonet-cli) with its configuration on the host; without it RV(bindings) is null and RV(about) says why, and
+  - Requires a configured C(midonet-cli) on the host; without it RV(bindings) is null and RV(about) says why, and
     the ports of the datapath are still returned.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
@@ -60,10 +60,10 @@ bindings:
     host_id: {description: The host's ID., type: str}
     interface: {description: The name of the interface., type: str}
     port: {description: The UUID of the virtual port., type: str}
-    link_exists: {description: 'Whether this host has an interface with this name; null when not known, and for other
-        hosts.', type: bool}
-    link_up: {description: 'Whether it is administratively up; null when not known, and for other hosts.', type: bool}
-    in_datapath: {description: 'Whether the datapath has a port with this name; null when not known, and for other hosts.',
+    link_exists: {description: 'Whether this host has an interface with this name; null if unknown, and for other hosts.',
+      type: bool}
+    link_up: {description: 'Whether it is administratively up; null if unknown, and for other hosts.', type: bool}
+    in_datapath: {description: 'Whether the datapath has a port with this name; null if unknown, and for other hosts.',
       type: bool}
   sample:
     - {host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0, interface: eth2, port: b1f04378-f985-57e9-8084-c8089e46fa42, link_exists: null,
@@ -73,11 +73,10 @@ ports: {description: Datapath port names. Null if unavailable; RV(about) says wh
 about:
   description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
       known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;
-      not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown), V(not_applicable).', 'C(reason):
-      Why it is not fully known; empty when it is.', 'C(evidence): IDs of the commands that were read.', 'C(cut): IDs
-      of commands whose output was truncated or only partly understood. Lists built from them may be incomplete.', 'C(unread):
-      Lines of evidence that no parser understood (count).', 'C(crash): The internal error and its location; null if there
-      was none.']
+      not_applicable: this host has no such subsystem.', 'C(reason): Why it is not fully known; empty when it is.', 'C(evidence):
+      IDs of the commands that were read.', 'C(cut): IDs of commands whose output was truncated or only partly understood.
+      Lists built from them may be incomplete.', 'C(unread): Number of lines of evidence that no parser understood.',
+    'C(crash): The internal error and its location; null if there was none.']
   returned: when the host answered
   type: dict
   contains:

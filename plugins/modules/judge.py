@@ -11,7 +11,7 @@ author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
 description:
-  - Evaluates the checks of one role on the facts of all hosts of the record, keeps the findings in the record and prints one line.
+  - Evaluates one role's checks for all hosts, saves the findings in the record and prints one line.
   - Runs once for all hosts of the play.
 options:
   role:
@@ -74,7 +74,7 @@ findings:
       returned: always
       type: str
     status:
-      description: One of V(error), V(fail), V(warn), V(unknown) and V(info).
+      description: One of V(error), V(fail), V(warn), V(unknown) or V(info).
       returned: always
       type: str
     host:

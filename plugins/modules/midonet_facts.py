@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: midonet_facts
-short_description: Facts of a MidoNet host
+short_description: Gather facts about a MidoNet host
 author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
@@ -94,11 +94,10 @@ ansible_facts:
             groups: {description: The inventory groups that it belongs to., type: list, elements: str}
             without_agent: {description: Agent groups that the host is in although it has no MidoNet agent. They are omitted
                 from groups., type: list, elements: str}
-            uid: {description: 'The numeric id of the user that ran the commands: 0 is root; null when it is not known.',
-              type: int}
+            uid: {description: UID of the user that ran the commands; null if unknown., type: int}
             address: {description: Its address in the inventory; null if not set., type: str}
             generation: {description: 'MidoNet''s generation: legacy is up to 2015.06, v5 is 5.x; null if it cannot be
-                detected. One of V(legacy), V(v5).', type: str}
+                detected.', type: str}
             answer: {description: 'The collection status. One of V(complete), V(partial), V(not_reached), V(failed).',
               type: str}
             answer_reason: {description: Why collection was incomplete; empty if it was complete., type: str}
@@ -118,8 +117,8 @@ ansible_facts:
             index: {description: The interface index., type: int}
             flags: {description: 'The interface''s flags as iproute2 prints them: UP, LOWER_UP, NO-CARRIER, …', type: list,
               elements: str}
-            admin_up: {description: It is administratively up., type: bool}
-            carrier: {description: It has a carrier; null while it is administratively down., type: bool}
+            admin_up: {description: Whether it is administratively up., type: bool}
+            carrier: {description: Whether it has a carrier; null while it is administratively down., type: bool}
             oper_state: {description: 'The kernel''s operational state in upper case: UP, DOWN, UNKNOWN (loopback, tunnels),
                 LOWERLAYERDOWN, DORMANT, …', type: str}
             mtu: {description: 'The MTU, in bytes.', type: int}
@@ -132,30 +131,30 @@ ansible_facts:
               type: str}
             udp_port: {description: The UDP port of a vxlan or geneve device; null for other devices or if ip does not
                 show it., type: int}
-            rx_packets: {description: Packets received since the interface was created (count)., type: int}
-            rx_bytes: {description: Bytes received since the interface was created (bytes)., type: int}
-            rx_errors: {description: Receive errors since the interface was created (count)., type: int}
-            rx_dropped: {description: 'Receive drops since the interface was created (count), including unknown protocols.',
+            rx_packets: {description: Number of packets received since the interface was created., type: int}
+            rx_bytes: {description: Bytes received since the interface was created., type: int}
+            rx_errors: {description: Number of receive errors since the interface was created., type: int}
+            rx_dropped: {description: 'Number of receive drops since the interface was created, including unknown protocols.',
               type: int}
-            rx_missed: {description: Packets missed for lack of NIC buffers since the interface was created (count).,
+            rx_missed: {description: Number of packets missed for lack of NIC buffers since the interface was created.,
               type: int}
-            rx_crc_errors: {description: CRC errors since the interface was created (count)., type: int}
-            tx_packets: {description: Packets sent since the interface was created (count)., type: int}
-            tx_bytes: {description: Bytes sent since the interface was created (bytes)., type: int}
-            tx_errors: {description: Transmit errors since the interface was created (count)., type: int}
-            tx_dropped: {description: Transmit drops since the interface was created (count)., type: int}
-            tx_carrier_errors: {description: Carrier errors since the interface was created (count)., type: int}
+            rx_crc_errors: {description: Number of CRC errors since the interface was created., type: int}
+            tx_packets: {description: Number of packets sent since the interface was created., type: int}
+            tx_bytes: {description: Bytes sent since the interface was created., type: int}
+            tx_errors: {description: Number of transmit errors since the interface was created., type: int}
+            tx_dropped: {description: Number of transmit drops since the interface was created., type: int}
+            tx_carrier_errors: {description: Number of carrier errors since the interface was created., type: int}
             delta:
               description: Counter deltas between the two samples; null without a second sample or after a reset.
               type: dict
               contains:
                 seconds: {description: 'Time between the two samples, in seconds.', type: float}
-                rx_packets: {description: Packets received between the samples (count)., type: int}
-                rx_errors: {description: Receive errors between the samples (count)., type: int}
-                rx_dropped: {description: Receive drops and misses between the samples (count)., type: int}
-                tx_packets: {description: Packets sent between the samples (count)., type: int}
-                tx_errors: {description: Transmit errors between the samples (count)., type: int}
-                tx_dropped: {description: Transmit drops between the samples (count)., type: int}
+                rx_packets: {description: Number of packets received between the samples., type: int}
+                rx_errors: {description: Number of receive errors between the samples., type: int}
+                rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
+                tx_packets: {description: Number of packets sent between the samples., type: int}
+                tx_errors: {description: Number of transmit errors between the samples., type: int}
+                tx_dropped: {description: Number of transmit drops between the samples., type: int}
                 error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
                 drop_ratio: {description: 'The share of dropped packets, in both directions (0 to 1).', type: float}
         addresses:
@@ -179,7 +178,7 @@ ansible_facts:
             link: {description: The outgoing interface., type: str}
             source: {description: The preferred source address; null if not set., type: str}
             metric: {description: 'The route''s priority: the smallest wins; 0 when none is set.', type: int}
-            linkdown: {description: 'The kernel does not use it, because the interface is down or has no carrier.', type: bool}
+            linkdown: {description: Whether the kernel ignores it because the interface is down or has no carrier., type: bool}
             multipath: {description: One of several next hops that share the traffic of one route., type: bool}
         routing_rules:
           description: IPv4 policy routing rules, in the kernel's order.
@@ -187,16 +186,16 @@ ansible_facts:
           elements: dict
           contains:
             priority: {description: Its priority; the lowest is evaluated first., type: int}
-            inverted: {description: The match is inverted., type: bool}
-            source: {description: 'Source network; null: any.', type: str}
-            destination: {description: 'Destination network; null: any.', type: str}
-            in_link: {description: 'Incoming interface; null: any.', type: str}
-            out_link: {description: 'Interface that the packet''s socket is bound to; null: any.', type: str}
-            mark: {description: 'Packet mark and mask; null: any.', type: str}
+            inverted: {description: Whether the match is inverted., type: bool}
+            source: {description: Source network; null means any., type: str}
+            destination: {description: Destination network; null means any., type: str}
+            in_link: {description: Incoming interface; null means any., type: str}
+            out_link: {description: Interface that the packet's socket is bound to; null means any., type: str}
+            mark: {description: Packet mark and mask; null means any., type: str}
             action: {description: 'lookup, blackhole, unreachable, prohibit, goto or nop.', type: str}
             table: {description: 'Name or number of the table, for lookup.', type: str}
             other: {description: Any other matches., type: list, elements: str}
-            usual: {description: It is one of the three default rules., type: bool}
+            usual: {description: Whether it is one of the three default rules., type: bool}
             routes:
               description: Routes in its table; null for the default tables or if not reported.
               type: list
@@ -229,10 +228,10 @@ ansible_facts:
           description: The kernel's modules.
           type: dict
           contains:
-            ovs_loaded: {description: The Open vSwitch module is loaded., type: bool}
-            ovs_built_in: {description: Open vSwitch is built into the kernel and needs no module., type: bool}
+            ovs_loaded: {description: Whether the Open vSwitch module is loaded., type: bool}
+            ovs_built_in: {description: Whether Open vSwitch is built into the kernel and needs no module., type: bool}
             ovs_file: {description: The file that would be loaded for the Open vSwitch module., type: str}
-            ovs_matches_running: {description: The module file exists and was built for the running kernel., type: bool}
+            ovs_matches_running: {description: Whether the module file exists and was built for the running kernel., type: bool}
             modules: {description: Names of the loaded modules., type: list, elements: str}
         clock:
           description: The system clock and its synchronisation.
@@ -243,10 +242,10 @@ ansible_facts:
             epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
-            synced: {description: A time daemon has selected a source other than the host's own clock. It may still follow
-                an inaccurate source., type: bool}
+            synced: {description: Whether a time daemon has selected a source other than the host's own clock. It may
+                still follow an inaccurate source., type: bool}
             source: {description: The selected source., type: str}
-            stratum: {description: Hops from a reference clock (count)., type: int}
+            stratum: {description: Number of hops from a reference clock., type: int}
             offset_s: {description: 'Offset from the selected source, in seconds; positive if the host is ahead.', type: float}
             sources:
               description: The daemon's sources; null if not reported (timesyncd, openntpd).
@@ -254,11 +253,11 @@ ansible_facts:
               elements: dict
               contains:
                 name: {description: The source's address or name., type: str}
-                state: {description: 'selected, candidate, rejected (not good enough), falseticker, or unreachable. One
-                    of V(selected), V(candidate), V(rejected), V(falseticker), V(unreachable).', type: str}
-                stratum: {description: Hops from a reference clock (count); 16 means unsynchronised., type: int}
+                state: {description: 'selected, candidate, rejected (not good enough), falseticker, or unreachable.',
+                  type: str}
+                stratum: {description: Number of hops from a reference clock; 16 means unsynchronised., type: int}
                 reach: {description: Bit mask of the last eight polls; 255 if all were answered., type: int}
-                answered: {description: How many of the last eight polls were answered (count)., type: int}
+                answered: {description: How many of the last eight polls were answered., type: int}
                 offset_s: {description: 'Offset from this source, in seconds; positive if the host is ahead.', type: float}
             disagreeing: {description: 'Sources that disagree, so that none is selected; null if not reported.', type: list,
               elements: str}
@@ -282,7 +281,7 @@ ansible_facts:
               elements: dict
               contains:
                 name: {description: The process's name., type: str}
-                pid: {description: Process id., type: int}
+                pid: {description: PID., type: int}
             namespace: {description: Its BGP namespace; null for the host's own namespace., type: str}
         link_settings:
           description: Physical interfaces, if any.
@@ -292,14 +291,15 @@ ansible_facts:
             name: {description: The interface., type: str}
             speed_mbps: {description: 'Its speed, in megabits per second; null without a link.', type: int}
             duplex: {description: Full or Half., type: str}
-            auto_negotiation: {description: Speed and duplex were negotiated., type: bool}
-            link_detected: {description: A link is detected., type: bool}
+            auto_negotiation: {description: Whether speed and duplex were negotiated., type: bool}
+            link_detected: {description: Whether a link is detected., type: bool}
             driver: {description: Its driver., type: str}
             driver_version: {description: The driver's version., type: str}
             firmware: {description: The firmware's version., type: str}
             bus: {description: Its PCI address., type: str}
-            large_receive_offload: {description: 'Large receive offload is on, which breaks forwarded traffic.', type: bool}
-            large_receive_offload_fixed: {description: The driver does not allow changing LRO., type: bool}
+            large_receive_offload: {description: 'Whether large receive offload is on, which breaks forwarded traffic.',
+              type: bool}
+            large_receive_offload_fixed: {description: Whether the driver prevents LRO from being changed., type: bool}
             offloads: {description: 'Checksum, segmentation and tunnel offloads that are on.', type: list, elements: str}
         bonds:
           description: Bonds, if any.
@@ -307,9 +307,9 @@ ansible_facts:
           elements: dict
           contains:
             mode: {description: 'The bonding mode, as the kernel prints it.', type: str}
-            up: {description: Link monitoring reports at least one member as up., type: bool}
+            up: {description: Whether link monitoring reports at least one member as up., type: bool}
             active: {description: 'The active member, in modes that have one.', type: str}
-            aggregator: {description: '802.3ad: the aggregator in use (id).', type: int}
+            aggregator: {description: '802.3ad: the aggregator in use.', type: int}
             partner_mac: {description: '802.3ad: the switch''s MAC address; zeros if there is no partner.', type: str}
             members:
               description: Its members.
@@ -317,13 +317,13 @@ ansible_facts:
               elements: dict
               contains:
                 name: {description: The interface., type: str}
-                up: {description: Link monitoring reports it as up., type: bool}
+                up: {description: Whether link monitoring reports it as up., type: bool}
                 speed_mbps: {description: 'Its speed, in megabits per second.', type: int}
                 duplex: {description: Full or Half., type: str}
-                failures: {description: Link failures since it joined the bond (count)., type: int}
+                failures: {description: Number of link failures since it joined the bond., type: int}
                 mac: {description: Its permanent MAC address., type: str}
-                aggregator: {description: '802.3ad: its aggregator; it carries no traffic if this differs from the bond''s
-                    (id).', type: int}
+                aggregator: {description: '802.3ad: its aggregator; it carries no traffic if this differs from the bond''s.',
+                  type: int}
                 partner_mac: {description: '802.3ad: the partner''s address; zeros if there is no partner.', type: str}
                 distributing: {description: '802.3ad: LACP lets it send traffic.', type: bool}
             name: {description: The bond's interface., type: str}
@@ -339,7 +339,7 @@ ansible_facts:
             total_bytes: {description: 'Total memory, in bytes.', type: int}
             available_bytes: {description: 'Memory available without swapping, in bytes; before Linux 3.14, free memory
                 plus buffers and cache.', type: int}
-            available_ratio: {description: available_bytes as a share of total_bytes (0 to 1), type: float}
+            available_ratio: {description: available_bytes as a share of total_bytes (0 to 1)., type: float}
             swap_total_bytes: {description: 'Size of all swap space, in bytes.', type: int}
             swap_free_bytes: {description: 'Unused swap space, in bytes.', type: int}
             services_swapped_bytes: {description: 'Swapped memory of the agent, API, ZooKeeper and Cassandra together,
@@ -349,43 +349,43 @@ ansible_facts:
               type: list
               elements: dict
               contains:
-                pid: {description: Process id., type: int}
+                pid: {description: PID., type: int}
                 bytes: {description: 'Swapped memory of the process, in bytes.', type: int}
                 program: {description: 'The program type, as in processes; null for other programs.', type: str}
         processors:
           description: CPU usage.
           type: dict
           contains:
-            count: {description: Online CPUs (count)., type: int}
+            count: {description: Number of online CPUs., type: int}
             boot_epoch_s: {description: 'Boot time, in seconds since 1970-01-01 UTC.', type: int}
-            running: {description: Runnable processes at the first sample (count)., type: int}
-            blocked: {description: Processes blocked on I/O at the first sample (count)., type: int}
+            running: {description: Number of runnable processes at the first sample., type: int}
+            blocked: {description: Number of processes blocked on I/O at the first sample., type: int}
             delta:
               description: CPU usage between the two samples; null without a second sample.
               type: dict
               contains:
                 seconds: {description: 'Time between the samples, in seconds.', type: float}
-                user_ratio: {description: Share of CPU time in user space (0 to 1), type: float}
-                system_ratio: {description: Share of CPU time in the kernel (0 to 1), type: float}
-                idle_ratio: {description: Share of CPU time spent idle (0 to 1), type: float}
-                iowait_ratio: {description: Share of CPU time waiting for I/O (0 to 1), type: float}
+                user_ratio: {description: Share of CPU time in user space (0 to 1)., type: float}
+                system_ratio: {description: Share of CPU time in the kernel (0 to 1)., type: float}
+                idle_ratio: {description: Share of CPU time spent idle (0 to 1)., type: float}
+                iowait_ratio: {description: Share of CPU time waiting for I/O (0 to 1)., type: float}
                 softirq_ratio: {description: 'Share of CPU time in soft interrupts, which is where packets are handled
-                    (0 to 1)', type: float}
+                    (0 to 1).', type: float}
                 busiest_softirq_ratio: {description: The largest share that a single processor spent in soft interrupts
-                    (0 to 1), type: float}
-                steal_ratio: {description: Share of CPU time stolen by the hypervisor (0 to 1), type: float}
+                    (0 to 1)., type: float}
+                steal_ratio: {description: Share of CPU time stolen by the hypervisor (0 to 1)., type: float}
         conntrack:
           description: The conntrack table; not applicable without connection tracking.
           type: dict
           contains:
-            count: {description: Connections in the table (count)., type: int}
-            limit: {description: The table's capacity (count)., type: int}
+            count: {description: Number of connections in the table., type: int}
+            limit: {description: The table's capacity., type: int}
             used_ratio: {description: The share of the table in use (0 to 1)., type: float}
         stack:
           description: 'The network stack: reverse path filtering, errors and carrier changes.'
           type: dict
           contains:
-            ip_forward: {description: The host forwards IPv4 packets., type: bool}
+            ip_forward: {description: Whether the host forwards IPv4 packets., type: bool}
             reverse_path_filter:
               description: The rp_filter setting of each interface; null if unknown.
               type: list
@@ -406,32 +406,34 @@ ansible_facts:
               description: Counters since boot.
               type: dict
               contains:
-                received_packets: {description: IPv4 packets received (count)., type: int}
-                reverse_path_drops: {description: Packets dropped by the reverse path filter (count)., type: int}
-                address_errors: {description: Packets dropped because they were not addressed to this host (count)., type: int}
-                no_routes: {description: Packets not sent because there was no route (count)., type: int}
-                reassembly_failures: {description: Fragments that could not be reassembled (count)., type: int}
-                fragmentation_failures: {description: Packets too large for the next hop that could not be fragmented
-                    (count)., type: int}
-                header_errors: {description: Packets dropped for a bad header or an expired TTL (count)., type: int}
-                udp_checksum_errors: {description: UDP packets dropped for a bad checksum (count)., type: int}
-                udp_buffer_errors: {description: UDP packets dropped because a receive buffer was full (count)., type: int}
-                listen_overflows: {description: TCP connections dropped because a listen queue was full (count)., type: int}
+                received_packets: {description: Number of IPv4 packets received., type: int}
+                reverse_path_drops: {description: Number of packets dropped by the reverse path filter., type: int}
+                address_errors: {description: Number of packets dropped because they were not addressed to this host.,
+                  type: int}
+                no_routes: {description: Number of packets not sent because there was no route., type: int}
+                reassembly_failures: {description: Number of fragments that could not be reassembled., type: int}
+                fragmentation_failures: {description: Number of packets too large for the next hop that could not be fragmented.,
+                  type: int}
+                header_errors: {description: Number of packets dropped for a bad header or an expired TTL., type: int}
+                udp_checksum_errors: {description: Number of UDP packets dropped for a bad checksum., type: int}
+                udp_buffer_errors: {description: Number of UDP packets dropped because a receive buffer was full., type: int}
+                listen_overflows: {description: Number of TCP connections dropped because a listen queue was full., type: int}
             delta:
               description: Counter deltas between the two samples; null without a second sample.
               type: dict
               contains:
-                received_packets: {description: IPv4 packets received (count)., type: int}
-                reverse_path_drops: {description: Packets dropped by the reverse path filter (count)., type: int}
-                address_errors: {description: Packets dropped because they were not addressed to this host (count)., type: int}
-                no_routes: {description: Packets not sent because there was no route (count)., type: int}
-                reassembly_failures: {description: Fragments that could not be reassembled (count)., type: int}
-                fragmentation_failures: {description: Packets too large for the next hop that could not be fragmented
-                    (count)., type: int}
-                header_errors: {description: Packets dropped for a bad header or an expired TTL (count)., type: int}
-                udp_checksum_errors: {description: UDP packets dropped for a bad checksum (count)., type: int}
-                udp_buffer_errors: {description: UDP packets dropped because a receive buffer was full (count)., type: int}
-                listen_overflows: {description: TCP connections dropped because a listen queue was full (count)., type: int}
+                received_packets: {description: Number of IPv4 packets received., type: int}
+                reverse_path_drops: {description: Number of packets dropped by the reverse path filter., type: int}
+                address_errors: {description: Number of packets dropped because they were not addressed to this host.,
+                  type: int}
+                no_routes: {description: Number of packets not sent because there was no route., type: int}
+                reassembly_failures: {description: Number of fragments that could not be reassembled., type: int}
+                fragmentation_failures: {description: Number of packets too large for the next hop that could not be fragmented.,
+                  type: int}
+                header_errors: {description: Number of packets dropped for a bad header or an expired TTL., type: int}
+                udp_checksum_errors: {description: Number of UDP packets dropped for a bad checksum., type: int}
+                udp_buffer_errors: {description: Number of UDP packets dropped because a receive buffer was full., type: int}
+                listen_overflows: {description: Number of TCP connections dropped because a listen queue was full., type: int}
                 seconds: {description: 'Time between the samples, in seconds.', type: float}
             carrier_changes:
               description: Carrier changes per interface; null before Linux 3.15.
@@ -439,8 +441,8 @@ ansible_facts:
               elements: dict
               contains:
                 link: {description: The interface., type: str}
-                changes: {description: Carrier changes since the interface was created (count)., type: int}
-                delta: {description: Carrier changes between the two samples (count)., type: int}
+                changes: {description: Number of carrier changes since the interface was created., type: int}
+                delta: {description: Number of carrier changes between the two samples., type: int}
         security:
           description: SELinux and AppArmor.
           type: dict
@@ -454,7 +456,7 @@ ansible_facts:
               description: AppArmor status; null if unavailable.
               type: dict
               contains:
-                enabled: {description: It is enabled., type: bool}
+                enabled: {description: Whether it is enabled., type: bool}
                 enforced: {description: Profiles that are enforced., type: list, elements: str}
                 complaining: {description: Profiles in complain mode., type: list, elements: str}
             denials:
@@ -469,7 +471,7 @@ ansible_facts:
                 subject: {description: 'SELinux context of the process, or the AppArmor profile.', type: str}
                 object: {description: 'The target: a name, path or capability.', type: str}
                 object_class: {description: 'SELinux: file, tcp_socket, …', type: str}
-                count: {description: Occurrences (count)., type: int}
+                count: {description: Number of occurrences., type: int}
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
         kernel_log:
@@ -484,8 +486,8 @@ ansible_facts:
                 signature: {description: 'Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full,
                     …; see SIGNATURES in parsers/kernel_log.py.', type: str}
                 subject: {description: 'The affected process, interface or device.', type: str}
-                count: {description: Occurrences (count)., type: int}
-                last_hour: {description: Occurrences in the last hour (count)., type: int}
+                count: {description: Number of occurrences., type: int}
+                last_hour: {description: Number of occurrences in the last hour., type: int}
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                 message: {description: The latest message., type: str}
@@ -495,8 +497,8 @@ ansible_facts:
           elements: dict
           contains:
             name: {description: The name., type: str}
-            own: {description: It is the host's own name., type: bool}
-            resolves: {description: The name resolves on this host., type: bool}
+            own: {description: Whether it is the host's own name., type: bool}
+            resolves: {description: Whether the name resolves on this host., type: bool}
             addresses: {description: The addresses it resolves to., type: list, elements: str}
         files:
           description: Configuration and log files of MidoNet and its dependencies.
@@ -521,7 +523,7 @@ ansible_facts:
               contains:
                 service: {description: The service that needs it., type: str}
                 name: {description: 'The file name, or alternatives such as ''a or b''.', type: str}
-                exists: {description: It exists; null if a directory is not readable., type: bool}
+                exists: {description: Whether it exists; null if a directory is not readable., type: bool}
         processes:
           description: Processes of MidoNet, its dependencies and conflicting services.
           type: list
@@ -529,18 +531,18 @@ ansible_facts:
           contains:
             program: {description: 'Its type: agent, agent_minions, watchdog, cluster, tomcat, zookeeper, cassandra, bgpd,
                 ovs_vswitchd, neutron_ovs_agent or qemu.', type: str}
-            pid: {description: Process id., type: int}
+            pid: {description: PID., type: int}
             parent_pid: {description: The parent's PID; null if not shown., type: int}
             age_s: {description: 'How long it has been running, in seconds.', type: int}
         agent:
           description: The MidoNet agent.
           type: dict
           contains:
-            running: {description: An agent process is running; null on hosts without an agent., type: bool}
-            count: {description: Agent processes (count)., type: int}
-            pid: {description: Process id of the newest agent., type: int}
+            running: {description: Whether an agent process is running; null on hosts without an agent., type: bool}
+            count: {description: Number of agent processes., type: int}
+            pid: {description: PID of the newest agent., type: int}
             uptime_s: {description: 'Uptime of the newest agent, in seconds.', type: int}
-            watchdog: {description: The watchdog is running., type: bool}
+            watchdog: {description: Whether the watchdog is running., type: bool}
             host_id: {description: The host's UUID in NSDB., type: str}
             version: {description: 'Version of the first installed package among midolman, midonet-cluster and midonet-api.',
               type: str}
@@ -553,21 +555,22 @@ ansible_facts:
                 root_key: {description: MidoNet's root path in ZooKeeper., type: str}
                 cassandra_servers: {description: 'Configured Cassandra servers as address:port; null when the file does
                     not name them (5.x keeps them in ZooKeeper).', type: list, elements: str}
-                max_flow_count: {description: Configured flow limit (count); null if not set., type: int}
+                max_flow_count: {description: Configured flow limit; null if not set., type: int}
                 vxlan_overlay_udp_port: {description: Configured UDP port for tunnels; null if not set., type: int}
                 vxlan_vtep_udp_port: {description: Configured UDP port for hardware VTEPs; null if not set., type: int}
                 dhcp_mtu_bytes: {description: 'Configured maximum MTU for DHCP, in bytes; null if not set.', type: int}
                 log_level: {description: 'Root log level in logback.xml, in upper case; null if not set. Since 2015.03,
                     mn-conf overrides it.', type: str}
                 max_heap_bytes: {description: 'Maximum heap size in the start script, in bytes; null if not set.', type: int}
-                watchdog_disabled: {description: The start script disables the watchdog; null if it was not read., type: bool}
-            restarts_last_hour: {description: Restarts by the watchdog in the last hour (count); null if the end of the
-                log is missing., type: int}
+                watchdog_disabled: {description: Whether the start script disables the watchdog; null if it was not read.,
+                  type: bool}
+            restarts_last_hour: {description: Number of restarts by the watchdog in the last hour; null if the end of
+                the log is missing., type: int}
             last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
                 was lost., type: int}
             jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
-            session_lost: {description: The agent logged an exit after losing ZooKeeper in the last hour; null if the
-                log does not cover that hour., type: bool}
+            session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
+                if the log does not cover that hour., type: bool}
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
@@ -576,19 +579,19 @@ ansible_facts:
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
                     read from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-                errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
-                warnings: {description: Entries at WARN in the part that was read (count)., type: int}
-                errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing.,
+                errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
+                warnings: {description: Number of entries at WARN in the part that was read., type: int}
+                errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing.,
                   type: int}
-                warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing.,
+                warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
                   type: int}
                 signatures:
-                  description: Known messages by id.
+                  description: Known messages by ID.
                   type: list
                   elements: dict
                   contains:
                     signature: {description: ID of a known message., type: str}
-                    count: {description: Occurrences in the part of the log that was read (count)., type: int}
+                    count: {description: Number of occurrences in the part of the log that was read., type: int}
                     last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
                     age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                     message: {description: 'The last such message, limited to 160 characters.', type: str}
@@ -598,8 +601,8 @@ ansible_facts:
                   elements: dict
                   contains:
                     logger: {description: Logger name; empty if the log has none., type: str}
-                    errors: {description: Entries at ERROR or above (count)., type: int}
-                    warnings: {description: Entries at WARN (count)., type: int}
+                    errors: {description: Number of entries at ERROR or above., type: int}
+                    warnings: {description: Number of entries at WARN., type: int}
                 newest:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
@@ -629,21 +632,21 @@ ansible_facts:
                 log_level: {description: 'Level of the agent''s root logger, in upper case.', type: str}
                 cluster_log_level: {description: 'Level of the cluster''s root logger, in upper case; null if not set.',
                   type: str}
-                max_flow_count: {description: Flow limit (count)., type: int}
+                max_flow_count: {description: Flow limit., type: int}
                 vxlan_overlay_udp_port: {description: UDP port for tunnels between hosts., type: int}
                 vxlan_vtep_udp_port: {description: UDP port for hardware VTEPs., type: int}
                 dhcp_mtu_bytes: {description: 'Maximum MTU announced by DHCP, in bytes; null if not set.', type: int}
-                max_bgp_peer_routes: {description: Route limit per BGP peer (count); null if not set., type: int}
+                max_bgp_peer_routes: {description: Route limit per BGP peer; null if not set., type: int}
                 cassandra_servers: {description: 'Cassandra servers as address:port; empty: none are used.', type: list,
                   elements: str}
-            starts_last_hour: {description: Starts in the event log in the last hour (count); null if it was not read
+            starts_last_hour: {description: Number of starts in the event log in the last hour; null if it was not read
                 to the end., type: int}
             pipeline:
               description: The agent's queue metrics (5.x); null if it logs none.
               type: dict
               contains:
                 age_s: {description: 'Age of the latest sample, in seconds.', type: float}
-                packets_on_hold: {description: 'Packets waiting for NSDB, across all workers (count).', type: float}
+                packets_on_hold: {description: 'Number of packets waiting for NSDB, across all workers.', type: float}
                 queue_overflows_per_s: {description: Packets dropped by full worker queues in the last minute (per second).,
                   type: float}
                 htb_drops_per_s: {description: Packets dropped by per-port rate limits in the last minute (per second).,
@@ -654,7 +657,7 @@ ansible_facts:
               elements: dict
               contains:
                 level: {description: debug or trace., type: str}
-                limit: {description: Maximum packets to trace (count)., type: int}
+                limit: {description: Maximum packets to trace., type: int}
                 ethertype: {description: EtherType., type: int}
                 mac_src: {description: Source MAC address., type: str}
                 mac_dst: {description: Destination MAC address., type: str}
@@ -679,9 +682,9 @@ ansible_facts:
               elements: dict
               contains:
                 id: {description: UUID., type: str}
-                local: {description: It is this host., type: bool}
+                local: {description: Whether it is this host., type: bool}
                 name: {description: Host name., type: str}
-                alive: {description: Its agent has a session., type: bool}
+                alive: {description: Whether its agent has a session., type: bool}
                 addresses: {description: Its addresses., type: list, elements: str}
                 bindings:
                   description: Virtual ports bound to its interfaces.
@@ -703,8 +706,7 @@ ansible_facts:
               elements: dict
               contains:
                 link: {description: The interface., type: str}
-                packets: {description: Packets that it sent from before the first sample until after the second (count).,
-                  type: int}
+                packets: {description: Number of packets sent over a period that spans both samples., type: int}
             flows:
               description: Flows between the VMs, in both directions.
               type: list
@@ -713,20 +715,20 @@ ansible_facts:
                 sources: {description: 'Source address (ARP sender) and its translation. Empty: any.', type: list, elements: str}
                 destinations: {description: 'Destination address (ARP target) and its translation. Empty: any.', type: list,
                   elements: str}
-                from_mac: {description: Source MAC address as it comes in., type: str}
-                to_mac: {description: Destination MAC address as it comes in., type: str}
+                from_mac: {description: Source MAC address on ingress., type: str}
+                to_mac: {description: Destination MAC address on ingress., type: str}
                 protocol: {description: 'IP protocol number, or ARP operation.', type: int}
                 from_port: {description: 'TCP or UDP source port; null: none, or any.', type: int}
                 to_port: {description: 'TCP or UDP destination port; null: none, or any.', type: int}
-                arp: {description: These are ARP packets., type: bool}
+                arp: {description: Whether these are ARP packets., type: bool}
                 in_port: {description: Number of the ingress datapath port., type: int}
                 tunnel_from: {description: Tunnel source address; null for local traffic., type: str}
                 tunnel_to: {description: Tunnel destination addresses., type: list, elements: str}
                 out_ports: {description: Output port numbers; empty for dropped traffic., type: list, elements: int}
-                packets: {description: Packets since the flows were created (count)., type: int}
-                more: {description: Packets between the samples (count); a lower bound., type: int}
+                packets: {description: Number of packets since the flows were created., type: int}
+                more: {description: Number of packets between the samples; a lower bound., type: int}
                 mean_bytes: {description: 'Mean packet size between the samples, in bytes; 0 without packets.', type: int}
-                active: {description: A packet used one of the flows between the samples., type: bool}
+                active: {description: Whether a packet used one of the flows between the samples., type: bool}
         nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict}
         zookeeper: {description: 'See RV(midonet.diagnostics.zookeeper_info#module:zookeeper).', type: dict}
         cassandra: {description: 'See RV(midonet.diagnostics.cassandra_info#module:cassandra).', type: dict}
@@ -734,11 +736,11 @@ ansible_facts:
           description: The REST API on this host.
           type: dict
           contains:
-            running: {description: Tomcat or the MidoNet cluster is running., type: bool}
-            kind: {description: 'tomcat (up to 2015.06) or cluster (5.x). One of V(tomcat), V(cluster).', type: str}
-            answers: {description: It responds to HTTP requests., type: bool}
+            running: {description: Whether Tomcat or the MidoNet cluster is running., type: bool}
+            kind: {description: tomcat (up to 2015.06) or cluster (5.x)., type: str}
+            answers: {description: Whether it responds to HTTP requests., type: bool}
             http_status: {description: HTTP status of an anonymous request to the API root., type: int}
-            http_json: {description: The response is JSON., type: bool}
+            http_json: {description: Whether the response is JSON., type: bool}
             config:
               description: Settings from the server and client configuration files; null if there are none.
               type: dict
@@ -754,32 +756,31 @@ ansible_facts:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
               contains: *id002
-            open: {description: It can be read without a token; null unless the status is 200 or 401., type: bool}
-            reads_database: {description: It can read NSDB; null if unknown., type: bool}
+            open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
+            reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
             login:
               description: The result of logging in with midonet-cli's credentials; null if not attempted.
               type: dict
               contains:
                 http_status: {description: HTTP status of the login request., type: int}
-                accepted: {description: The login succeeded., type: bool}
+                accepted: {description: Whether the login succeeded., type: bool}
                 blamed: {description: 'Why the login failed: identity_service (Keystone is unreachable), silence (no response),
                     credentials, own_credentials (Keystone rejects the API''s own), role (not an admin), token or other;
-                    null on success. One of V(identity_service), V(silence), V(credentials), V(own_credentials), V(role),
-                    V(token), V(other).', type: str}
+                    null on success.', type: str}
             system_state:
               description: The reported system state; null if unavailable. It never changes in 5.x.
               type: dict
               contains:
-                active: {description: No upgrade is under way., type: bool}
-                writable: {description: The API accepts changes., type: bool}
+                active: {description: Whether no upgrade is under way., type: bool}
+                writable: {description: Whether the API accepts changes., type: bool}
                 version: {description: The write version., type: str}
             application:
               description: The root of the API; null if not requested.
               type: dict
               contains:
                 version: {description: Version., type: str}
-                uri: {description: Its permanent MAC address., type: str}
+                uri: {description: The base URL of the API., type: str}
                 resources: {description: The collections it offers., type: list, elements: str}
                 templates: {description: The objects it has URL templates for., type: list, elements: str}
         bgp: {description: 'See RV(midonet.diagnostics.bgp_info#module:bgp).', type: dict}
@@ -792,11 +793,11 @@ ansible_facts:
           contains:
             peer: {description: The server's address., type: str}
             full_size_bytes: {description: 'Size of the full-size packets, IP header included, in bytes.', type: int}
-            full_size_received: {description: Replies to full-size packets (count); null when none could be sent., type: int}
-            sent: {description: 'Pings sent (count): full-size ones, or small ones if those all failed.', type: int}
-            received: {description: Replies received (count)., type: int}
+            full_size_received: {description: Number of replies to full-size packets; null when none could be sent., type: int}
+            sent: {description: 'Number of pings sent: full-size ones, or small ones if those all failed.', type: int}
+            received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
-        about: {description: 'By subsystem, how well it is known, as in RV(midonet.diagnostics.datapath_info#module:about).',
+        about: {description: 'How complete each subsystem''s data is, as in RV(midonet.diagnostics.datapath_info#module:about).',
           type: dict}
       sample:
         host:

@@ -47,7 +47,7 @@ nsdb:
   returned: when the host answered
   type: dict
   contains:
-    zookeeper_sessions: {description: Established connections from this host to ZooKeeper servers (count)., type: int}
+    zookeeper_sessions: {description: Number of established connections from this host to ZooKeeper servers., type: int}
     sessions:
       description: Established ZooKeeper connections.
       type: list
@@ -55,8 +55,8 @@ nsdb:
       contains:
         server: {description: 'The server''s end as address:port.', type: str}
         process: {description: Name of the program that holds the connection; null if not reported., type: str}
-        pid: {description: Its process id., type: int}
-    event_log: {description: 'The agent, or the API server, keeps an event log.', type: bool}
+        pid: {description: Its PID., type: int}
+    event_log: {description: 'Whether the agent, or the API server, keeps an event log.', type: bool}
     zookeeper:
       description: The result of connecting to each configured ZooKeeper server; null without a second round.
       type: list
@@ -66,8 +66,7 @@ nsdb:
         address: {description: Its address or name., type: str}
         port: {description: Its TCP port., type: int}
         result: {description: 'open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown
-            name) or no_tool (nothing to test with). One of V(open), V(refused), V(timeout), V(unreachable), V(unresolved),
-            V(no_tool).', type: str}
+            name) or no_tool (nothing to test with).', type: str}
     cassandra:
       description: The result of connecting to each configured Cassandra server; null without a second round.
       type: list
@@ -77,9 +76,9 @@ nsdb:
       description: NSDB session events from the event logs; null if there is no event log.
       type: dict
       contains:
-        disconnects_last_hour: {description: Sessions interrupted in the last hour (count)., type: int}
-        expirations_last_hour: {description: Sessions that expired in the last hour (count). Expiry makes the agent exit.,
-          type: int}
+        disconnects_last_hour: {description: Number of sessions interrupted in the last hour., type: int}
+        expirations_last_hour: {description: Number of sessions that expired in the last hour. Expiry makes the agent
+            exit., type: int}
         last: {description: 'The latest event. One of V(connected), V(disconnected), V(expired).', type: str}
         last_age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
   sample:
@@ -98,13 +97,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

@@ -20,7 +20,7 @@ options:
     required: true
   state:
     description:
-      - V(reuse) copies the addresses of VMs from a record of the last three minutes, if there is one.
+      - V(reuse) copies VM addresses from a record less than three minutes old, if there is one.
       - V(find) looks the VMs up, records which hosts to query next, and plans the opt-in tools.
       - V(show) prints where one VM is, or each hop between two, and draws them in C(trace.html).
     type: str
@@ -35,7 +35,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show where packets between the two VMs end
+- name: Show where packets between the two VMs are lost
   midonet.diagnostics.path:
     record: "{{ opened.record }}"
     state: show

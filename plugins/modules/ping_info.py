@@ -71,13 +71,13 @@ probes:
       elements: dict
       contains:
         peer: {description: The peer's address., type: str}
-        sent: {description: Packets sent (count)., type: int}
-        received: {description: Replies (count)., type: int}
+        sent: {description: Number of packets sent., type: int}
+        received: {description: Number of replies., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
         rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         error: {description: 'frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself
-            cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.
-            One of V(frag_needed), V(message_too_long), V(unreachable), V(failed).', type: str}
+            cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
+          type: str}
     ping_full_size:
       description: Full-size packets with the don't-fragment bit, by peer.
       type: list
@@ -85,12 +85,12 @@ probes:
       contains:
         peer: {description: The peer's address., type: str}
         payload_bytes: {description: Bytes of payload in each ICMP message; the packet is 28 bytes longer., type: int}
-        sent: {description: Packets sent (count)., type: int}
-        received: {description: Replies (count)., type: int}
+        sent: {description: Number of packets sent., type: int}
+        received: {description: Number of replies., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
         error: {description: 'frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself
-            cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.
-            One of V(frag_needed), V(message_too_long), V(unreachable), V(failed).', type: str}
+            cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
+          type: str}
         path_mtu: {description: 'The MTU reported in the error, in bytes; null without one.', type: int}
     arping:
       description: ARP probes of on-link peers that did not answer pings; null without a second round.
@@ -99,8 +99,8 @@ probes:
       contains:
         peer: {description: The peer's address., type: str}
         link: {description: The interface., type: str}
-        sent: {description: Requests sent (count)., type: int}
-        received: {description: Answers (count)., type: int}
+        sent: {description: Number of requests sent., type: int}
+        received: {description: Number of answers., type: int}
         macs: {description: MAC addresses that replied. More than one indicates a duplicate address., type: list, elements: str}
     paths:
       description: Traced paths to peers that did not answer full-size pings; null without a second round.
@@ -109,7 +109,7 @@ probes:
       contains:
         peer: {description: The peer's address., type: str}
         path_mtu_bytes: {description: 'The path MTU reported by routers, in bytes.', type: int}
-        reached: {description: The probe reached the peer., type: bool}
+        reached: {description: Whether the probe reached the peer., type: bool}
         hops: {description: The address of each hop; null for hops that did not reply., type: list, elements: str}
         error: {description: 'The last error reported by a hop: host_unreachable, network_unreachable, prohibited, …',
           type: str}
@@ -136,13 +136,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

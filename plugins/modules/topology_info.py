@@ -58,7 +58,7 @@ topology:
       contains:
         id: {description: UUID., type: str}
         name: {description: Host name., type: str}
-        alive: {description: Its agent has a session with the network state database., type: bool}
+        alive: {description: Whether its agent has a session with the network state database., type: bool}
         addresses: {description: Its addresses., type: list, elements: str}
     zones:
       description: Tunnel zones.
@@ -97,7 +97,7 @@ topology:
       contains:
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
-        admin_up: {description: It is enabled., type: bool}
+        admin_up: {description: Whether it is enabled., type: bool}
         asn: {description: 'AS number; null when it has none, and in MidoNet before 5.0.', type: int}
     ports:
       description: Ports of the virtual routers.
@@ -106,8 +106,8 @@ topology:
       contains:
         id: {description: UUID., type: str}
         device: {description: UUID of the router., type: str}
-        admin_up: {description: It is enabled., type: bool}
-        plugged: {description: 'It is active: bound to an interface on a live host, or linked to a peer.', type: bool}
+        admin_up: {description: Whether it is enabled., type: bool}
+        plugged: {description: 'Whether it is active: bound to an interface on a live host, or linked to a peer.', type: bool}
         mac: {description: MAC address., type: str}
         address: {description: IP address., type: str}
         network: {description: 'Its network, with prefix length.', type: str}
@@ -124,8 +124,8 @@ topology:
         interface: {description: Interface that it is bound to., type: str}
         peer: {description: UUID of the virtual port at the other end., type: str}
         vif: {description: UUID of the Neutron port., type: str}
-        admin_up: {description: It is enabled., type: bool}
-        active: {description: The port is active on its host; null if not reported., type: bool}
+        admin_up: {description: Whether it is enabled., type: bool}
+        active: {description: Whether the port is active on its host; null if not reported., type: bool}
         mac: {description: MAC address of a router's port., type: str}
         address: {description: IP address of a router's port., type: str}
         network: {description: 'Its network, with prefix length.', type: str}
@@ -148,7 +148,7 @@ topology:
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         tenant: {description: Tenant., type: str}
-        admin_up: {description: It is enabled., type: bool}
+        admin_up: {description: Whether it is enabled., type: bool}
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
     chains:
@@ -169,8 +169,8 @@ topology:
         device_kind: {description: 'port, bridge or router.', type: str}
         device: {description: UUID of the device., type: str}
         created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
-        limit: {description: 'Maximum packets to trace (count); null: no limit.', type: int}
-        enabled: {description: It is enabled., type: bool}
+        limit: {description: 'Maximum packets to trace; null: no limit.', type: int}
+        enabled: {description: Whether it is enabled., type: bool}
     bgp_peers:
       description: BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no
         router speaks BGP.
@@ -186,7 +186,7 @@ topology:
         keepalive_s: {description: 'Keepalive interval, in seconds; null: the agent''s default.', type: int}
         hold_time_s: {description: 'Hold time, in seconds; null: the agent''s default.', type: int}
         connect_retry_s: {description: 'Connect retry interval, in seconds; null: the agent''s default.', type: int}
-        password: {description: The session has a password; null if the release does not support one., type: bool}
+        password: {description: Whether the session has a password; null if the release does not support one., type: bool}
         status: {description: The status reported by the daemon (2015.06)., type: str}
     bgp_networks:
       description: Networks to be announced; null when the REST API was not queried or no router speaks BGP.
@@ -210,7 +210,7 @@ topology:
         gateway: {description: 'Next hop; null: on the port''s own network.', type: str}
         port: {description: UUID of the outgoing port., type: str}
         weight: {description: Weight; the lowest wins., type: int}
-        learned: {description: It came from BGP; null if not reported., type: bool}
+        learned: {description: Whether it came from BGP; null if not reported., type: bool}
     interfaces:
       description: Host interfaces as last reported by the agents; null if not requested.
       type: list
@@ -220,8 +220,8 @@ topology:
         name: {description: Name., type: str}
         mac: {description: MAC address., type: str}
         mtu: {description: 'MTU, in bytes.', type: int}
-        up: {description: It is up., type: bool}
-        link: {description: It has a carrier., type: bool}
+        up: {description: Whether it is up., type: bool}
+        link: {description: Whether it has a carrier., type: bool}
         type: {description: 'Physical, Virtual, Tunnel or Unknown.', type: str}
         endpoint: {description: 'DATAPATH, PHYSICAL, VM, GRE, CAPWAP, LOCALHOST, TUNTAP or UNKNOWN.', type: str}
         addresses: {description: Its addresses., type: list, elements: str}
@@ -236,7 +236,7 @@ topology:
         server: {description: Address of the DHCP server., type: str}
         dns_servers: {description: Addresses of name servers., type: list, elements: str}
         mtu: {description: 'Announced MTU, in bytes; null if the agent chooses it.', type: int}
-        enabled: {description: It is enabled., type: bool}
+        enabled: {description: Whether it is enabled., type: bool}
     leases:
       description: DHCP assignments; null if not requested.
       type: list
@@ -265,16 +265,16 @@ topology:
         chain: {description: UUID of the chain., type: str}
         position: {description: 'Position in the chain, starting at 1.', type: int}
         type: {description: 'accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …', type: str}
-        ether_type: {description: 'EtherType; null: any.', type: int}
-        protocol: {description: 'IP protocol number; null: any.', type: int}
-        source: {description: 'Source network; null: any.', type: str}
-        destination: {description: 'Destination network; null: any.', type: str}
-        source_ports: {description: 'First and last source port; null: any.', type: list, elements: int}
-        destination_ports: {description: 'First and last destination port; null: any.', type: list, elements: int}
+        ether_type: {description: EtherType; null means any., type: int}
+        protocol: {description: IP protocol number; null means any., type: int}
+        source: {description: Source network; null means any., type: str}
+        destination: {description: Destination network; null means any., type: str}
+        source_ports: {description: First and last source port; null means any., type: list, elements: int}
+        destination_ports: {description: First and last destination port; null means any., type: list, elements: int}
         source_group: {description: UUID of a group of source addresses., type: str}
         destination_group: {description: UUID of a group of destination addresses., type: str}
-        forward_flow: {description: Matches only the forward direction of a connection., type: bool}
-        return_flow: {description: Matches only the return direction of a connection., type: bool}
+        forward_flow: {description: Whether it matches only the forward direction of a connection., type: bool}
+        return_flow: {description: Whether it matches only the return direction of a connection., type: bool}
         inverted: {description: 'Names of the inverted matches; all: the whole rule.', type: list, elements: str}
         jump_chain: {description: UUID of the chain that it jumps to., type: str}
         targets: {description: 'NAT target addresses: one, or first and last.', type: list, elements: str}
@@ -305,7 +305,7 @@ topology:
             network: {description: UUID of its network., type: str}
             kind: {description: 'Its device_owner, such as compute:nova.', type: str}
             host: {description: The host that it is bound to; only administrators see it., type: str}
-            admin_up: {description: It is administratively up., type: bool}
+            admin_up: {description: Whether it is administratively up., type: bool}
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
@@ -315,9 +315,9 @@ topology:
             group: {description: 'UUID of its group, or the name if the client prints names.', type: str}
             direction: {description: ingress (to the port) or egress; null if not reported., type: str}
             ether_type: {description: ipv4 or ipv6., type: str}
-            protocol: {description: 'IP protocol; null: any.', type: str}
-            ports: {description: 'First and last port as printed (22:22); null: any.', type: str}
-            remote: {description: 'The remote network; null: any.', type: str}
+            protocol: {description: IP protocol; null means any., type: str}
+            ports: {description: 'First and last port as printed (22:22); null means any.', type: str}
+            remote: {description: The remote network; null means any., type: str}
             remote_group: {description: The remote security group., type: str}
         floating_ips:
           description: Floating IPs; null if not listed.
@@ -343,7 +343,7 @@ topology:
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
-            admin_up: {description: It is administratively up., type: bool}
+            admin_up: {description: Whether it is administratively up., type: bool}
         agents:
           description: Agents.
           type: list
@@ -352,8 +352,8 @@ topology:
             id: {description: UUID., type: str}
             agent_type: {description: The agent type., type: str}
             host: {description: The host on which it runs., type: str}
-            alive: {description: It has sent a recent heartbeat., type: bool}
-            admin_up: {description: It is administratively up., type: bool}
+            alive: {description: Whether it has sent a recent heartbeat., type: bool}
+            admin_up: {description: Whether it is administratively up., type: bool}
         changing: {description: UUIDs of objects that changed in MidoNet while Neutron was listing., type: list, elements: str}
         error: {description: 'Why lists are missing: no client, no credentials, or the client''s error.', type: str}
     neutron_copy:
@@ -447,13 +447,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

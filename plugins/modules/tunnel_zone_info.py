@@ -11,8 +11,8 @@ author:
   - the MidoNet diagnostics authors (@midonet)
 version_added: 1.0.0
 description:
-  - Returns the tunnel zones with the members of each, their addresses, and whether their agents are alive.
-  - Needs C(midonet-cli) with its configuration on the host.
+  - Returns the tunnel zones and their members, the members' addresses, and whether their agents are alive.
+  - Requires a configured C(midonet-cli) on the host.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
@@ -58,7 +58,7 @@ tunnel_zones:
       contains:
         host_id: {description: UUID of the host., type: str}
         host: {description: The name of the host; null if it is not in NSDB., type: str}
-        alive: {description: Whether its agent has a session with the network state database; null when not known., type: bool}
+        alive: {description: Whether its agent has a session with the network state database; null if unknown., type: bool}
         address: {description: The host's tunnel address., type: str}
   sample:
     - id: 80162ae9-8198-5698-99d7-22e44bcac9c4
@@ -72,13 +72,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

@@ -45,7 +45,7 @@ zookeeper:
   returned: when the host answered
   type: dict
   contains:
-    running: {description: ZooKeeper is running., type: bool}
+    running: {description: Whether ZooKeeper is running., type: bool}
     config:
       description: Settings from zoo.cfg and myid; null when they were not read.
       type: dict
@@ -59,14 +59,14 @@ zookeeper:
             host: {description: Its address or name., type: str}
             peer_port: {description: TCP port on which followers reach the leader., type: int}
             election_port: {description: TCP port for elections., type: int}
-            observer: {description: It is an observer and does not vote., type: bool}
+            observer: {description: Whether it is an observer and does not vote., type: bool}
         my_id: {description: This server's own number; null when the myid file was not read., type: int}
         client_port: {description: TCP port for clients; null if not set., type: int}
         data_dir: {description: The snapshot directory., type: str}
         data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
     ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
-        or timeout. One of V(imok), V(not_allowed), V(silent), V(refused), V(timeout).', type: str}
-    serving: {description: 'It accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
+        or timeout.', type: str}
+    serving: {description: 'Whether it accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
     mode: {description: 'Its role in the ensemble. One of V(leader), V(follower), V(observer), V(standalone), V(read-only).',
       type: str}
     version: {description: Version number., type: str}
@@ -78,29 +78,29 @@ zookeeper:
         min: {description: 'Minimum, in milliseconds.', type: float}
         avg: {description: 'Mean, in milliseconds.', type: float}
         max: {description: 'Maximum, in milliseconds.', type: float}
-    outstanding: {description: Requests waiting (count)., type: int}
-    connections: {description: 'Open client connections, including ours (count).', type: int}
-    read_only: {description: It is in read-only mode., type: bool}
-    followers_synced: {description: Followers in sync with this leader (count); null on other servers., type: int}
+    outstanding: {description: Number of requests waiting., type: int}
+    connections: {description: 'Number of open client connections, including ours.', type: int}
+    read_only: {description: Whether it is in read-only mode., type: bool}
+    followers_synced: {description: Number of followers in sync with this leader; null on other servers., type: int}
     clients:
       description: Clients with a session, by address; null if not reported.
       type: list
       elements: dict
       contains:
         address: {description: The client address., type: str}
-        connections: {description: Connections with a session (count)., type: int}
-        queued: {description: Outstanding requests (count)., type: int}
+        connections: {description: Number of connections with a session., type: int}
+        queued: {description: Number of outstanding requests., type: int}
         latency_max_ms: {description: 'Maximum latency, in milliseconds.', type: int}
     limits:
       description: Effective limits; null if not reported.
       type: dict
       contains:
-        max_client_connections: {description: Connection limit per address (count); 0 means unlimited., type: int}
+        max_client_connections: {description: Connection limit per address; 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
-    open_files: {description: File descriptors in use (count)., type: int}
-    max_open_files: {description: Their limit (count)., type: int}
-    outstanding_again: {description: Outstanding requests at the second sample (count); null without a second round.,
+    open_files: {description: Number of file descriptors in use., type: int}
+    max_open_files: {description: The file descriptor limit., type: int}
+    outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
     peers:
       description: The result of connecting to each other server's election port; null without a second round.
@@ -111,15 +111,14 @@ zookeeper:
         address: {description: Its address or name., type: str}
         port: {description: Its TCP port., type: int}
         result: {description: 'open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown
-            name) or no_tool (nothing to test with). One of V(open), V(refused), V(timeout), V(unreachable), V(unresolved),
-            V(no_tool).', type: str}
+            name) or no_tool (nothing to test with).', type: str}
     tree:
       description: Top-level nodes and MidoNet's root nodes; null if not requested or not reported.
       type: list
       elements: dict
       contains:
         path: {description: The node's path., type: str}
-        exists: {description: The node exists; null if the server refused the request., type: bool}
+        exists: {description: Whether the node exists; null if the server refused the request., type: bool}
         children: {description: Names of its children; null when there is no such node., type: list, elements: str}
     log:
       description: Summary of the server's recent logs; null if they were not read.
@@ -128,17 +127,18 @@ zookeeper:
         files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
         reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
             from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Entries at ERROR or above in the part that was read (count)., type: int}
-        warnings: {description: Entries at WARN in the part that was read (count)., type: int}
-        errors_last_hour: {description: Errors in the last hour (count); null if the end of the log is missing., type: int}
-        warnings_last_hour: {description: Warnings in the last hour (count); null if the end of the log is missing., type: int}
+        errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
+        warnings: {description: Number of entries at WARN in the part that was read., type: int}
+        errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
+        warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
+          type: int}
         signatures:
-          description: Known messages by id.
+          description: Known messages by ID.
           type: list
           elements: dict
           contains:
             signature: {description: ID of a known message., type: str}
-            count: {description: Occurrences in the part of the log that was read (count)., type: int}
+            count: {description: Number of occurrences in the part of the log that was read., type: int}
             last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
             age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
             message: {description: 'The last such message, limited to 160 characters.', type: str}
@@ -148,8 +148,8 @@ zookeeper:
           elements: dict
           contains:
             logger: {description: Logger name; empty if the log has none., type: str}
-            errors: {description: Entries at ERROR or above (count)., type: int}
-            warnings: {description: Entries at WARN (count)., type: int}
+            errors: {description: Number of entries at ERROR or above., type: int}
+            warnings: {description: Number of entries at WARN., type: int}
         newest:
           description: The last five errors, warnings and known messages, newest last.
           type: list
@@ -205,13 +205,12 @@ about:
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem. One of V(known), V(partial), V(unknown),
-        V(not_applicable).', type: str}
+        the facts are null; not_applicable: this host has no such subsystem.', type: str}
     reason: {description: Why it is not fully known; empty when it is., type: str}
     evidence: {description: IDs of the commands that were read., type: list, elements: str}
     cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
         be incomplete., type: list, elements: str}
-    unread: {description: Lines of evidence that no parser understood (count)., type: int}
+    unread: {description: Number of lines of evidence that no parser understood., type: int}
     crash: {description: The internal error and its location; null if there was none., type: str}
 """
 

@@ -13,7 +13,7 @@ checks:
     # agent.process.uptime judges that; which of the two a look finds is chance.
     skip_when: >-
       not running and known(watchdog) and watchdog and known(restarts_last_hour) and restarts_last_hour >= limit('agent_restarts_fail')
-    skip_reason: the agent keeps restarting and was between two starts
+    skip_reason: the agent keeps restarting and was caught between restarts
     fails_when: not running
     log: agent
     # Two overlap for seconds in a fast restart.
@@ -119,7 +119,7 @@ checks:
         - when: not same_zookeeper_servers
           text: the agent uses ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}
         - the agent uses ZooKeeper at {zookeeper_servers}, but the ensemble does not include {foreign_servers}
-      warn: the agent knows only {zookeeper_servers} out of {ensemble_size} ZooKeeper servers, and will stop if that one fails
+      warn: the agent uses only one of the {ensemble_size} ZooKeeper servers ({zookeeper_servers}), and will stop if it fails
     remedy: "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
     unknown_reason: the agent's configuration does not name its ZooKeeper servers
 
@@ -172,7 +172,7 @@ checks:
         - when: len(also_on) > 0
           text: virtual port {key} is bound to {interface} on {host}, and also on {also_on}
         - "{interface} on {host} is bound to virtual port {key}, and also to {more_ports}"
-      warn: "virtual port {key} is bound to {interface} on {host}, and still to dead hosts: {also_on_dead}"
+      warn: "virtual port {key} is bound to {interface} on {host}, but is also still bound to dead hosts: {also_on_dead}"
       info: "{interface} on {host} is shared by the agent's services and is also bound to {more_ports}"
     remedy: >-
       Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with

@@ -75,7 +75,7 @@ checks:
           text: login to the API on {host} fails because the token is invalid or has expired
         - login to the API on {host} fails with HTTP status {login.http_status}
         - login to the API on {host} fails
-      warn: "the API on {host} is open to everybody: it answers without a login"
+      warn: "the API on {host} is open to anyone: it requires no login"
     remedy:
       fail:
         - when: login.blamed == 'identity_service'
@@ -108,7 +108,7 @@ checks:
     skip_reason: there is no log in the default location
     # Older problems may have been resolved.
     warns_when: signature != '' and age_s < limit('api_log_recent_s')
-    message: "the API server on {host} logged {age_s:.0f} s ago ({count} in total): {message}"
+    message: "the API server on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
     remedy: >-
       Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} around that time. Expired sessions point to ZooKeeper, VTEP errors to the hardware
       gateway, and Neutron errors to its database.

@@ -2,7 +2,7 @@
 # What an API host is asked.
 commands:
   - id: api.http
-    describes: The answer of the REST API to an anonymous request for its root.
+    describes: The REST API's response to an anonymous request for its root.
     groups: [api]
     command:
       legacy: ask_api 8080

@@ -282,7 +282,7 @@ checks:
     unknown_reason: the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced
 
   - id: bgp.routes.default
-    asserts: The daemon has learnt a default route.
+    asserts: The daemon has learned a default route.
     layer: topology
     effect: true
     guide: [G39]

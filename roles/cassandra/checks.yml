@@ -98,7 +98,7 @@ checks:
     skip_reason: there is no log in the default location
     # Older problems may have been resolved.
     warns_when: signature != '' and age_s < limit('cassandra_log_recent_s')
-    message: "Cassandra on {host} logged {age_s:.0f} s ago ({count} in total): {message}"
+    message: "Cassandra on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
     remedy: >-
       Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to other
       nodes.

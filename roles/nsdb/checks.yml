@@ -41,7 +41,7 @@ checks:
     skip_when: >-
       zookeeper_sessions < 1 and known(facts.agent.restarts_last_hour) and facts.agent.restarts_last_hour >= limit('agent_restarts_fail')
       and known(facts.agent.last_exit_code) and (facts.agent.last_exit_code in [1, 2, 113, 114, 115, 116] or 128 < facts.agent.last_exit_code < 160)
-    skip_reason: the agent keeps restarting for another reason and was between two starts
+    skip_reason: the agent keeps restarting for another reason and was caught between restarts
     fails_when: zookeeper_sessions < 1
     log: agent
     message: no process on {host} is connected to ZooKeeper

@@ -57,7 +57,7 @@ commands:
     cap: 4194304
 
   - id: overlay.tunnel_zones
-    describes: Tunnel zones, and the members of each.
+    describes: Tunnel zones and their members.
     groups: [api]
     command: |
       zones=$(midonet-cli -e 'list tunnel-zone') || { printf '%s\n' "$zones"; exit 1; }
@@ -73,7 +73,7 @@ commands:
     cap: 4194304
 
   - id: overlay.bindings
-    describes: Which virtual port is bound to which interface of which host.
+    describes: The bindings of virtual ports to host interfaces.
     groups: [api]
     command: |
       hosts=$(midonet-cli -e 'list host') || { printf '%s\n' "$hosts"; exit 1; }

@@ -18,16 +18,16 @@ checks:
       fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set admin-state-up true` on an API host.
 
   - id: topology.router.routes
-    asserts: NSDB has the default route that the gateways of a router have learnt.
+    asserts: The default route that a router's gateways have learned is in NSDB.
     layer: topology
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: no virtual router with ports on gateways has an AS number
     where: is_edge and known(asn) and asn > 0
     skip_when: len(learnt_by) < 1 or not routes_offered
-    skip_reason: no BGP daemon of this router has learnt a default route, or the API does not list its routes
+    skip_reason: no BGP daemon of this router has learned a default route, or the API does not list its routes
     fails_when: not has_default
-    message: "{learnt_by} learnt a default route over BGP, but router {name} has none in NSDB, so VMs have no external connectivity"
+    message: "{learnt_by} learned a default route over BGP, but router {name} has none in NSDB, so VMs have no external connectivity"
     remedy: >-
       Search the agent log on {learnt_by} for RoutingHandler and max_bgp_peer_routes. Restarting the agent reinstalls the routes, but drops the
       session. As a workaround, add a static default route to router {key}.

@@ -2,7 +2,7 @@
 # What is asked about the virtual topology.
 commands:
   - id: topology.routers
-    describes: Virtual routers, and the ports of each.
+    describes: Virtual routers and their ports.
     groups: [api]
     command: |
       routers=$(midonet-cli -e 'list router') || { printf '%s\n' "$routers"; exit 1; }
@@ -119,7 +119,7 @@ commands:
   - id: topology.neutron
     describes: >-
       Neutron's networks, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy of them.
-      Only where the host has an OpenStack client and credentials (an openrc file of root, or clouds.yaml).
+      Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
     groups: [api]
     rounds: [2]
     command: |

@@ -314,14 +314,14 @@ checks:
     remedy: Correct the route to {address} on {host}.
 
   - id: underlay.route.unusual
-    asserts: Routes to the fleet's networks are like those of other hosts.
+    asserts: The host has the same routes to the fleet's networks as other hosts.
     layer: underlay
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
     none_reason: no interface in use has an IPv4 network
     # A route of its own may do just as well.
     info_when: len(odd_routes) > 0
-    message: no other host has the route {odd_routes}, which covers hosts of the fleet
+    message: no other host has the route {odd_routes}, which covers some of the fleet's hosts
     remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
 
   - id: underlay.route.rp_filter
@@ -755,11 +755,11 @@ checks:
     message:
       - when: services_swapped_bytes > 0
         text: MidoNet's services have {services_swapped_bytes / 1048576:.0f} MB in swap, and {available_ratio:.0%} of the memory is available
-      - only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) are available
+      - only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) is available
     remedy: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
 
   - id: underlay.resource.cpu
-    asserts: The host gets the CPU time that it needs, and no single CPU is saturated by packets.
+    asserts: The host gets enough CPU time, and no CPU is saturated by packet processing.
     layer: underlay
     subjects: facts.processors
     subject: {kind: host}

@@ -13,7 +13,7 @@ checks:
     info_when: interface != expected_tap
     message:
       fail: "{interface} of virtual port {key} does not exist on {host}"
-      info: "{interface} is bound to virtual port {key}; taps made by Nova would be called {expected_tap}"
+      info: "{interface} is bound to virtual port {key}; Nova would have named it {expected_tap}"
     remedy:
       fail: Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
 

@@ -15,7 +15,7 @@ commands:
         11) undo='mn-conf unset -h local agent.loggers.root' ;;
         *) exit 1 ;;
       esac
-      case $old in *DEBUG* | *TRACE*) echo 'the agent logs in detail already' >&2; exit 1 ;; esac
+      case $old in *DEBUG* | *TRACE*) echo 'the agent already has debug logging on' >&2; exit 1 ;; esac
       undo_later /var/run/midonet-undo.debug $((debug_minutes * 60)) "$undo" || exit
       # 2015.06 garbles a setting that is given as an argument.
       echo 'agent.loggers.root = DEBUG' | mn-conf set -h local

@@ -303,7 +303,7 @@ checks:
     warns_when: signature != '' and age_s < limit('zookeeper_log_recent_s')
     # Agents that lost their session then may still be down.
     info_when: signature == 'zookeeper_slow_disk' and age_s < 3600
-    message: "ZooKeeper on {host} logged {age_s:.0f} s ago ({count} in total): {message}"
+    message: "ZooKeeper on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
     remedy: >-
       Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to dataDir or
       dataLogDir, and load errors to this server's copy of the data.

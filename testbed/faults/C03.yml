@@ -1,6 +1,6 @@
 ---
 id: C03
-title: ZooKeeper without quorum and a small MTU
+title: A lost ZooKeeper quorum and a low MTU
 hosts: {A: compute, Y: zookeeper, Z: zookeeper}
 # Without the quorum the API tells no tunnel zone; that the interface takes less than others of its network is seen all the same.
 expect:

@@ -1,6 +1,6 @@
 ---
 id: C06
-title: A time zone and a stopped agent
+title: A wrong time zone and a stopped agent
 hosts: {A: compute}
 expect:
   causes: [agent.process.midolman@A]

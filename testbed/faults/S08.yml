@@ -1,6 +1,6 @@
 ---
 id: S08
-title: The firewall on a ZooKeeper server drops elections
+title: The firewall on a ZooKeeper server drops election traffic
 hosts: {Z: zookeeper}
 expect: {causes: [underlay.firewall.ports@Z], never: [zookeeper.mode, zookeeper.quorum, zookeeper.peer_ports]}
 simulator:

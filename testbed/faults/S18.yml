@@ -1,6 +1,6 @@
 ---
 id: S18
-title: No time source answers a host
+title: A host cannot reach any time source
 hosts: {A: compute}
 expect: {causes: [underlay.time.sources@A], never: [underlay.time.offset]}
 simulator:

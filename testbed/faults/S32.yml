@@ -1,6 +1,6 @@
 ---
 id: S32
-title: The tunnel port of a compute host counts send errors
+title: The tunnel port of a compute host has transmit errors
 hosts: {A: compute}
 expect: {causes: [overlay.tunnel.errors@A], never: [overlay.tunnel.traffic]}
 simulator:

@@ -24,7 +24,7 @@ from lab.traces import traces
 DESCRIPTION = """\
 A small MidoNet cloud on one Linux machine: every host a set of namespaces with its own root, SSH and services.
 
-Real: OpenSSH, ZooKeeper, Cassandra, Neutron, FRR, chrony, VXLAN of the kernel or of Open vSwitch, iproute2, nftables, iptables.
+Real: OpenSSH, ZooKeeper, Cassandra, Neutron, FRR, chrony, kernel or Open vSwitch VXLAN, iproute2, nftables, iptables.
 Stand-ins, because MidoNet's agent and its kernel module cannot be had: midolman, wdog, mm-dpctl, mm-ctl, mm-meter, mm-trace,
 mn-conf, midonet-cli and the REST API. They print the texts of the real tools about the interfaces, flows and bindings that the
 host really has. docs/lab.md tells more.

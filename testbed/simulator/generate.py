@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Write the record of a fleet that never was.
+"""Write the record of a simulated fleet.
 
     testbed/simulator/generate.py --hosts 300 --generation v5 --seed 7 --fault S01 --out /tmp/record
     ansible-playbook midonet.diagnostics.analyse -e midonet_record=/tmp/record
@@ -39,7 +39,7 @@ def fleet(
 
 
 def main(arguments: list[str] | None = None) -> int:
-    parser = argparse.ArgumentParser(description="Write the record of a fleet that never was.")
+    parser = argparse.ArgumentParser(description="Write the record of a simulated fleet.")
     parser.add_argument("--hosts", type=int, default=30, help=f"{layout.FEWEST} to {layout.MOST} hosts (default 30)")
     parser.add_argument(
         "--generation",

@@ -27,15 +27,15 @@ _TEXT = """# Accuracy
 
 <!-- Written by `make accuracy-page`. -->
 
-**The diagnosis was exact in {exact} fleets with a fault that the checks were written from, named the true cause at first try for {first}
-faults that they were not, and raised an alarm in {alarms} healthy fleets.**
+**The diagnosis was exact in {exact} fleets with a known fault, named the true cause on the first try for {first}
+unforeseen faults, and raised an alarm in {alarms} healthy fleets.**
 
-All fleets are [generated](../testbed/simulator/README.md), of both generations. The generator shares its authors' assumptions with the
-checks, so the [lab](faults.md) is the harder test. For a fault that nobody foresaw, go by the first try below.
+All fleets are [generated](../testbed/simulator/README.md), and cover both MidoNet generations. The generator and the checks have the same
+authors and assumptions, so the [lab](faults.md) is the harder test. For unforeseen faults, see the first-try figures below.
 
-## Faults that the checks were written from
+## Known faults
 
-These are the [fault files](faults.md#all-of-them). Each is tried once at 14 hosts (or the next size that has room for it), and a sample at
+These are the [fault files](faults.md#all-faults). Each is tried once at 14 hosts (or the next size that has room for it), and a sample at
 larger sizes. A fault without a check counts as missed.
 
 - *Exact cause*: every cause is named, as certain, and nothing else is.
@@ -45,7 +45,7 @@ larger sizes. A fault without a check counts as missed.
 
 {sizes}
 
-By the part of the cloud that is at fault, at all sizes:
+By faulty component, across all sizes:
 
 {kinds}
 
@@ -53,14 +53,14 @@ Not exact:
 
 {wrong}
 
-## Faults that the checks were not written from
+## Unforeseen faults
 
-[reported.yml](../tests/accuracy/reported.yml) carries faults from public reports and troubleshooting articles over to generated fleets. The
-expected cause was written down before the first run, but by somebody who knew the checks. Checks were then improved from the misses, so
+[reported.yml](../tests/accuracy/reported.yml) reproduces faults from public reports and troubleshooting articles in generated fleets. The
+expected cause was written down before the first run, but by somebody who knew the checks. The misses were then fixed, so
 **only the first row says anything about unforeseen faults**.
 
 - *Named*: the true cause is the only cause.
-- *Listed*: it is among the three lines that set the host apart, or is the first of several causes.
+- *Listed*: the true cause is among the three lines that show how the host stands out, or is the first of several causes.
 - *Host only*: the first cause is on the right host, but is an effect.
 
 {grades}
@@ -68,7 +68,7 @@ expected cause was written down before the first run, but by somebody who knew t
 ## Blind trials
 
 These faults and their expected causes were written before the author had read any check. Only first tries count. The misses were fixed
-afterwards, and [test_mechanisms.py](../tests/unit/controller/causes/test_mechanisms.py) keeps their kinds.
+afterwards, and [test_mechanisms.py](../tests/unit/controller/causes/test_mechanisms.py) covers each kind of miss.
 
 | commit | known kinds: named | other kinds: named or listed | right host | alarms in healthy fleets |
 | --- | ---: | ---: | ---: | ---: |
@@ -96,7 +96,7 @@ unusual setups in [peculiar.yml](../testbed/simulator/peculiar.yml).
 
 ## Releases
 
-Times are median CPU seconds per diagnosis of a record, without collecting, on whichever machine wrote the line.
+Times are median CPU seconds per diagnosis of a record, excluding collection. Each row may come from a different machine.
 
 {releases}
 """

@@ -20,6 +20,7 @@ pytestmark = pytest.mark.newest_only
 
 EXAMPLES = ROOT / "docs" / "examples"
 CI = EXAMPLES / "ci"
+OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier runs
 
 
 @pytest.fixture(scope="module")
@@ -59,14 +60,15 @@ def steps(name: str) -> list[str]:
 @pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile", "nightly.sh"])
 def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     """Each step in a shell that has all programs but ours; that one leaves a record and ends with 2, which ends the job with 2."""
-    programs = tmp_path / "bin"
-    programs.mkdir()
+    programs = tmp_path / ".venv/bin"
+    programs.mkdir(parents=True)
     playbook = f'printf "%s\\n" "$@" >{tmp_path}/given; mkdir records; cp -r {record} records/1; echo "faults: 2 causes"; exit 2'
-    for program, does in {"pip": "", "ansible-galaxy": "", "ansible-playbook": playbook}.items():
+    for program, does in {"python3": "", "pip": "", "ansible-galaxy": "", "ansible-playbook": playbook}.items():
         (programs / program).write_text(f"#!/bin/sh\n{does}\n")
         (programs / program).chmod(0o755)
     (tmp_path / "key").touch()
     environment = {"PATH": f"{programs}:/usr/bin:/bin", "SSH_KEY": "key", "GITHUB_STEP_SUMMARY": "summary.md"}
+    environment |= {"HOME": str(tmp_path), "SSH_KNOWN_HOSTS": "key"}
     ended = [subprocess.run(["sh", "-ec", step], cwd=tmp_path, env=environment, capture_output=True, check=False) for step in steps(name)]
     assert [one.returncode for one in ended if one.returncode] == ([] if name.endswith(".sh") else [2])
     assert b"faults" in b"".join(one.stdout for one in ended)
@@ -93,7 +95,14 @@ def test_webhook(record: Path, teams: list[str]) -> None:
     with HTTPServer(("127.0.0.1", 0), Chat) as server:
         thread = threading.Thread(target=server.handle_request)
         thread.start()
-        program = [sys.executable, str(CI / "webhook.py"), f"http://127.0.0.1:{server.server_port}", str(record / "diagnosis.json"), *teams]
+        program = [
+            sys.executable,
+            str(CI / "webhook.py"),
+            f"http://127.0.0.1:{server.server_port}",
+            OLDER,
+            str(record / "diagnosis.json"),
+            *teams,
+        ]
         subprocess.run(program, check=True, timeout=60, env={})
         thread.join()
     text = posted[0]["attachments"][0]["content"]["body"][0]["text"] if teams else posted[0]["text"]
@@ -103,7 +112,7 @@ def test_webhook(record: Path, teams: list[str]) -> None:
 
 def test_metrics(record: Path) -> None:
     done = subprocess.run(
-        [sys.executable, str(CI / "prometheus.py"), str(record / "diagnosis.json")], check=True, capture_output=True, text=True
+        [sys.executable, str(CI / "prometheus.py"), OLDER, str(record / "diagnosis.json")], check=True, capture_output=True, text=True
     )
     sample = re.compile(r'(# TYPE \w+ gauge|\w+(\{\w+="[\w.]+"\})? [\d.]+)')
     assert all(sample.fullmatch(line) for line in done.stdout.splitlines())

@@ -6,5 +6,6 @@ dependencies:
   python_interpreter: {package_system: python3.13, python_path: /usr/bin/python3.13}
   ansible_core: {package_pip: ansible-core}
   ansible_runner: {package_pip: ansible-runner}
+  system: [openssh-clients, sshpass]
   galaxy:
     collections: [{name: midonet.diagnostics}]

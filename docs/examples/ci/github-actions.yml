@@ -1,4 +1,4 @@
-# .github/workflows/midonet.yml: needs a runner that reaches the hosts.
+# .github/workflows/midonet.yml: the runner needs Python 3.11 or newer, SSH access to the hosts, and their keys in ~/.ssh/known_hosts.
 name: midonet
 on:
   workflow_dispatch:
@@ -10,9 +10,10 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: |
-          pip install ansible-core
-          ansible-galaxy collection install midonet.diagnostics
-      - run: ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
+          python3 -m venv .venv
+          .venv/bin/pip install ansible-core
+          .venv/bin/ansible-galaxy collection install midonet.diagnostics
+      - run: .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
       - if: always()
         run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()

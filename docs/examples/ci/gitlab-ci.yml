@@ -1,11 +1,13 @@
 # .gitlab-ci.yml: run it on a schedule, or after each deployment.
+# Define SSH_KEY and SSH_KNOWN_HOSTS as CI/CD variables of type "File".
 midonet:
   image: python:3.12
-  variables: {ANSIBLE_STDOUT_CALLBACK: midonet.diagnostics.quiet, ANSIBLE_FORKS: "50", ANSIBLE_HOST_KEY_CHECKING: "False"}
+  variables: {ANSIBLE_STDOUT_CALLBACK: midonet.diagnostics.quiet, ANSIBLE_FORKS: "50"}
   before_script:
     - pip install ansible-core
     - ansible-galaxy collection install midonet.diagnostics
-    - chmod 600 "$SSH_KEY"  # a variable of the type "file"
+    - chmod 600 "$SSH_KEY"
+    - install -D -m 600 "$SSH_KNOWN_HOSTS" ~/.ssh/known_hosts
   script:
     - ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
   artifacts:

@@ -1,11 +1,11 @@
-"""Print a diagnosis for the textfile collector: prometheus.py records/*/diagnosis.json > midonet.prom"""
+"""Print the newest diagnosis for the textfile collector: prometheus.py records/*/diagnosis.json > midonet.prom"""
 
 import json
 import sys
 from datetime import datetime
 from pathlib import Path
 
-diagnosis = json.loads(Path(sys.argv[1]).read_text("utf-8"))
+diagnosis = json.loads(Path(max(sys.argv[1:])).read_text("utf-8"))
 hosts = diagnosis["coverage"]["hosts"]
 print("# TYPE midonet_diagnosis_outcome gauge")
 for outcome in ("healthy", "incomplete", "faults"):

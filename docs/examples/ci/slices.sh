@@ -1,5 +1,5 @@
 #!/bin/sh
-# usage: slices.sh /PATH/TO/INVENTORY LIMIT…    One slice for each limit, such as rack1 rack2 rack3; ends with the exit code of merge.
+# usage: slices.sh /PATH/TO/INVENTORY LIMIT…    Runs one slice per limit, such as rack1 rack2 rack3, and exits with the status of merge.
 inventory=$1
 shift
 shared=$(mktemp -d "$PWD/run.XXXXXX") || exit

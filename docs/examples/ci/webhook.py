@@ -1,15 +1,17 @@
-"""Post a diagnosis to a chat: webhook.py URL records/*/diagnosis.json. For Teams, add "teams" at the end."""
+"""Post the newest diagnosis to a chat: webhook.py URL records/*/diagnosis.json. For Teams, add "teams" at the end."""
 
 import json
 import sys
 import urllib.request
 from pathlib import Path
 
-url, path, *teams = sys.argv[1:]
+url, *arguments = sys.argv[1:]
+teams, path = "teams" in arguments, max(set(arguments) - {"teams"})
 diagnosis = json.loads(Path(path).read_text("utf-8"))
 causes = [f"{cause['number']}. {cause['title']}\nFix: {cause['remedy']}" for cause in diagnosis["causes"]]
-text = "\n\n".join([f"MidoNet: {diagnosis['verdict']['outcome']}", *causes[:5]])
-text = text.translate(str.maketrans("<>[]", "()()")).replace("@", "@\u2060")  # words of hosts make no link and call nobody
+gaps = [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
+text = "\n\n".join([f"MidoNet: {diagnosis['verdict']['outcome']}", *causes[:5], *gaps[:3]])
+text = text.translate(str.maketrans("<>[]", "()()")).replace("@", "@\u2060")  # host output must not create links or mentions
 card = {"type": "AdaptiveCard", "version": "1.4", "body": [{"type": "TextBlock", "wrap": True, "text": text}]}
 message = {"type": "message", "attachments": [{"contentType": "application/vnd.microsoft.card.adaptive", "content": card}]}
 body = json.dumps(message if teams else {"text": text}).encode()

@@ -11,4 +11,4 @@ checks:
     none_reason: the host has no eth1
     fails_when: mtu < limit('site_mtu')
     message: "{host}: {name} has an MTU of {mtu}, not {limit('site_mtu')}"
-    remedy: ip link set {name} mtu {limit('site_mtu')}
+    remedy: Run `ip link set {name} mtu {limit('site_mtu')}` on {host}.

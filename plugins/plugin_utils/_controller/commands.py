@@ -56,7 +56,7 @@ def _load(path: Path) -> Iterator[Command]:
     except yaml.YAMLError as error:
         raise CommandError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
     if data is None:
-        raise CommandError(f"{path}: is empty; a role that asks nothing says 'items: []'")
+        raise CommandError(f"{path}: is empty; a role without commands needs 'items: []'")
     wrong = _problem(data)
     if wrong:
         raise CommandError(f"{path}: {wrong}")

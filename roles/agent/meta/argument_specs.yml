@@ -14,28 +14,28 @@ argument_specs:
       agent_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       agent_restarts_warn:
         type: raw
         default: 2
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
           for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
-          (within 12 minutes by default). A number.
+          (within 12 minutes by default). Must be a number.
       agent_restarts_fail:
         type: raw
         default: 5
         description: Number of agent restarts by the watchdog within one hour. Each restart pauses VM traffic on the host
           for a few seconds. The check fails early once over half of the limit is reached and the last restart was recent
-          (within 12 minutes by default). A number.
+          (within 12 minutes by default). Must be a number.
       agent_log_errors_warn:
         type: raw
         default: 0
-        description: Warn if the agent logged more errors than this in the last hour. A number.
+        description: Warn if the agent logged more errors than this in the last hour. Must be a number.
       agent_log_grace_s:
         type: raw
         default: 300
-        description: Seconds after startup before the agent is expected to have written to its log. A number.
+        description: Seconds after startup before the agent is expected to have written to its log. Must be a number.
       agent_trace_forgotten_s:
         type: raw
         default: 3600
-        description: Seconds after which an enabled trace counts as forgotten. A number.
+        description: Seconds after which an enabled trace counts as forgotten. Must be a number.

@@ -14,8 +14,9 @@ argument_specs:
       api_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       api_log_recent_s:
         type: raw
         default: 300
-        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. A number.
+        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. Must
+          be a number.

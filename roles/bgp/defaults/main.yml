@@ -10,9 +10,10 @@ bgp_prefixes_least: 1
 bgp_prefixes_warn: 180
 bgp_prefixes_fail: 200
 
-# A session is unstable at this average number of drops per hour (and at least three in total). A session younger than the given
-# seconds causes a warning if the agent has been running for over an hour.
+# A session is unstable at this average number of drops per hour (and at least three in total).
 bgp_session_drops_per_hour: 3
+
+# Warn if a session is younger than this many seconds although the agent has been running for over an hour.
 bgp_session_young_s: 600
 
 # Whether gateways should learn a default route. Set it to false if peers only announce specific networks.

@@ -14,38 +14,38 @@ argument_specs:
       bgp_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       bgp_session_settle_s:
         type: raw
         default: 120
         description: For this many seconds after the agent starts, a session that is down is only a warning. Matches the BGP
-          connect-retry interval. A number.
+          connect-retry interval. Must be a number.
       bgp_prefixes_least:
         type: raw
         default: 1
-        description: Warn if a peer sends fewer prefixes than this. Use 0 if a peer intentionally sends none. A number.
+        description: Warn if a peer sends fewer prefixes than this. Use 0 if a peer intentionally sends none. Must be a number.
       bgp_prefixes_warn:
         type: raw
         default: 180
-        description: The agent accepts at most 200 routes per peer (max_bgp_peer_routes). The warning is at 90% of that. A
-          number.
+        description: The agent accepts at most 200 routes per peer (max_bgp_peer_routes). The warning is at 90% of that. Must
+          be a number.
       bgp_prefixes_fail:
         type: raw
         default: 200
-        description: The agent accepts at most 200 routes per peer (max_bgp_peer_routes). The warning is at 90% of that. A
-          number.
+        description: The agent accepts at most 200 routes per peer (max_bgp_peer_routes). The warning is at 90% of that. Must
+          be a number.
       bgp_session_drops_per_hour:
         type: raw
         default: 3
-        description: A session is unstable at this average number of drops per hour (and at least three in total). A session
-          younger than the given seconds causes a warning if the agent has been running for over an hour. A number.
+        description: A session is unstable at this average number of drops per hour (and at least three in total). Must be
+          a number.
       bgp_session_young_s:
         type: raw
         default: 600
-        description: A session is unstable at this average number of drops per hour (and at least three in total). A session
-          younger than the given seconds causes a warning if the agent has been running for over an hour. A number.
+        description: Warn if a session is younger than this many seconds although the agent has been running for over an hour.
+          Must be a number.
       bgp_default_route_wanted:
         type: raw
         default: true
         description: Whether gateways should learn a default route. Set it to false if peers only announce specific networks.
-          True or false.
+          Must be true or false.

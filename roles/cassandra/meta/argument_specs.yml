@@ -14,21 +14,24 @@ argument_specs:
       cassandra_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       cassandra_down_nodes_tolerated:
         type: raw
         default: 0
         description: Number of nodes that may be down without a failure. MidoNet's default replication factor of 1 tolerates
-          none; a factor of 3 tolerates one. A number.
+          none; a factor of 3 tolerates one. Must be a number.
       cassandra_disk_warn_ratio:
         type: raw
         default: 0.7
-        description: Fraction of space or inodes used on Cassandra's disks (0 to 1). Compaction needs spare room. A number.
+        description: Fraction of space or inodes used on Cassandra's disks (0 to 1). Compaction needs spare room. Must be
+          a number.
       cassandra_disk_fail_ratio:
         type: raw
         default: 0.9
-        description: Fraction of space or inodes used on Cassandra's disks (0 to 1). Compaction needs spare room. A number.
+        description: Fraction of space or inodes used on Cassandra's disks (0 to 1). Compaction needs spare room. Must be
+          a number.
       cassandra_log_recent_s:
         type: raw
         default: 300
-        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. A number.
+        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. Must
+          be a number.

@@ -1,7 +1,8 @@
 ---
 # Thresholds of the NSDB connectivity checks. Set them in the inventory or with -e.
 
-# Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A single disconnect is normal
-# when a server restarts.
+# Warn at this many disconnects within an hour. A single disconnect is normal when a server restarts.
 nsdb_disconnects_warn: 3
+
+# Ignore disconnects if the last event is older than this many seconds.
 nsdb_events_recent_s: 600

@@ -14,14 +14,13 @@ argument_specs:
       nsdb_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       nsdb_disconnects_warn:
         type: raw
         default: 3
-        description: Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A
-          single disconnect is normal when a server restarts. A number.
+        description: Warn at this many disconnects within an hour. A single disconnect is normal when a server restarts. Must
+          be a number.
       nsdb_events_recent_s:
         type: raw
         default: 600
-        description: Warn at this many disconnects within an hour, if the last event is no older than the given seconds. A
-          single disconnect is normal when a server restarts. A number.
+        description: Ignore disconnects if the last event is older than this many seconds. Must be a number.

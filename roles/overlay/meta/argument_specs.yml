@@ -14,32 +14,33 @@ argument_specs:
       overlay_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       overlay_datapath_lost_fail_ratio:
         type: raw
         default: 0.01
         description: Fraction of upcalls lost between the two samples (0 to 1) at which the check fails. Any loss is a warning;
-          at 1%, users see failed connections. A number.
+          at 1%, users see failed connections. Must be a number.
       overlay_tunnel_drop_fail_ratio:
         type: raw
         default: 0.001
         description: Fraction of packets dropped by a tunnel port between the two samples (0 to 1) at which the check fails.
-          A number.
+          Must be a number.
       overlay_datapath_flows_warn_ratio:
         type: raw
         default: 0.8
-        description: Warn when this fraction of agent.datapath.max_flow_count is in use (0 to 1). A number.
+        description: Warn when this fraction of agent.datapath.max_flow_count is in use (0 to 1). Must be a number.
       overlay_tunnel_traffic_least:
         type: raw
         default: 100
-        description: Warn if a tunnel port sent at least this many packets between the two samples and received none. A number.
+        description: Warn if a tunnel port sent at least this many packets between the two samples and received none. Must
+          be a number.
       overlay_tunnel_delivery_least:
         type: raw
         default: 3
         description: Fail if a host sent at least this many tunnel packets to another and none arrived. It is low because
-          unanswered connections send few packets. A number.
+          unanswered connections send few packets. Must be a number.
       overlay_tunnel_large_bytes:
         type: raw
         default: 600
         description: Minimum average packet size, in bytes, that the receiver must see when a host sends packets of 1200 bytes
-          or more. A number.
+          or more. Must be a number.

@@ -16,4 +16,4 @@ argument_specs:
       report_evidence_apart_s:
         type: raw
         default: 300
-        description: Warn if a host was queried more than this many seconds before or after most others. A number.
+        description: Warn if a host was queried more than this many seconds before or after most others. Must be a number.

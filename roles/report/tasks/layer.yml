@@ -26,7 +26,7 @@
   delegate_to: localhost
   become: false
 
-- name: Run the commands that need the answers of other hosts
+- name: Run the commands that depend on other hosts
   midonet.diagnostics.collect:
     record: "{{ report_opened.record }}"
     role: "{{ role_name }}"

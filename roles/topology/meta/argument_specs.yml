@@ -14,4 +14,4 @@ argument_specs:
       topology_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).

@@ -5,10 +5,11 @@
 # crawl.
 underlay_link_error_fail_ratio: 0.01
 
-# Fraction of packets dropped between the two samples (0 to 1) for a warning and a failure, and the minimum number of drops. A few
-# drops are normal.
+# Fraction of packets (0 to 1) that an interface may drop between the two samples.
 underlay_link_drop_warn_ratio: 0.001
 underlay_link_drop_fail_ratio: 0.05
+
+# Ignore fewer drops than this. A few are normal.
 underlay_link_drop_least: 100
 
 # The MTU that DHCP gives VMs. By default this is 1450 on a 1500-byte network, because the agent reserves 50 bytes for the tunnel.
@@ -39,13 +40,16 @@ underlay_disk_fail_ratio: 0.95
 # Warn when this fraction of pings between tunnel peers is lost (0 to 1).
 underlay_ping_loss_warn_ratio: 0.5
 
-# Fraction of pings lost between two tunnel peers in both directions (0 to 1), and the minimum number of pings needed to measure it. A
-# single lost ping is ignored.
+# Fraction of pings lost between two tunnel peers in both directions (0 to 1). A single lost ping is ignored.
 underlay_ping_quality_loss_ratio: 0.05
+
+# Minimum number of pings needed to measure loss.
 underlay_ping_quality_least_sent: 20
 
-# A pair is slow if its average round trip exceeds both this multiple of the fleet's median and this many milliseconds.
+# A pair is slow if its average round trip exceeds this multiple of the fleet's median.
 underlay_ping_slow_times: 5
+
+# Round trips of up to this many milliseconds never count as slow.
 underlay_ping_slow_ms: 2
 
 # Warn if the average round trip to a ZooKeeper, Cassandra or API server exceeds this many milliseconds. The default allows for servers
@@ -64,8 +68,10 @@ underlay_stack_drops_per_s: 10
 # Warn when this fraction of the conntrack table is in use (0 to 1).
 underlay_conntrack_warn_ratio: 0.95
 
-# Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes.
+# Minimum available memory on a host, in megabytes.
 underlay_memory_low_mb: 1024
+
+# Maximum swap usage of MidoNet's services, in megabytes.
 underlay_memory_swapped_mb: 256
 
 # Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as much steal causes a warning.

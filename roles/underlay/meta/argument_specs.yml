@@ -15,132 +15,126 @@ argument_specs:
       underlay_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       underlay_link_error_fail_ratio:
         type: raw
         default: 0.01
         description: Fraction of packets with errors between the two samples (0 to 1) at which an interface fails. Any error
-          is a warning; 1% makes TCP crawl. A number.
+          is a warning; 1% makes TCP crawl. Must be a number.
       underlay_link_drop_warn_ratio:
         type: raw
         default: 0.001
-        description: Fraction of packets dropped between the two samples (0 to 1) for a warning and a failure, and the minimum
-          number of drops. A few drops are normal. A number.
+        description: Fraction of packets (0 to 1) that an interface may drop between the two samples. Must be a number.
       underlay_link_drop_fail_ratio:
         type: raw
         default: 0.05
-        description: Fraction of packets dropped between the two samples (0 to 1) for a warning and a failure, and the minimum
-          number of drops. A few drops are normal. A number.
+        description: Fraction of packets (0 to 1) that an interface may drop between the two samples. Must be a number.
       underlay_link_drop_least:
         type: raw
         default: 100
-        description: Fraction of packets dropped between the two samples (0 to 1) for a warning and a failure, and the minimum
-          number of drops. A few drops are normal. A number.
+        description: Ignore fewer drops than this. A few are normal. Must be a number.
       underlay_vm_mtu:
         type: raw
         default: 1450
         description: The MTU that DHCP gives VMs. By default this is 1450 on a 1500-byte network, because the agent reserves
-          50 bytes for the tunnel. A number.
+          50 bytes for the tunnel. Must be a number.
       underlay_outside_mtu:
         type: raw
         default: 1500
         description: The largest packet expected from outside, in bytes. Warn if an uplink's MTU is below this and below most
-          other uplinks. A number.
+          other uplinks. Must be a number.
       underlay_default_route_wanted:
         type: raw
         default: true
-        description: Whether hosts should have a default route where most others have one. True or false.
+        description: Whether hosts should have a default route where most others have one. Must be true or false.
       underlay_time_settle_s:
         type: raw
         default: 1200
         description: For this many seconds after boot, an unsynchronised clock is only a warning. ntpd can take 20 minutes
-          to select a source. A number.
+          to select a source. Must be a number.
       underlay_time_offset_warn_s:
         type: raw
         default: 0.05
         description: Offset between a clock and its source, in seconds. node_exporter's rules warn at 50 ms; half a second
-          makes logs hard to compare. A number.
+          makes logs hard to compare. Must be a number.
       underlay_time_offset_fail_s:
         type: raw
         default: 0.5
         description: Offset between a clock and its source, in seconds. node_exporter's rules warn at 50 ms; half a second
-          makes logs hard to compare. A number.
+          makes logs hard to compare. Must be a number.
       underlay_time_fleet_warn_s:
         type: raw
         default: 0.25
         description: Offset from the fleet's median, in seconds beyond the margin of error. Flow state expires after 120 s,
-          and Cassandra orders writes by timestamp. A number.
+          and Cassandra orders writes by timestamp. Must be a number.
       underlay_time_fleet_fail_s:
         type: raw
         default: 2.0
         description: Offset from the fleet's median, in seconds beyond the margin of error. Flow state expires after 120 s,
-          and Cassandra orders writes by timestamp. A number.
+          and Cassandra orders writes by timestamp. Must be a number.
       underlay_disk_warn_ratio:
         type: raw
         default: 0.8
-        description: Fraction of space or inodes used on file systems that services write to (0 to 1). A number.
+        description: Fraction of space or inodes used on file systems that services write to (0 to 1). Must be a number.
       underlay_disk_fail_ratio:
         type: raw
         default: 0.95
-        description: Fraction of space or inodes used on file systems that services write to (0 to 1). A number.
+        description: Fraction of space or inodes used on file systems that services write to (0 to 1). Must be a number.
       underlay_ping_loss_warn_ratio:
         type: raw
         default: 0.5
-        description: Warn when this fraction of pings between tunnel peers is lost (0 to 1). A number.
+        description: Warn when this fraction of pings between tunnel peers is lost (0 to 1). Must be a number.
       underlay_ping_quality_loss_ratio:
         type: raw
         default: 0.05
-        description: Fraction of pings lost between two tunnel peers in both directions (0 to 1), and the minimum number of
-          pings needed to measure it. A single lost ping is ignored. A number.
+        description: Fraction of pings lost between two tunnel peers in both directions (0 to 1). A single lost ping is ignored.
+          Must be a number.
       underlay_ping_quality_least_sent:
         type: raw
         default: 20
-        description: Fraction of pings lost between two tunnel peers in both directions (0 to 1), and the minimum number of
-          pings needed to measure it. A single lost ping is ignored. A number.
+        description: Minimum number of pings needed to measure loss. Must be a number.
       underlay_ping_slow_times:
         type: raw
         default: 5
-        description: A pair is slow if its average round trip exceeds both this multiple of the fleet's median and this many
-          milliseconds. A number.
+        description: A pair is slow if its average round trip exceeds this multiple of the fleet's median. Must be a number.
       underlay_ping_slow_ms:
         type: raw
         default: 2
-        description: A pair is slow if its average round trip exceeds both this multiple of the fleet's median and this many
-          milliseconds. A number.
+        description: Round trips of up to this many milliseconds never count as slow. Must be a number.
       underlay_ping_server_slow_ms:
         type: raw
         default: 50
         description: Warn if the average round trip to a ZooKeeper, Cassandra or API server exceeds this many milliseconds.
-          The default allows for servers at another site. A number.
+          The default allows for servers at another site. Must be a number.
       underlay_link_slow_mbps:
         type: raw
         default: 1000
         description: Warn if a tunnel or uplink NIC is slower than both its peers and this speed, in megabits per second.
-          A number.
+          Must be a number.
       underlay_link_losses_warn:
         type: raw
         default: 5
         description: Number of link losses per hour that counts as flapping. The check fails at twice this number if the link
-          is still flapping. A number.
+          is still flapping. Must be a number.
       underlay_stack_drops_per_s:
         type: raw
         default: 10
         description: Packets per second that the reverse path filter may drop, or that may fail reassembly, without an alarm.
-          A number.
+          Must be a number.
       underlay_conntrack_warn_ratio:
         type: raw
         default: 0.95
-        description: Warn when this fraction of the conntrack table is in use (0 to 1). A number.
+        description: Warn when this fraction of the conntrack table is in use (0 to 1). Must be a number.
       underlay_memory_low_mb:
         type: raw
         default: 1024
-        description: Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes. A number.
+        description: Minimum available memory on a host, in megabytes. Must be a number.
       underlay_memory_swapped_mb:
         type: raw
         default: 256
-        description: Minimum available memory on a host, and maximum swap usage of MidoNet's services, in megabytes. A number.
+        description: Maximum swap usage of MidoNet's services, in megabytes. Must be a number.
       underlay_cpu_wait_ratio:
         type: raw
         default: 0.2
         description: Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as
-          much steal causes a warning. A number.
+          much steal causes a warning. Must be a number.

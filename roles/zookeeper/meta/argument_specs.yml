@@ -14,54 +14,57 @@ argument_specs:
       zookeeper_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) and V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
       zookeeper_latency_warn_ms:
         type: raw
         default: 100
         description: Average request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
-          scripts at 500. The lifetime maximum is not checked. A number.
+          scripts at 500. The lifetime maximum is not checked. Must be a number.
       zookeeper_latency_fail_ms:
         type: raw
         default: 500
         description: Average request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
-          scripts at 500. The lifetime maximum is not checked. A number.
+          scripts at 500. The lifetime maximum is not checked. Must be a number.
       zookeeper_disk_warn_ratio:
         type: raw
         default: 0.8
-        description: Fraction of space or inodes used on ZooKeeper's disks (0 to 1). A server that cannot write stops. A number.
+        description: Fraction of space or inodes used on ZooKeeper's disks (0 to 1). A server that cannot write stops. Must
+          be a number.
       zookeeper_disk_fail_ratio:
         type: raw
         default: 0.95
-        description: Fraction of space or inodes used on ZooKeeper's disks (0 to 1). A server that cannot write stops. A number.
+        description: Fraction of space or inodes used on ZooKeeper's disks (0 to 1). A server that cannot write stops. Must
+          be a number.
       zookeeper_connections_warn_ratio:
         type: raw
         default: 0.8
-        description: Warn when a client uses this fraction of maxClientCnxns (0 to 1). A number.
+        description: Warn when a client uses this fraction of maxClientCnxns (0 to 1). Must be a number.
       zookeeper_connections_recent_s:
         type: raw
         default: 60
         description: Ignore "too many connections" log messages older than this many seconds. Refused clients retry immediately.
-          A number.
+          Must be a number.
       zookeeper_outstanding_warn:
         type: raw
         default: 20
         description: Number of outstanding requests in both samples. The defaults come from ZooKeeper's monitoring scripts.
-          A number.
+          Must be a number.
       zookeeper_outstanding_fail:
         type: raw
         default: 50
         description: Number of outstanding requests in both samples. The defaults come from ZooKeeper's monitoring scripts.
-          A number.
+          Must be a number.
       zookeeper_client_grace_s:
         type: raw
         default: 60
-        description: Seconds after startup by which an agent must be connected to the ensemble. A number.
+        description: Seconds after startup by which an agent must be connected to the ensemble. Must be a number.
       zookeeper_log_recent_s:
         type: raw
         default: 300
-        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. A number.
+        description: Ignore known log messages older than this many seconds. Ongoing problems are logged repeatedly. Must
+          be a number.
       zookeeper_session_timeout_ms:
         type: raw
         default: 30000
         description: 'The session timeout that agents ask for, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s
-          by default. A number.'
+          by default. Must be a number.'

@@ -1,5 +1,5 @@
 ---
-# With OpenStack's Neutron server, which knows the networks and ports of the virtual machines.
+# With OpenStack's Neutron server, which holds the VMs' networks and ports.
 name: neutron
 generation: v5
 racks: 2

@@ -52,7 +52,7 @@ class Log(TypedDict):
         "Errors in the last hour (count); null if the end of the log is missing.",
     ]
     warnings_last_hour: Annotated[int | None, "Warnings in the last hour (count); null if the end of the log is missing."]
-    signatures: Annotated[list[Signature], "Known messages by id."]
+    signatures: Annotated[list[Signature], "Known messages by ID."]
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]
 
@@ -141,7 +141,7 @@ def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bo
 
 
 def signatures(records: List[logs.Record], now: Optional[int]) -> List[Dict[str, Any]]:
-    """Known messages by id, with how often and how long ago."""
+    """Known messages by ID, with how often and how long ago."""
     found: Dict[str, Dict[str, Any]] = {}
     for record in records:
         name = record["signature"]

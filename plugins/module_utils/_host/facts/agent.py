@@ -92,7 +92,7 @@ class Agent(TypedDict):
 
     running: Annotated[bool | None, "An agent process is running; null on hosts without an agent."]
     count: Annotated[int | None, "Agent processes (count)."]
-    pid: Annotated[int | None, "Process id of the newest agent."]
+    pid: Annotated[int | None, "PID of the newest agent."]
     uptime_s: Annotated[int | None, "Uptime of the newest agent, in seconds."]
     watchdog: Annotated[bool | None, "The watchdog is running."]
     host_id: Annotated[str | None, "The host's UUID in NSDB."]

@@ -62,7 +62,7 @@ class Peer(TypedDict):
     neighbour_state: Annotated[
         str | None,
         "The peer's entry in the neighbour table of the namespace (reachable, stale, failed, incomplete, …), absent when there is"
-        " none; null when not known.",
+        " none; null if unknown.",
     ]
 
 
@@ -127,7 +127,7 @@ class ZebraRoute(TypedDict):
     distance: Annotated[int | None, "Its administrative distance; lower is better."]
     metric: Annotated[int | None, "Its metric; lower is better."]
     up_s: Annotated[int | None, "Its age in seconds."]
-    next_hops: Annotated[list[NextHop], "The next hop."]
+    next_hops: Annotated[list[NextHop], "Its next hops."]
 
 
 class Zebra(TypedDict):
@@ -155,7 +155,7 @@ class Path(TypedDict):
 class ConfiguredNeighbour(TypedDict):
     address: Annotated[str, "The peer's address."]
     remote_as: Annotated[int | None, 'The peer\'s AS number; null for "external" and "internal".']
-    shutdown: Annotated[bool, "Administratively shut down."]
+    shutdown: Annotated[bool, "It is administratively shut down."]
 
 
 class Configured(TypedDict):
@@ -492,6 +492,6 @@ def _tell_apart(evidence: Evidence, routers: List[Dict[str, Any]]) -> None:
         for one in twins:
             if len(owners) == 1 and one is owners[0]:
                 continue
-            evidence.note_missing(f"bgp.summary: {one['namespace']} got the answer of another namespace's daemon")
+            evidence.note_missing(f"bgp.summary: {one['namespace']} was answered by another namespace's daemon")
             one.update(router_id=None, local_as=None, peers=None, sessions=None, routes=None, paths=None, zebra=None, configured=None)
             one["has_router"] = None

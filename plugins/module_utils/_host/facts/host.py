@@ -20,7 +20,7 @@ class Host(TypedDict):
         list[str],
         "Agent groups that the host is in although it has no MidoNet agent. They are omitted from groups.",
     ]
-    uid: Annotated[int | None, "The numeric id of the user that ran the commands: 0 is root; null when it is not known."]
+    uid: Annotated[int | None, "UID of the user that ran the commands; null if unknown."]
     address: Annotated[str | None, "Its address in the inventory; null if not set."]
     generation: Annotated[
         Literal["legacy", "v5"] | None,

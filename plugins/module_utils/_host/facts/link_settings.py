@@ -26,7 +26,7 @@ class LinkSettings(TypedDict):
         bool | None,
         "Large receive offload is on, which breaks forwarded traffic.",
     ]
-    large_receive_offload_fixed: Annotated[bool | None, "The driver does not allow changing LRO."]
+    large_receive_offload_fixed: Annotated[bool | None, "The driver prevents LRO from being changed."]
     offloads: Annotated[list[str], "Checksum, segmentation and tunnel offloads that are on."]
 
 

@@ -14,7 +14,7 @@ from .processes import program
 
 
 class Swapped(TypedDict):
-    pid: Annotated[int, "Process id."]
+    pid: Annotated[int, "PID."]
     bytes: Annotated[int, "Swapped memory of the process, in bytes."]
     program: Annotated[str | None, "The program type, as in processes; null for other programs."]
 

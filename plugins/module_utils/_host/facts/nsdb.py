@@ -17,7 +17,7 @@ from ._context import Evidence, Missing, first_line
 class Session(TypedDict):
     server: Annotated[str, "The server's end as address:port."]
     process: Annotated[str | None, "Name of the program that holds the connection; null if not reported."]
-    pid: Annotated[int | None, "Its process id."]
+    pid: Annotated[int | None, "Its PID."]
 
 
 class Events(TypedDict):

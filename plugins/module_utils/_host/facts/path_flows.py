@@ -18,8 +18,8 @@ class PathFlow(TypedDict):
 
     sources: Annotated[list[str], "Source address (ARP sender) and its translation. Empty: any."]
     destinations: Annotated[list[str], "Destination address (ARP target) and its translation. Empty: any."]
-    from_mac: Annotated[str | None, "Source MAC address as it comes in."]
-    to_mac: Annotated[str | None, "Destination MAC address as it comes in."]
+    from_mac: Annotated[str | None, "Source MAC address on ingress."]
+    to_mac: Annotated[str | None, "Destination MAC address on ingress."]
     protocol: Annotated[int | None, "IP protocol number, or ARP operation."]
     from_port: Annotated[int | None, "TCP or UDP source port; null: none, or any."]
     to_port: Annotated[int | None, "TCP or UDP destination port; null: none, or any."]
@@ -36,7 +36,7 @@ class PathFlow(TypedDict):
 
 class Sent(TypedDict):
     link: Annotated[str, "The interface."]
-    packets: Annotated[int, "Packets that it sent from before the first sample until after the second (count)."]
+    packets: Annotated[int, "Packets sent over a period that spans both samples (count)."]
 
 
 class PathFlows(TypedDict):

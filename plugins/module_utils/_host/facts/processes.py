@@ -18,7 +18,7 @@ class Process(TypedDict):
         str,
         "Its type: agent, agent_minions, watchdog, cluster, tomcat, zookeeper, cassandra, bgpd, ovs_vswitchd, neutron_ovs_agent or qemu.",
     ]
-    pid: Annotated[int, "Process id."]
+    pid: Annotated[int, "PID."]
     parent_pid: Annotated[int | None, "The parent's PID; null if not shown."]
     age_s: Annotated[int | None, "How long it has been running, in seconds."]
 

@@ -21,7 +21,7 @@ class Route(TypedDict):
     link: Annotated[str | None, "The outgoing interface."]
     source: Annotated[str | None, "The preferred source address; null if not set."]
     metric: Annotated[int, "The route's priority: the smallest wins; 0 when none is set."]
-    linkdown: Annotated[bool, "The kernel does not use it, because the interface is down or has no carrier."]
+    linkdown: Annotated[bool, "The kernel ignores it because the interface is down or has no carrier."]
     multipath: Annotated[bool, "One of several next hops that share the traffic of one route."]
 
 

@@ -92,7 +92,7 @@ class Zookeeper(TypedDict):
     ]
     limits: Limits | None
     open_files: Annotated[int | None, "File descriptors in use (count)."]
-    max_open_files: Annotated[int | None, "Their limit (count)."]
+    max_open_files: Annotated[int | None, "The file descriptor limit (count)."]
     outstanding_again: Annotated[
         int | None,
         "Outstanding requests at the second sample (count); null without a second round.",

@@ -29,7 +29,7 @@ class Zone(TypedDict):
     """One zone. Its interfaces and sources select the traffic it applies to."""
 
     name: Annotated[str, "Name."]
-    active: Annotated[bool, "It is the best path."]
+    active: Annotated[bool, "The zone is active."]
     target: Annotated[Optional[str], "The action for unlisted traffic: default, ACCEPT, DROP, %%REJECT%%."]
     interfaces: Annotated[List[str], "Interfaces bound to the zone."]
     sources: Annotated[List[str], "Source networks bound to the zone."]

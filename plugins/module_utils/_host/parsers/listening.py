@@ -21,7 +21,7 @@ class Owner(TypedDict):
     """A process that holds the socket."""
 
     name: Annotated[Optional[str], "The process's name."]
-    pid: Annotated[int, "Process id."]
+    pid: Annotated[int, "PID."]
 
 
 class Socket(TypedDict):

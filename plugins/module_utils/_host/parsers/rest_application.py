@@ -20,7 +20,7 @@ class Application(TypedDict):
     """The API's root document."""
 
     version: Annotated[Optional[str], "Version."]
-    uri: Annotated[Optional[str], "Its permanent MAC address."]
+    uri: Annotated[Optional[str], "The base URL of the API."]
     resources: Annotated[List[str], "The collections it offers."]
     templates: Annotated[List[str], "The objects it has URL templates for."]
 

@@ -248,7 +248,7 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
         if role in ROLES and name not in known_limits and name != fail_on_of(role):
             near = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
             if near:
-                raise UserError(f"{name} is not a threshold of the role {role}; did you mean {near[0]}?")
+                raise UserError(f"{name} is not a threshold of role {role}; did you mean {near[0]}?")
 
 
 def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:

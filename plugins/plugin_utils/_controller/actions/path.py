@@ -49,7 +49,7 @@ class ActionModule(FleetAction):
         except paths.NotFound as error:
             raise UserError(str(error)) from None
         if len(ends) == 2 and ends[0]["port"] == ends[1]["port"]:
-            raise UserError(f"{' and '.join(asked)} are {'both outside of the cloud' if ends[0]['outside'] else 'the same VM'}")
+            raise UserError(f"{' and '.join(asked)} are {'both outside the cloud' if ends[0]['outside'] else 'the same VM'}")
         places = {name: record.host(name).address for name in record.hosts()}
         hosts = [paths.inventory_name(end, topology, places) for end in ends]
         if arguments.get("state", "find") == "find":
@@ -86,7 +86,7 @@ class ActionModule(FleetAction):
                     outputs = [output for output in old.outputs(host).values() if output.item in _DIRECTORY]
                     record.write_answer(host, old.host(host).groups, 1, "complete", "", outputs)
                 record.update_manifest({"reused": path.name})
-                self.note(f"addresses of VMs are reused from {display.short_path(path)}")
+                self.note(f"VM addresses are reused from {display.short_path(path)}")
                 return list(_DIRECTORY)
         return []
 

@@ -138,7 +138,7 @@ class ActionModule(FleetAction):
         concerned = recheck.hosts_to_ask(common.as_user_error(lambda: pipeline.diagnose(before)))
         hosts = sorted(concerned & set(hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)))
         if not hosts:
-            why = "none of the hosts concerned is in this run" if concerned else "it has no causes: run troubleshoot"
+            why = "none of the affected hosts is in this run" if concerned else "it has no causes: run troubleshoot"
             raise UserError(f"there is nothing to recheck in {before.path}: {why}")
         now = datetime.now(timezone.utc)
         path = free_path(self._with_room(public.record_dir(settings.options["record_dir"]), len(before.hosts())), now)
@@ -173,7 +173,7 @@ class ActionModule(FleetAction):
         with contextlib.suppress(OSError):
             Directory(directory).write(key, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
         self.note(f"{display.short_path(target)} contains none of your names or addresses", "record")
-        self.note(f"{display.short_path(directory / key)} translates them back: keep it to yourself")
+        self.note(f"{display.short_path(directory / key)} maps the aliases back: keep it private")
         # Host name patterns would not match the aliases.
         waivers = [
             {**waiver, "host": host}

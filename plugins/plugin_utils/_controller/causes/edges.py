@@ -142,7 +142,7 @@ def read(document: Any, where: str) -> Edges:
             for edge in _entry(cause, one, number)
         ]
     except (KeyError, TypeError, AttributeError) as error:
-        raise EdgeError(f"{where}: not a file of edges: {type(error).__name__} {error}") from error
+        raise EdgeError(f"{where}: not a valid edge file: {type(error).__name__} {error}") from error
     except EdgeError as error:
         raise EdgeError(f"{where}: {error}") from error
     return Edges(edges, rules)

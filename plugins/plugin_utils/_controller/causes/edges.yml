@@ -167,7 +167,7 @@ mechanisms:
       when:
         - {cause: used_for, contains_any: [uplink]}
         - effect: down_reason
-          in: &hold_time [the peer heard nothing from here within the hold time, nothing came from the peer within the hold time, BFD lost the peer]
+          in: &hold_time [the peer heard nothing from this host within the hold time, nothing came from the peer within the hold time, BFD lost the peer]
           or_missing: true
   lost_keepalives:
     - explains: [bgp.session]
@@ -234,7 +234,7 @@ edges:
           in: [timeout, unreachable]
     - explains: [overlay.host.alive]
       join: pair
-      because: A host that is down holds no session in NSDB.
+      because: A host that is down has no NSDB session.
     - explains: [zookeeper.quorum, zookeeper.followers, bgp.redundancy]
       join: server
       because: The group loses a member when its host goes down.
@@ -367,7 +367,7 @@ edges:
 
   underlay.link.aggregation:
     - through: *loss
-      because: Host and switch disagree on which links carry traffic, so some of it is lost.
+      because: The host and the switch disagree on which links carry traffic, so some of it is lost.
 
   underlay.link.bond:
     - explains: &congestion [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
@@ -528,7 +528,7 @@ edges:
   underlay.mtu.consistent:
     - explains: [underlay.mtu.server]
       join: pair
-      because: The lowest MTU of the two ends limits what fits between them.
+      because: The end with the lower MTU limits the packet size.
       source: seen in packets to servers, which the catalogue does not have
     - explains: [overlay.tunnel.large]
       join: pair
@@ -537,7 +537,7 @@ edges:
     - explains: [underlay.mtu.headroom, underlay.mtu.path]
       join: pair
       always: true
-      because: The lowest MTU of the two ends limits what fits between them.
+      because: The end with the lower MTU limits the packet size.
     - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
       join: same
       because: Full-size tunnel packets from peers do not fit this link.
@@ -550,7 +550,7 @@ edges:
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [overlay.mtu.dhcp]
       join: same
-      because: The MTU that VMs are given would fit if the tunnel interface had a larger one.
+      because: The tunnel interface's MTU is too low for the MTU that VMs are given.
     - explains: [underlay.mtu.path]
       join: pair
       always: true
@@ -603,11 +603,11 @@ edges:
   underlay.addr.tunnel_ip:
     - explains: [overlay.tunnel.delivery, overlay.tunnel.destination]
       join: pair
-      because: Tunnels lead to an address that nobody owns.
+      because: Tunnels lead to an unassigned address.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [underlay.neigh.peers]
       join: all
-      because: Others ask for the MAC of an address that nobody owns.
+      because: Other hosts send ARP requests for an unassigned address.
       source: whose it was is not known where the API does not tell
       when:
         - match: address
@@ -617,21 +617,21 @@ edges:
       source: seen when the address was removed from a running host
     - explains: [zookeeper.peer_ports]
       join: same
-      because: The other voters ask for an address that nobody owns.
+      because: The other voters try to reach an unassigned address.
       source: seen when the address was removed from a running host
     - explains: [underlay.ping.peer]
       join: pair
       always: true
-      because: Peers send to an address that nobody owns.
+      because: Peers send to an unassigned address.
     - explains: [overlay.tunnel.traffic]
       join: pair
-      because: Tunnels lead to an address that nobody owns.
+      because: Tunnels lead to an unassigned address.
     - explains: [overlay.mtu.dhcp]
       join: pair
       because: An agent that cannot find its tunnel address gives VMs an MTU that ignores the tunnel overhead.
     - explains: [underlay.neigh.peers]
       join: pair
-      because: Peers ask for the MAC of an address that nobody owns.
+      because: Peers send ARP requests for an unassigned address.
       source: the step before the lost ping
     - explains: [underlay.route.peers]
       join: same
@@ -650,7 +650,7 @@ edges:
           in: [timeout, unreachable]
     - explains: [zookeeper.log.errors]
       join: pair
-      because: The other voters ask for an address that nobody owns.
+      because: The other voters try to reach an unassigned address.
       source: as with zookeeper.peer_ports
       when:
         - effect: signature
@@ -728,14 +728,14 @@ edges:
       source: large fleets ping only a sample of the pairs
     - explains: [overlay.tunnel.delivery]
       join: pair
-      because: Nothing passes between the two, tunnels included.
+      because: No traffic gets through between the two hosts, including tunnels.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [zookeeper.peer_ports]
       join: pair
       because: Neither ICMP nor TCP passes between the two.
     - explains: [underlay.mtu.path]
       join: pair
-      because: Not even a small packet passes.
+      because: Even small packets are lost.
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
       join: pair
       because: Neither ICMP nor TCP passes between the two.
@@ -744,7 +744,7 @@ edges:
           in: [timeout, unreachable]
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
       join: centre
-      because: A host that loses its pings to most peers does not reach the servers either.
+      because: A host that cannot ping most of its peers cannot reach the servers either.
       when: [*failing, *unanswered, {failed: underlay.ping.peer, where: effect.host}]
 
   underlay.ping.quality:
@@ -1173,7 +1173,7 @@ edges:
     - explains: [zookeeper.quorum, zookeeper.ruok]
       join: same
       because: A voter that cannot write its transaction log stops serving.
-      source: a voter that runs without serving is missing like one whose process is stopped
+      source: a voter that is running but not serving counts as down
       when:
         - cause: used_for
           contains_any: [zookeeper, log]
@@ -1259,7 +1259,7 @@ edges:
   overlay.tunnel.delivery:
     - explains: [overlay.tunnel.traffic]
       join: pair
-      because: Tunnel packets get lost on the way.
+      because: Tunnel packets are lost in transit.
       source: seen in the counters of flows, which the catalogue does not have
     - explains: [overlay.tunnel.large]
       join: pair
@@ -1413,14 +1413,14 @@ edges:
   agent.process.uptime:
     - explains: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
       join: same
-      because: An agent that restarts over and over takes these down each time.
+      because: An agent in a restart loop takes these down each time.
     - explains: [bgp.process, bgp.namespace, bgp.uplink.plugged]
       join: same
       because: The BGP daemons are killed whenever the agent starts.
       source: the agent starts its BGP daemons anew when it starts
     - explains: [nsdb.events.expired]
       join: same
-      because: An agent that restarts over and over loses its session each time.
+      because: An agent in a restart loop loses its session each time.
       source: a session ends with the agent that holds it
     - explains: [overlay.datapath.lost, agent.log.errors]
       join: same
@@ -1501,7 +1501,7 @@ edges:
   overlay.host.alive:
     - explains: [overlay.zone.member]
       join: same
-      because: Only a host that NSDB knows can be in a tunnel zone.
+      because: Only a host that is registered in NSDB can be in a tunnel zone.
       source: seen when the file with the host's identity was replaced
       when:
         - cause: registered
@@ -1579,7 +1579,7 @@ edges:
     - explains: [zookeeper.quorum]
       join: same
       because: A voter that cannot write its transaction log stops serving.
-      source: a voter that runs without serving is missing like one whose process is stopped
+      source: a voter that is running but not serving counts as down
       when:
         - failed: zookeeper.mode
           where: cause.host
@@ -1869,7 +1869,7 @@ edges:
   cassandra.ring:
     - explains: [cassandra.log.errors, agent.log.errors]
       join: all
-      because: Requests fail on a node that has another schema.
+      because: Requests fail on a node with a different schema.
       source: a node rejects tables that it does not know
       when: [{cause: other_schema, in: [true]}]
 
@@ -1894,7 +1894,7 @@ edges:
   api.http:
     - explains: [api.auth]
       join: same
-      because: The API answers with errors, logins included.
+      because: The API returns errors, including for logins.
     - explains: [nsdb.zookeeper.session]
       join: same
       because: An API that has not started, or cannot read its database, holds no session.

@@ -166,7 +166,7 @@ def _named_programs(command: str, host: Host) -> list[str]:
 
 # Signatures of the kernel's log that mean that something is wrong now, and what they mean.
 _TROUBLES = {
-    "netdev_watchdog": "the card of {} stopped sending",
+    "netdev_watchdog": "the network card {} stopped sending",
     "card_failed": "the network card {} overheated or had a PCIe failure",
     "hung_task": "{} hung",
     "soft_lockup": "a CPU was stuck (soft lockup)",
@@ -176,7 +176,7 @@ _TROUBLES = {
     "read_only_file_system": "a file system became read-only",
     "disk_error": "I/O errors on {}",
     "tcp_memory_full": "TCP is out of memory",
-    "file_table_full": "the limit of open files (fs.file-max) was reached",
+    "file_table_full": "the open file limit (fs.file-max) was reached",
 }
 # Healthy hosts log these, too: they count only where something follows from them.
 _CLUES = {

@@ -50,7 +50,7 @@ class VirtualRouter(TypedDict):
     hosts: Annotated[list[str] | None, "Hosts to which ports of it are bound."]
     is_edge: Annotated[bool, "Whether a port of it is bound to a host."]
     has_default: Annotated[bool | None, "It has a default route, learnt or not; null where its routes were not asked for."]
-    learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learnt a default route by a session that has lasted."]
+    learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 

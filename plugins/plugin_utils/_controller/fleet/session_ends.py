@@ -23,7 +23,7 @@ class End(NamedTuple):
 
 BAD_AS = "Bad Peer AS"
 TOO_MANY = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
-_ASK = "Ask the operator of the peer"
+_ASK = "Ask the peer's operator"
 _LOSSY = "Check for packet loss on the uplink and high load at both ends"
 
 # The first that fits any of the daemon's messages counts: what was done on purpose comes before what followed from it.
@@ -35,7 +35,7 @@ _ENDS = (
         "received",
         "Maximum Number of Prefixes",
         "the peer's prefix limit was exceeded",
-        "Announce fewer networks, or have the operator of the peer raise the limit; then clear the session",
+        "Announce fewer networks, or have the peer's operator raise the limit; then clear the session",
     ),
     End(
         "sent",
@@ -59,7 +59,7 @@ _ENDS = (
     End("received", "Out of Resource", "the peer ran out of resources", _ASK),
     End("received", "Administrative(?:ly)? Reset", "the peer's operator reset it", f"Check again in two minutes; then {_ASK.lower()}"),
     End("", "BFD [Dd]own", "BFD lost the peer", _LOSSY),
-    End("received", "Hold Timer Expired", "the peer heard nothing from here within the hold time", _LOSSY),
+    End("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _LOSSY),
     End("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_LOSSY}; make sure the peer is up"),
     End(
         "",

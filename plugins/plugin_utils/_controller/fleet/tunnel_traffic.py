@@ -221,7 +221,7 @@ def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _En
 
 def _why_not(host: Host, there: Host | None, peer: str, ends: _Ends) -> str:
     if there is not None and not _overlap(host, there, ends):
-        return f"{peer} was sampled at another time"
+        return f"{peer} was sampled at a different time"
     if there is not None and there.facts["tunnels"] is None:
         return there.why("tunnels")
     return f"the flows on {peer} expired between the samples"

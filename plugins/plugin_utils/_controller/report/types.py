@@ -41,7 +41,7 @@ class StoredFinding(TypedDict, total=False):
 
     check: Annotated[str, "ID of the check."]
     status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
-    layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
+    layer: Annotated[Layer, "The layer that the check belongs to."]
     message: Annotated[str, "What was found, one sentence; left out when it is what the check asserts."]
     remedy: Annotated[str, "What to do about it; may be empty."]
     reason: Annotated[str, "Why it is unknown, skipped or an error; empty otherwise."]
@@ -97,7 +97,7 @@ class HostCoverage(TypedDict):
     """Hosts by collection status."""
 
     total: Annotated[int, "Hosts in the run."]
-    complete: Annotated[int, "Hosts that answered everything."]
+    complete: Annotated[int, "Hosts that returned all data."]
     partial: Annotated[int, "Hosts with a partial answer."]
     not_reached: Annotated[int, "Unreachable hosts."]
     failed: Annotated[int, "Hosts that gave no usable answer."]
@@ -126,7 +126,7 @@ class Counts(TypedDict):
     """How many findings have each status."""
 
     by_layer: Annotated[dict[str, dict[str, int]], "By layer."]
-    by_check: Annotated[dict[str, dict[str, int]], "By check id."]
+    by_check: Annotated[dict[str, dict[str, int]], "By check ID."]
 
 
 class PossibleCause(TypedDict):
@@ -136,7 +136,7 @@ class PossibleCause(TypedDict):
     hosts: Annotated[list[str], "Where it could not be checked."]
     reason: Annotated[str, "Why it was not checked, or its message if it failed."]
     judged: Annotated[bool, "True if the check failed but could not be linked to this cause."]
-    because: Annotated[str, "Why it would explain the cause if it had failed."]
+    because: Annotated[str, "How it would explain the cause if it had failed."]
 
 
 class Subject(TypedDict):
@@ -156,7 +156,7 @@ class FindingEntry(TypedDict):
     check: Annotated[str, "ID of the check."]
     subject: Annotated[Subject, "The subject of the finding."]
     status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
-    layer: Annotated[Layer, "The layer of the guide that the check belongs to."]
+    layer: Annotated[Layer, "The layer that the check belongs to."]
     message: Annotated[str, "The result in one sentence."]
     remedy: Annotated[str, "What to do about it; may be empty."]
     reason: Annotated[str, "Why it is unknown, skipped or an error; empty otherwise."]
@@ -226,7 +226,7 @@ class WarningGroup(TypedDict):
     layer: Annotated[Layer, "The layer of the check."]
     title: Annotated[str, "A one-line summary."]
     count: Annotated[int, "Number of findings."]
-    hosts: Annotated[list[str], "The hosts concerned."]
+    hosts: Annotated[list[str], "The affected hosts."]
     remedy: Annotated[str, "What to do; may be empty."]
     findings: Annotated[list[FindingEntry], "The findings in full."]
 
@@ -244,7 +244,7 @@ class UnknownGroup(TypedDict):
 class Note(TypedDict):
     """One note."""
 
-    check: Annotated[str, "Check id."]
+    check: Annotated[str, "ID of the check."]
     message: Annotated[str, "The text of the note."]
     remedy: Annotated[str, "What to do about it."]
 

@@ -87,7 +87,7 @@ progress:
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   asking: asking
-  deadline: at most {seconds} s per host and round
+  deadline: at most {seconds} s per host in each round
   round: collect {n}
   answered: "{n} of {hosts} answered"
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
@@ -137,7 +137,7 @@ title:
   clue: "{title} (not conclusive by itself, but nothing else explains the symptoms)"
   partition: nothing passes {where}
   server: "{server} is unreachable from {clients}: {message}"
-  fleet: "{share}, {hosts}: {message}; suspect what they share, or the check itself"
+  fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {where}.
   fix_likewise: ["{fix} (likewise on {hosts})", "{fix} (likewise for {names})", "{fix} (likewise for {n} more)"]
   fix_on: ["on {hosts}: {fix}", "{fix}"]
@@ -190,13 +190,13 @@ next:
 screen:
   more_causes: ["and {n:more cause} in the report, explaining {failures:failure}", "and {n:more cause} in the report"]
   more_facts: … and {n} more in the report
-  more_silent: "… and {n:more host} without an answer, for other reasons: {hosts}"
+  more_silent: "… and {n:more host} did not answer for other reasons: {hosts}"
   more_unknown: ["… and {checks:check} on {hosts:host}, for {n:other reason}", "… and {checks:check}, for {n:other reason}"]
   more_warnings: … and {n:more warning} in the report
   times: "{where} ({n} times)"
   others: others {n}
   error: "internal error: {error}"
-  waived: "{n:finding} waived, the first until {until}"
+  waived: "{n:finding} waived; the first waiver expires on {until}"
 
 recheck:
   hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]
@@ -212,16 +212,16 @@ page:
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.
   more: … and {n} more in {file}
   gaps: Some hosts or essential checks are missing from this run
-  skip: Skip the pictures
+  skip: Skip the charts
   search: Search hosts, checks, messages
   matches: "Matches:"
   copy: copy
   copied: copied
   cause: cause {n}
   follows: symptom of cause {n}
-  graph: What cause {n} leads to
-  findings: All findings of cause {n}
-  incomplete: Hosts without a complete answer
+  graph: Effects of cause {n}
+  findings: All findings for cause {n}
+  incomplete: Hosts with incomplete data
   missing: "Missing: {commands}"
   unconfirmed: "Not counted as a cause: {n:failure}"
   warnings: Warnings
@@ -533,11 +533,11 @@ compare:
   untold: "failed before and can no longer be checked: {kinds}"
   value: ["changed: {change} on {hosts}", "changed: {change}"]
   more_values: … and {n:more value} in comparison.json
-  hosts_added: "only after: {hosts}"
-  hosts_removed: "only before: {hosts}"
+  hosts_added: "only in the later run: {hosts}"
+  hosts_removed: "only in the earlier run: {hosts}"
   answer: ["{state} this time: {hosts}: {reason}", "{state} this time: {hosts}"]
-  checks_added: "{n:check} done only after: {checks}"
-  checks_removed: "{n:check} done only before: {checks}"
+  checks_added: "{n:check} only in the later run: {checks}"
+  checks_removed: "{n:check} only in the earlier run: {checks}"
   threshold: "threshold changed: {change}"
   secrets: passwords and other secrets cannot be compared
   because: ["Caused by: {cause}", No known cause]
@@ -599,7 +599,7 @@ labels:
   bgp.process: BGP daemon problems
   bgp.redundancy: gateways without BGP
   bgp.routes.advertised: networks not announced
-  bgp.routes.default: default routes not learnt
+  bgp.routes.default: default routes not learned
   bgp.session: BGP sessions down
   bgp.session.stable: flapping BGP sessions
   bgp.uplink.plugged: inactive uplinks
@@ -728,7 +728,7 @@ labels:
 
 sentences:
   "Exactly one agent is running.": ""
-  "the agent keeps restarting and was between two starts": ""
+  "the agent keeps restarting and was caught between restarts": ""
   "the agent (Midolman) is not running on {host} after losing its ZooKeeper session": ""
   "the agent (Midolman) is not running on {host}": ""
   "{count} agents are running on {host}": ""
@@ -758,7 +758,7 @@ sentences:
   "the agent uses ZooKeeper at {zookeeper_servers} (root {root_key}), but most agents use {common_zookeeper_servers} (root {common_root_key})": ""
   "the agent uses ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}": ""
   "the agent uses ZooKeeper at {zookeeper_servers}, but the ensemble does not include {foreign_servers}": ""
-  "the agent knows only {zookeeper_servers} out of {ensemble_size} ZooKeeper servers, and will stop if that one fails": ""
+  "the agent uses only one of the {ensemble_size} ZooKeeper servers ({zookeeper_servers}), and will stop if it fails": ""
   "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent.": ""
   "the agent's configuration does not name its ZooKeeper servers": ""
   "The agent's configuration files exist.": ""
@@ -776,7 +776,7 @@ sentences:
   "no virtual port is bound to a host in the inventory": ""
   "virtual port {key} is bound to {interface} on {host}, and also on {also_on}": ""
   "{interface} on {host} is bound to virtual port {key}, and also to {more_ports}": ""
-  "virtual port {key} is bound to {interface} on {host}, and still to dead hosts: {also_on_dead}": ""
+  "virtual port {key} is bound to {interface} on {host}, but is also still bound to dead hosts: {also_on_dead}": ""
   "{interface} on {host} is shared by the agent's services and is also bound to {more_ports}": ""
   "Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with midonet-cli if that host is gone.": ""
   "The virtual port and its host agree on the binding.": ""
@@ -828,7 +828,7 @@ sentences:
   "login to the API on {host} fails because the token is invalid or has expired": ""
   "login to the API on {host} fails with HTTP status {login.http_status}": ""
   "login to the API on {host} fails": ""
-  "the API on {host} is open to everybody: it answers without a login": ""
+  "the API on {host} is open to anyone: it requires no login": ""
   "Start Keystone, or correct its address on {host} (`mn-conf get cluster.auth`, or web.xml before 5.0).": ""
   "Restart Keystone if it does not answer either. Find its address on {host} with `mn-conf get cluster.auth` (web.xml before 5.0).": ""
   "Correct the API's Keystone account on {host} (cluster.auth.keystone in mn-conf, or web.xml before 5.0).": ""
@@ -840,7 +840,7 @@ sentences:
   "The API server has logged no known problems recently.": ""
   "the inventory has no API host": ""
   "there is no log in the default location": ""
-  "the API server on {host} logged {age_s:.0f} s ago ({count} in total): {message}": ""
+  "the API server on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}": ""
   "Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} around that time. Expired sessions point to ZooKeeper, VTEP errors to the hardware gateway, and Neutron errors to its database.": ""
   "the log was not read": ""
   "The gateway's uplink is bound to an edge router port, and the port is active.": ""
@@ -937,7 +937,7 @@ sentences:
   "Compare the router's networks (midonet-cli> router … list bgp-network) with 'show running-config' in {namespace} on {host}. Restarting the agent rewrites that configuration.": ""
   "Check that a route to the network exists (show ip route), and review 'show running-config' for {namespace} on {host}.": ""
   "the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced": ""
-  "The daemon has learnt a default route.": ""
+  "The daemon has learned a default route.": ""
   "no BGP daemon is running, or it has no established session": ""
   "the daemon in {namespace} has no default route (established sessions: {established})": ""
   "Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.": ""
@@ -971,7 +971,7 @@ sentences:
   "List the same seeds in cassandra.yaml on all nodes, then restart {address}.": ""
   "Start or repair {address}. If only some nodes see it as down, check port 7000 between them.": ""
   "Cassandra has logged no recent errors.": ""
-  "Cassandra on {host} logged {age_s:.0f} s ago ({count} in total): {message}": ""
+  "Cassandra on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}": ""
   "Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to other nodes.": ""
   "The node has the same cluster name as the others and listens on a reachable address.": ""
   "cassandra.yaml on {host} has cluster_name {cluster_name} (most have {common_cluster_name})": ""
@@ -997,7 +997,7 @@ sentences:
   "Correct the name {server} in the configuration on {host}, or make it resolve.": ""
   "Check the route and firewalls from {host} to {server if peer == '' else peer}.": ""
   "The agent or API server is connected to ZooKeeper.": ""
-  "the agent keeps restarting for another reason and was between two starts": ""
+  "the agent keeps restarting for another reason and was caught between restarts": ""
   "no process on {host} is connected to ZooKeeper": ""
   "If the process is running and the servers accept connections, search its log for session errors and check the quorum.": ""
   "The ZooKeeper session is stable.": ""
@@ -1123,10 +1123,10 @@ sentences:
   "router {name}, with ports on {hosts}, is administratively down": ""
   "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP": ""
   "Unless it was disabled on purpose, run `midonet-cli -e router {key} set admin-state-up true` on an API host.": ""
-  "NSDB has the default route that the gateways of a router have learnt.": ""
+  "The default route that a router's gateways have learned is in NSDB.": ""
   "no virtual router with ports on gateways has an AS number": ""
-  "no BGP daemon of this router has learnt a default route, or the API does not list its routes": ""
-  "{learnt_by} learnt a default route over BGP, but router {name} has none in NSDB, so VMs have no external connectivity": ""
+  "no BGP daemon of this router has learned a default route, or the API does not list its routes": ""
+  "{learnt_by} learned a default route over BGP, but router {name} has none in NSDB, so VMs have no external connectivity": ""
   "Search the agent log on {learnt_by} for RoutingHandler and max_bgp_peer_routes. Restarting the agent reinstalls the routes, but drops the session. As a workaround, add a static default route to router {key}.": ""
   "A router port that is bound to a host is up.": ""
   "there are no router ports": ""
@@ -1238,8 +1238,8 @@ sentences:
   "the route to {address} ({purpose:words}) is of type {type}": ""
   "the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}": ""
   "Correct the route to {address} on {host}.": ""
-  "Routes to the fleet's networks are like those of other hosts.": ""
-  "no other host has the route {odd_routes}, which covers hosts of the fleet": ""
+  "The host has the same routes to the fleet's networks as other hosts.": ""
+  "no other host has the route {odd_routes}, which covers some of the fleet's hosts": ""
   "Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.": ""
   "The reverse path filter drops no traffic.": ""
   "the reverse path filter (rp_filter) dropped {delta.reverse_path_drops} packets in {delta.seconds:.0f} s: the route back to their senders uses another interface": ""
@@ -1358,9 +1358,9 @@ sentences:
   "Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.": ""
   "The host has free memory, and its services are not swapped out.": ""
   "MidoNet's services have {services_swapped_bytes / 1048576:.0f} MB in swap, and {available_ratio:.0%} of the memory is available": ""
-  "only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) are available": ""
+  "only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) is available": ""
   "Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.": ""
-  "The host gets the CPU time that it needs, and no single CPU is saturated by packets.": ""
+  "The host gets enough CPU time, and no CPU is saturated by packet processing.": ""
   "one CPU spends {delta.busiest_softirq_ratio:.0%} of its time on packets (softirq)": ""
   "the hypervisor takes {delta.steal_ratio:.0%} of the CPU time (steal)": ""
   "Spread the queues and interrupts of the network cards on {host} over more CPUs (ethtool -L, irqbalance).": ""
@@ -1374,7 +1374,7 @@ sentences:
   "The tap of each bound port exists and has the usual name.": ""
   "no tap is bound to a virtual port": ""
   "{interface} of virtual port {key} does not exist on {host}": ""
-  "{interface} is bound to virtual port {key}; taps made by Nova would be called {expected_tap}": ""
+  "{interface} is bound to virtual port {key}; Nova would have named it {expected_tap}": ""
   "Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.": ""
   "The tap is up and a VM is attached.": ""
   "the tap does not exist": ""
@@ -1469,7 +1469,7 @@ sentences:
   "ZooKeeper expires sessions after {limits.max_session_timeout_ms} ms at most (maxSessionTimeout); agents ask for {limit('zookeeper_session_timeout_ms')} ms": ""
   "Set maxSessionTimeout={limit('zookeeper_session_timeout_ms')} in zoo.cfg on {host} (the default is 20 times tickTime), and restart one server at a time.": ""
   "ZooKeeper has logged no recent problems.": ""
-  "ZooKeeper on {host} logged {age_s:.0f} s ago ({count} in total): {message}": ""
+  "ZooKeeper on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}": ""
   "Read /var/log/zookeeper on {host} around that time. \"Cannot open channel\" points to another server or the network, disk errors to dataDir or dataLogDir, and load errors to this server's copy of the data.": ""
   "ZooKeeper has room for its data and transaction log.": ""
   "no file system is known to hold ZooKeeper's data": ""
@@ -1483,7 +1483,7 @@ sentences:
   "The far end is down.": ""
   "The far end is down and does not answer ARP.": ""
   "The server's host is down.": ""
-  "A host that is down holds no session in NSDB.": ""
+  "A host that is down has no NSDB session.": ""
   "The group loses a member when its host goes down.": ""
   "The other nodes see this one as down.": ""
   "The other voters log that they cannot connect to the host that is down.": ""
@@ -1503,7 +1503,7 @@ sentences:
   "Packets are lost each time the link goes down.": ""
   "The uplink loses BGP keepalives.": ""
   "The link keeps going down.": ""
-  "Host and switch disagree on which links carry traffic, so some of it is lost.": ""
+  "The host and the switch disagree on which links carry traffic, so some of it is lost.": ""
   "The remaining members have to carry all traffic.": ""
   "The switch may still send traffic to the dead member.": ""
   "The link is too slow for its traffic.": ""
@@ -1529,10 +1529,10 @@ sentences:
   "The interface loses many packets.": ""
   "The interface runs out of buffer space.": ""
   "The interface runs out of buffer space and drops tunnel packets too.": ""
-  "The lowest MTU of the two ends limits what fits between them.": ""
+  "The end with the lower MTU limits the packet size.": ""
   "Large tunnel packets do not fit the link at one end.": ""
   "Full-size tunnel packets from peers do not fit this link.": ""
-  "The MTU that VMs are given would fit if the tunnel interface had a larger one.": ""
+  "The tunnel interface's MTU is too low for the MTU that VMs are given.": ""
   "A full-size packet and the tunnel header do not fit the link at one end.": ""
   "A full-size packet and the tunnel header do not fit the host's own link.": ""
   "A low MTU on a switch or router affects server traffic as well as tunnels.": ""
@@ -1541,13 +1541,13 @@ sentences:
   "Tunnel packets alternate between the two owners of the address.": ""
   "The host has another host's address instead of its own.": ""
   "TCP replies alternate between the two owners of the address.": ""
-  "Tunnels lead to an address that nobody owns.": ""
-  "Others ask for the MAC of an address that nobody owns.": ""
+  "Tunnels lead to an unassigned address.": ""
+  "Other hosts send ARP requests for an unassigned address.": ""
   "Without its address the server cannot talk to the other voters.": ""
-  "The other voters ask for an address that nobody owns.": ""
-  "Peers send to an address that nobody owns.": ""
+  "The other voters try to reach an unassigned address.": ""
+  "Peers send to an unassigned address.": ""
   "An agent that cannot find its tunnel address gives VMs an MTU that ignores the tunnel overhead.": ""
-  "Peers ask for the MAC of an address that nobody owns.": ""
+  "Peers send ARP requests for an unassigned address.": ""
   "An interface that loses its address also loses the routes that depend on it.": ""
   "Without its address the host cannot reach its time sources.": ""
   "Without its address the host cannot reach the servers.": ""
@@ -1559,10 +1559,10 @@ sentences:
   "The route between the two voters is missing or wrong.": ""
   "The far end's MAC address is not resolved, so nothing can be sent to it.": ""
   "A host that loses all pings loses tunnel packets too.": ""
-  "Nothing passes between the two, tunnels included.": ""
+  "No traffic gets through between the two hosts, including tunnels.": ""
   "Neither ICMP nor TCP passes between the two.": ""
-  "Not even a small packet passes.": ""
-  "A host that loses its pings to most peers does not reach the servers either.": ""
+  "Even small packets are lost.": ""
+  "A host that cannot ping most of its peers cannot reach the servers either.": ""
   "A packet cannot be reassembled when one of its fragments is lost.": ""
   "A host that loses packets to tunnel peers also loses packets to servers.": ""
   "A lossy path also loses probes.": ""
@@ -1628,7 +1628,7 @@ sentences:
   "No tunnels lead to a host without a zone.": ""
   "No tunnels lead from one zone to another.": ""
   "Without the port there are no tunnels.": ""
-  "Tunnel packets get lost on the way.": ""
+  "Tunnel packets are lost in transit.": ""
   "Not even small tunnel packets arrive.": ""
   "The firewall only allows the port that the other agents use.": ""
   "Agents that use different UDP ports cannot exchange tunnel traffic.": ""
@@ -1660,9 +1660,9 @@ sentences:
   "The agent activates the uplink and starts the BGP daemons.": ""
   "Ports are inactive without an agent.": ""
   "A stopped agent writes no log.": ""
-  "An agent that restarts over and over takes these down each time.": ""
+  "An agent in a restart loop takes these down each time.": ""
   "The BGP daemons are killed whenever the agent starts.": ""
-  "An agent that restarts over and over loses its session each time.": ""
+  "An agent in a restart loop loses its session each time.": ""
   "The agent logs why it exits, and handles no packets until it is back.": ""
   "The host cannot reach any ZooKeeper server, so its session expires and the agent shuts down.": ""
   "The API stores everything in ZooKeeper, which its host cannot reach.": ""
@@ -1677,7 +1677,7 @@ sentences:
   "The event log records the lost session.": ""
   "The API server logs the lost session.": ""
   "The agent logs each failed attempt to reach Cassandra; traffic is not affected.": ""
-  "Only a host that NSDB knows can be in a tunnel zone.": ""
+  "Only a host that is registered in NSDB can be in a tunnel zone.": ""
   "The server does not start without its configuration.": ""
   "The server is running, but election traffic does not reach it.": ""
   "A voter that cannot take part in elections stops serving.": ""
@@ -1727,10 +1727,10 @@ sentences:
   "The other nodes log that they cannot reach this one.": ""
   "Nothing is listening on the client port.": ""
   "After a disk error, a node stops serving both clients and other nodes.": ""
-  "Requests fail on a node that has another schema.": ""
+  "Requests fail on a node with a different schema.": ""
   "The API server is not running.": ""
   "A stopped API server has no session.": ""
-  "The API answers with errors, logins included.": ""
+  "The API returns errors, including for logins.": ""
   "An API that has not started, or cannot read its database, holds no session.": ""
   "A disabled router does not run BGP.": ""
   "Packets for the port go to a host that is not running its VM.": ""
@@ -1807,7 +1807,7 @@ sentences:
   "{0}: the list of namespaces was only partly understood": ""
   "{0}: no output for {1}": ""
   "{0}: a line of {1} is not a process": ""
-  "bgp.summary: {0} got the answer of another namespace's daemon": ""
+  "bgp.summary: {0} was answered by another namespace's daemon": ""
   "nothing was collected about Cassandra": ""
   "no command reported the time": ""
   "{0}: {1} is running, but its sync status is unknown": ""
@@ -1899,11 +1899,11 @@ sentences:
   "{0}={1} is not {2}": ""
   "{0} cannot be evaluated: {1}": ""
   "{0} is not an option of this collection{1}": ""
-  "{0} is not a threshold of the role {1}; did you mean {2}?": ""
+  "{0} is not a threshold of role {1}; did you mean {2}?": ""
   "{0} are {1}": ""
-  "both outside of the cloud": ""
+  "both outside the cloud": ""
   "the same VM": ""
-  "addresses of VMs are reused from {0}": ""
+  "VM addresses are reused from {0}": ""
   "{0} is missing: name a VM by address, port, MAC address, tap or name": ""
   "midonet_from and midonet_to are both {0}": ""
   "{0}{1} works only with {2}, and not on a record": ""
@@ -1916,11 +1916,11 @@ sentences:
   "query: there is no field {0}{1}": ""
   "record: state={0} is not one of {1}{2}": ""
   "midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records": ""
-  "none of the hosts concerned is in this run": ""
+  "none of the affected hosts is in this run": ""
   "it has no causes: run troubleshoot": ""
   "there is nothing to recheck in {0}: {1}": ""
   "{0} contains none of your names or addresses": ""
-  "{0} translates them back: keep it to yourself": ""
+  "{0} maps the aliases back: keep it private": ""
   "{0} is full or read-only; the record is kept in {1}{2}": ""
   "in memory": ""
   "no records specified: use -e midonet_records=PATH,PATH,…": ""
@@ -1966,7 +1966,7 @@ sentences:
   "nothing at or above the threshold": ""
   "fix: {0}": ""
   "direct evidence": ""
-  "{0}: not a file of edges: {1} {2}": ""
+  "{0}: not a valid edge file: {1} {2}": ""
   "{0}, entry {1}: unknown word {2}": ""
   "{0}, entry {1}: join {2} is none of {3}": ""
   "{0}, entry {1}: a check cannot explain itself": ""
@@ -2045,7 +2045,7 @@ sentences:
   "Fix the finding, or extend the waiver.": ""
   "{0}: {1}: declared twice, first in {2}": ""
   "{0}: invalid YAML: {1}": ""
-  "{0}: is empty; a role that asks nothing says 'items: []'": ""
+  "{0}: is empty; a role without commands needs 'items: []'": ""
   "item {0}": ""
   "no host in this fleet runs MidoNet": ""
   "the agent's settings could not be read from mn-conf or a file": ""
@@ -2054,7 +2054,7 @@ sentences:
   "the API did not list the bindings of every host": ""
   "via {0}": ""
   "dev {0}": ""
-  "the card of {0} stopped sending": ""
+  "the network card {0} stopped sending": ""
   "the network card {0} overheated or had a PCIe failure": ""
   "{0} hung": ""
   "a CPU was stuck (soft lockup)": ""
@@ -2064,7 +2064,7 @@ sentences:
   "a file system became read-only": ""
   "I/O errors on {0}": ""
   "TCP is out of memory": ""
-  "the limit of open files (fs.file-max) was reached": ""
+  "the open file limit (fs.file-max) was reached": ""
   "{0} crashed (segfault)": ""
   "the listen queue of port {0} overflowed": ""
   "a driver rejected a transceiver (unsupported SFP module)": ""
@@ -2175,14 +2175,14 @@ sentences:
   "no node reported the state of the ring": ""
   "Bad Peer AS": ""
   "Notification sent (Cease/Maximum Number of Prefixes Reached)": ""
-  "Ask the operator of the peer": ""
+  "Ask the peer's operator": ""
   "Check for packet loss on the uplink and high load at both ends": ""
   "the peer's operator shut it down": ""
   "{0} when it will be back": ""
   "the peer no longer has this host as a neighbor": ""
   "{0} to configure it again": ""
   "the peer's prefix limit was exceeded": ""
-  "Announce fewer networks, or have the operator of the peer raise the limit; then clear the session": ""
+  "Announce fewer networks, or have the peer's operator raise the limit; then clear the session": ""
   "the peer exceeded the local prefix limit": ""
   "Correct what the peer announces or raise the limit here (neighbor … maximum-prefix), then clear the session": ""
   "one end expects a different AS number": ""
@@ -2201,7 +2201,7 @@ sentences:
   "the peer's operator reset it": ""
   "Check again in two minutes; then {0}": ""
   "BFD lost the peer": ""
-  "the peer heard nothing from here within the hold time": ""
+  "the peer heard nothing from this host within the hold time": ""
   "nothing came from the peer within the hold time": ""
   "{0}; make sure the peer is up": ""
   "there is no route to the peer": ""
@@ -2219,7 +2219,7 @@ sentences:
   "the port is bound to {0}, which is not in the inventory": ""
   "the host's clock was not measured": ""
   "no host reported flow totals": ""
-  "{0} was sampled at another time": ""
+  "{0} was sampled at a different time": ""
   "the flows on {0} expired between the samples": ""
   "hosts from different runs did not probe each other": ""
   "the host does not have its tunnel address": ""
@@ -2321,7 +2321,7 @@ sentences:
   "only root can see which processes own sockets": ""
   "command not found: ethtool": ""
   "/var/log/audit: Permission denied": ""
-  "the agent logs in detail already": ""
+  "the agent already has debug logging on": ""
   "tcpdump is not installed": ""
   "Python is not installed": ""
 

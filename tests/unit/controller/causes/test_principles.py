@@ -473,7 +473,7 @@ def test_half_of_the_fleet_alike_is_suspect() -> None:
     findings = [finding("underlay.time.synced", "fail" if host in "abc" else "pass", host=host) for host in "abcdef"]
     [cause] = name(findings, EDGES)
     assert (cause.folded, cause.group, cause.certainty) == ("fleet", "3 of 6 hosts", "inferred")
-    assert "suspect what they share, or the check itself" in cause.title
+    assert "suspect something they share, or the check itself" in cause.title
     assert len(name([*findings, *(agent("pass", host) for host in "ghi")], EDGES)) == 3
 
 

@@ -427,7 +427,7 @@
 
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: both serve by now,
    append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"}
-- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: warn, says: "logged 30 s ago (1 in total): Cannot open channel to 4",
+- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: warn, says: "logged a problem 30 s ago (1 in total): Cannot open channel to 4",
    append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 4 at election address /10.0.0.99:3888\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, name: disk_full, expect: warn, says: No space left,
    append: "2026-11-22 12:13:37,000 [myid:2] - ERROR [SyncThread:2:SyncRequestProcessor@183] - Severe: java.io.IOException: No space left on device\n"}
@@ -507,7 +507,7 @@
 - {check: api.http, host: a1, item: api.http, expect: fail, note: no database, says: cannot read the network state database,
    text: "HTTP/1.1 503 Service Unavailable\r\n\r\n{\"message\":\"Can not access topology information\",\"code\":503}"}
 - {check: api.http, host: a1, item: api.http, expect: fail, note: it hangs, says: accepts requests but does not answer them, text: "", output: {state: failed, exit_code: 1}}
-- {check: api.auth, host: a1, item: api.http, expect: warn, note: open to everybody, says: open to everybody, replace: ["401 Unauthorized", "200 OK"]}
+- {check: api.auth, host: a1, item: api.http, expect: warn, note: open to anyone, says: open to anyone, replace: ["401 Unauthorized", "200 OK"]}
 - {check: api.http, host: a1, item: api.http, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: fail, note: refused,
    and: [{host: a1, item: underlay.sockets, text: "Netid State Recv-Q Send-Q Local Address:Port Peer Address:Port\ntcp LISTEN 0 50 *:22 *:* users:((\"sshd\",pid=9,fd=3))\n"}]}
 - {check: api.http, host: a1, item: api.http, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: unknown, note: it listens elsewhere}
@@ -552,7 +552,7 @@
 - {check: bgp.session, host: g1, item: bgp.summary, expect: info, replace: ["01:55:33        2", "never    Idle (Admin)"]}
 - {check: bgp.session, host: g1, item: bgp.summary, expect: warn, note: just started, replace: ["01:55:33        2", "never    Active"],
    and: [{host: g1, item: agent.processes, replace: ["02:00:00 /usr/bin/java", "00:40 /usr/bin/java"]}]}
-- {check: bgp.session, host: g1, item: bgp.sessions, expect: fail, says: open_sent, note: lost between two commands,
+- {check: bgp.session, host: g1, item: bgp.sessions, expect: fail, says: OpenSent, note: lost between two commands,
    replace: ["Established, up for 01:55:33", "OpenSent"]}
 - {check: bgp.session, host: g1, item: bgp.summary, expect: unknown}
 
@@ -670,7 +670,7 @@
    append: "[863100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: warn, note: another program, says: "killed mysqld 15 min ago for lack of memory",
    append: "[863100.000000] Out of memory: Kill process 4321 (mysqld) score 901 or sacrifice child\n"}
-- {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: warn, says: the card of eth1 stopped sending,
+- {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: warn, says: the network card eth1 stopped sending,
    append: "[863100.000000] NETDEV WATCHDOG: eth1 (ixgbe): transmit queue 3 timed out\n"}
 - {check: underlay.kernel.messages, host: c1, item: underlay.kernel_log, expect: pass, note: days ago,
    append: "[263100.000000] Out of memory: Kill process 4321 (qemu-system-x86) score 901 or sacrifice child\n"}
@@ -719,7 +719,7 @@
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, note: its flows ended and none were made, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: and nothing is sent any more, says: expired, replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600\n", ""],
    and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000 600 1400 0 864019600", "172.16.0.12 to 1 600 840000 600 1400 0 864012600"]}]}
-- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: in a record of two runs, says: at another time,
+- {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: unknown, note: in a record of two runs, says: at a different time,
    replace: ["172.16.0.11 from 1 600 840000 600 1400 0 864019600", "172.16.0.11 from 1 300 420000 300 1400 0 864009600"],
    and: [{host: c2, item: underlay.clock, text: "1795318147 +0900 JST\n", output: {started: "2026-11-22T03:29:07Z"}}]}
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: skipped, note: too few were sent,
@@ -784,7 +784,7 @@
     ### changing
 - {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "has MAC address fa:16:3e:00:00:99 in Neutron", replace: ['":"fa:16:3e:00:00:c1', '":"fa:16:3e:00:00:99'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: is bound to c2 in Neutron but to c1, replace: ['":"c1"', '":"c2.example.org"'], and: [*neutron]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but none in MidoNet", replace: ['"port_id": ', '"unused": '], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but no value in MidoNet", replace: ['"port_id": ', '"unused": '], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: exists in Neutron but not in MidoNet, replace: ['"security_group_rules": ', '"unused": '], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: network b exists in MidoNet but not in Neutron, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: of another driver, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan"}'], and: [*neutron]}
@@ -805,7 +805,7 @@
 - {check: overlay.mtu.dhcp, host: c1, item: underlay.ip_link, expect: pass, note: the subnet has less than the agent, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"], and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}, {host: a1, item: topology.subnets, replace: ['"interfaceMTU":null', '"interfaceMTU": 1350']}]}
 - {check: overlay.mtu.dhcp, host: c1, item: agent.settings, expect: unknown, note: what the agent works out is not known, and: [{host: c1, item: agent.packages, replace: ["midolman 5.2.2", "midolman 2:2015.06.1-1"]}]}
 
-- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learnt a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
+- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learned a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15'],
    and: [{host: g1, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}, {host: g2, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}]}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: unknown}
