@@ -65,6 +65,9 @@ checks:
           text: login to the API on {host} fails because the API cannot reach Keystone
         - when: login.blamed == 'silence'
           text: login to the API on {host} times out, which happens when Keystone hangs
+        # A broken Keystone can give the same answer, so a logged error takes precedence over the usual explanation.
+        - when: login.blamed == 'credentials' and known(log.errors_last_hour) and log.errors_last_hour > 0
+          text: Keystone rejects the login to the API on {host}
         - when: login.blamed == 'credentials'
           text: login to the API on {host} fails because Keystone rejects the user, password or project
         - when: login.blamed == 'own_credentials'
@@ -89,7 +92,7 @@ checks:
         - when: login.blamed == 'role'
           text: Give the user the role set in cluster.auth.admin_role (lower case in mn-conf), or put another user in ~/.midonetrc on {host}.
         - when: login.blamed == 'credentials'
-          text: Correct username, password and project_id in ~/.midonetrc on {host}.
+          text: Check username, password and project_id in ~/.midonetrc on {host}. If they are correct, read the logs of Keystone and the API.
         - Find the reason in the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0).
       warn: >-
         Configure Keystone authentication on {host} (cluster.auth.provider_class in mn-conf, or web.xml before 5.0). Check first that Neutron has

@@ -151,7 +151,7 @@ checks:
         - when: len(other_as_peers) > 0
           text: the AS number in use for BGP peer {other_as_peers} differs from the configuration
         - when: by_agent and len(listed_as_peers) > 0
-          text: the AS number in use for BGP peer {listed_as_peers} differs from NSDB
+          text: the BGP daemon expects {as_mismatches}
         - when: len(refused_as_peers) > 0
           text: the session between AS {local_as} and BGP peer {refused_as_peers} is refused because the AS numbers don't match
         - the AS number in use for BGP peer {listed_as_peers} differs from the configuration

@@ -290,8 +290,8 @@ checks:
     info_when: untested > 0
     message:
       - when: unread_count > 0
-        text: tunnels were tested between {tested} of {pairs} pairs of hosts; the others carried no traffic or have too many flows to read
-      - tunnels were tested between {tested} of {pairs} pairs of hosts; the others carried no traffic
+        text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read
+      - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic
     remedy: To test a pair (for example {example}), start a ping between VMs on the two hosts and run again.
 
   - id: overlay.flow.output_port

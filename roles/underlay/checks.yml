@@ -401,13 +401,11 @@ checks:
     fails_when: both_ways_lost > 1 and both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio')
     warns_when: rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and rtt_avg_ms > limit('underlay_ping_slow_ms')
     message:
-      - >-
-        {both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost; the round trip takes {rtt_avg_ms:g} ms
-        (usually {usual_rtt_ms:g} ms)
-      - "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost"
+      fail: "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost"
+      warn: the round trip between {from_address} and {to_address} takes {rtt_avg_ms:g} ms (usually {usual_rtt_ms:.1f} ms)
     remedy: >-
-      Look for a cable, switch port or overloaded link that the lossy paths of {host} and {peer} share, and check its error counters. An ICMP rate
-      limit has the same symptoms.
+      Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the
+      same symptoms.
 
   - id: underlay.ping.server
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
@@ -650,7 +648,7 @@ checks:
       fail:
         - when: len(sources) == 0
           text: "{daemon} has no time source but the host's own clock"
-        - "none of the {len(sources)} time sources of {daemon} answers"
+        - "none of {daemon}'s time sources is responding"
       warn: "the time source {source} answered fewer than 4 of the last 8 requests"
     remedy:
       fail:

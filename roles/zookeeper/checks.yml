@@ -250,8 +250,8 @@ checks:
       or (known(refused_age_s) and refused_age_s < limit('zookeeper_connections_recent_s'))
     message:
       - when: known(refused_age_s)
-        text: "{client} has {connections} of at most {limit} connections, and ZooKeeper recently refused more from one address"
-      - "{client} has {connections} of at most {limit} connections"
+        text: "{client} is using {connections} of its {limit} allowed connections, and ZooKeeper recently refused more from one address"
+      - "{client} is using {connections} of its {limit} allowed connections"
       - a client has used all of its connections, and ZooKeeper recently refused more
     remedy:
       - >-

@@ -44,6 +44,12 @@ def test_own_rules(record: Path) -> None:
     assert json.loads((record / "manifest.json").read_text())["judged_by"]["limits"]["underlay_time_offset_fail_s"] == 0.2
 
 
+def test_the_confirm_command_finds_a_record_outside_the_record_directory(record: Path) -> None:
+    command = json.loads((record / "diagnosis.json").read_text())["causes"][0]["confirm"][0]
+    options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
+    assert (record.parent / options["record_dir"] / options["record"]).resolve() == record.resolve()
+
+
 def steps(name: str) -> list[str]:
     """A pipeline's shell commands, in order."""
     text = (CI / name).read_text()

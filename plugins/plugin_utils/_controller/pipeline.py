@@ -521,6 +521,8 @@ def _material(record: Record) -> Material:
 def _given(record: Record) -> dict[str, Any]:
     """How the run was started, without inventories that came inside the record: an inventory can be a program."""
     given, inside = _dict(record.manifest.get("given")), record.path.resolve()
+    if "record_dir" in record.rules:
+        given = {**given, "midonet_record_dir": record.rules["record_dir"]}
     sources = [one for one in _list(given.get("inventory")) if isinstance(one, str) and one.isprintable()]
     return {**given, "inventory": [one for one in sources if not Path(os.path.realpath(one)).is_relative_to(inside)]}
 

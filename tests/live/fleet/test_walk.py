@@ -176,8 +176,8 @@ def analyse(shop: Shop, record: Path) -> Ended:
 
 
 def test_analyse_gives_the_same_diagnosis(walk: Walk, shop: Shop) -> None:
-    # Commands to paste hold the record's name.
-    copy = shop.path / "copy" / walk.record.name
+    # Commands to paste contain the name of the record, and its directory unless that is the default.
+    copy = shop.path / "records" / walk.record.name
     shutil.copytree(walk.record, copy)
     first = (copy / "diagnosis.json").read_bytes()
     # Derived files are thrown away: everything follows from the evidence.

@@ -126,6 +126,9 @@ class ActionModule(FleetAction):
             path = free_path(directory, datetime.now(timezone.utc))
             record, _notes = common.as_user_error(lambda: merge.merge({str(record.path): record}, path))
             record.update_manifest(manifest)
+        if not settings.options["anonymise"] and record.path.parent.resolve() != public.record_dir("").resolve():
+            # The suggested recheck command must find the record where it is now.
+            rules["record_dir"] = display.short_path(record.path.parent)
         record.update_manifest({"judged_by": rules})
         return _result(record.path, len(record.hosts()))
 

@@ -65,7 +65,7 @@ def remedy(one: FindingGroup) -> str:
     parts = [_remedy(same, several) for same in list(alike.values())[:NAMES]]
     if len(alike) > NAMES:
         parts.append(t("title.fix_more", n=len(alike) - NAMES))
-    return "; ".join(parts)
+    return " ".join(parts)
 
 
 def _of_path(section: str, one: FindingGroup) -> str:
@@ -82,10 +82,12 @@ def _remedy(same: Sequence[Finding], several: bool) -> str:
     """One remedy of several findings: the first one's, and for whom else it holds."""
     first = same[0]
     texts = {finding.remedy for finding in same}
-    text = first.remedy.rstrip() if not several and len(same) == 1 else first.remedy.rstrip().rstrip(".")
+    text = re.sub(r"(?<=[\w`)])$", ".", first.remedy.rstrip()) if several or len(same) > 1 else first.remedy.rstrip()
     hosts = sorted({finding.subject.host for finding in same} - {""})
     if len(texts) > 1:
-        others = [host for host in hosts if host != first.subject.host]
+        others = [host for host in hosts if host != first.subject.host and not mentions(text, host)]
+        if len(hosts) > 1 and not others:  # "Change it on either a or b" already covers b
+            return text
         return t("title.fix_likewise", fix=text, hosts=listed(others), names=_other_names(same), n=len(same) - 1)
     where = listed([host for host in hosts if not mentions(text, host)])
     return t("title.fix_on", hosts=where if several else "", fix=text)

@@ -104,7 +104,10 @@ def _written(value: Any, spec: str, path: str) -> str:
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")
     if isinstance(value, (list, tuple)):
-        return ", ".join(_written(one, spec, path) for one in value) or t("word.none")
+        words = [_written(one, spec, path) for one in value]
+        if spec == WORDS_FORMAT and len(words) > 1:
+            return t("word.and", first=", ".join(words[:-1]), last=words[-1])
+        return ", ".join(words) or t("word.none")
     if spec == WORDS_FORMAT:
         return _printable(str(catalogue()["purpose"].get(value, value)))
     if spec:

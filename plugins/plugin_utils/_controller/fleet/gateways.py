@@ -84,6 +84,7 @@ class BgpRouter(HostEntry):
         list[str] | None,
         "Neighbours whose session has another AS number than NSDB; null when the API did not tell the peers of routers.",
     ]
+    as_mismatches: Annotated[list[str] | None, "Both AS numbers for each of listed_as_peers, as a phrase."]
     refused_as_peers: Annotated[
         list[str] | None,
         "Neighbours with whom no session comes about because an AS number is not the expected one; null when sessions were not "
@@ -271,7 +272,7 @@ def _routers(fleet: Fleet) -> list[Entry]:
 _EMPTY_ROUTER: Entry = dict.fromkeys(
     ("namespace", "by_agent", "has_router", "daemons", "links", "links_down", "addresses", "router_id", "local_as", "configured_as",
      "numbers_told", "nsdb_as", "unknown_peers", "other_as_peers", "listed_as_peers", "refused_as_peers", "wanted_networks", "wanted_from",
-     "missing_networks", "listens", "established", "has_default", "reason")
+     "as_mismatches", "missing_networks", "listens", "established", "has_default", "reason")
 )  # fmt: skip
 
 
@@ -306,6 +307,9 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | 
         "unknown_peers": sorted(set(written or ()) - set(running or ())) if both else None,
         "other_as_peers": _differing(running, written) if both else None,
         "listed_as_peers": _differing(running, listed) if running is not None and listed is not None else None,
+        "as_mismatches": [f"AS {running[one]} from BGP peer {one}, but NSDB has AS {listed[one]}" for one in _differing(running, listed)]
+        if running and listed
+        else None,
         "refused_as_peers": _refused(host, daemon),
         "wanted_networks": wanted,
         "wanted_from": None if wanted is None else "configuration" if own else "nsdb",

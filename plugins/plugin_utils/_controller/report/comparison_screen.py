@@ -85,7 +85,7 @@ class _Comparison(Page):
             kinds = Counter(one["check"] for one in compared["findings"][name] if not one["cause"])
             shown = sorted(kinds.items(), key=lambda kind: (-kind[1], kind[0]))
             if shown:
-                named = [f"{label(check)} {number:,}" for check, number in shown[:_OTHERS]]
+                named = [f"{label(check)} ({number:,})" for check, number in shown[:_OTHERS]]
                 more = [count(len(shown) - _OTHERS, "other kind")] if len(shown) > _OTHERS else []
                 self.put(lead, t(f"compare.{name}", kinds=listed([*named, *more])), style, most=2)
 

@@ -161,6 +161,8 @@ def value_text(value: object, path: str = "") -> str:
         return ", ".join(value_text(one, path) for one in value) or t("word.none")
     if value is None or isinstance(value, bool):
         return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
+    if isinstance(value, float) and path.endswith("_ratio"):
+        return f"{100 * value:.3g}%"
     return plain(fact_value(path, str(value))) or t("word.none")
 
 

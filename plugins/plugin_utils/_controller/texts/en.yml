@@ -139,9 +139,9 @@ title:
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {where}.
-  fix_likewise: ["{fix} (likewise on {hosts})", "{fix} (likewise for {names})", "{fix} (likewise for {n} more)"]
-  fix_on: ["on {hosts}: {fix}", "{fix}"]
-  fix_more: and {n} more
+  fix_likewise: ["{fix} Do the same on {hosts}.", "{fix} Do the same for {names}.", "{fix} Do the same for {n:other}.", "{fix}"]
+  fix_on: ["On {hosts}: {fix}", "{fix}"]
+  fix_more: diagnosis.json lists {n} more.
 
 # A check that fails on a whole path. {where} is, for example, "between rack5 and the rest"; other values come from the first finding.
 path_title:
@@ -248,7 +248,7 @@ picture:
   axes: from ↓ to →
   tunnel: ["{source} → {target}: {state} ({n} of {total})", "{source} → {target}: {state}"]
   cut: "Not shown: {n} more, none of them worse."
-  some: An outlined cell means that this applies to fewer than half of its tunnels.
+  some: An outlined cell means that fewer than half of its tunnels are affected.
   bgp: BGP sessions
   no_sessions: no sessions found
   session: ["{state}, {n:prefix}", "{state}"]
@@ -552,7 +552,7 @@ changes:
   untold: Could not be checked again
   better: Better than before
   cleared: No longer failing
-  settings: Settings and versions
+  settings: Other changed values
 
 # What a link, file system or port is used for: {used_for:words} in a check.
 purpose:
@@ -822,6 +822,7 @@ sentences:
   "the API does not answer, or this host has no client credentials": ""
   "login to the API on {host} fails because the API cannot reach Keystone": ""
   "login to the API on {host} times out, which happens when Keystone hangs": ""
+  "Keystone rejects the login to the API on {host}": ""
   "login to the API on {host} fails because Keystone rejects the user, password or project": ""
   "login to the API on {host} fails because Keystone rejects the API's own service account": ""
   "login to the API on {host} fails because the user does not have the admin role": ""
@@ -834,7 +835,7 @@ sentences:
   "Correct the API's Keystone account on {host} (cluster.auth.keystone in mn-conf, or web.xml before 5.0).": ""
   "Make sure all Keystone servers have the same time and Fernet keys, then try midonet-cli on {host} again.": ""
   "Give the user the role set in cluster.auth.admin_role (lower case in mn-conf), or put another user in ~/.midonetrc on {host}.": ""
-  "Correct username, password and project_id in ~/.midonetrc on {host}.": ""
+  "Check username, password and project_id in ~/.midonetrc on {host}. If they are correct, read the logs of Keystone and the API.": ""
   "Find the reason in the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0).": ""
   "Configure Keystone authentication on {host} (cluster.auth.provider_class in mn-conf, or web.xml before 5.0). Check first that Neutron has valid credentials.": ""
   "The API server has logged no known problems recently.": ""
@@ -891,7 +892,7 @@ sentences:
   "the BGP daemon runs as AS {local_as}, but NSDB has AS {nsdb_as}": ""
   "the BGP daemon runs as AS {local_as}, but is configured as AS {configured_as}": ""
   "the AS number in use for BGP peer {other_as_peers} differs from the configuration": ""
-  "the AS number in use for BGP peer {listed_as_peers} differs from NSDB": ""
+  "the BGP daemon expects {as_mismatches}": ""
   "the session between AS {local_as} and BGP peer {refused_as_peers} is refused because the AS numbers don't match": ""
   "the AS number in use for BGP peer {listed_as_peers} differs from the configuration": ""
   "these configured neighbours have no session: {unknown_peers}": ""
@@ -1085,8 +1086,8 @@ sentences:
   "Check that the VM's port is bound to the host it runs on, and that the tunnel zone has the right addresses. If {host} still sends to {to_address}, restart its agent.": ""
   "Every pair of hosts exchanged tunnel traffic during the run, so every tunnel was tested.": ""
   "the flows were not sampled twice": ""
-  "tunnels were tested between {tested} of {pairs} pairs of hosts; the others carried no traffic or have too many flows to read": ""
-  "tunnels were tested between {tested} of {pairs} pairs of hosts; the others carried no traffic": ""
+  "tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read": ""
+  "tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic": ""
   "To test a pair (for example {example}), start a ping between VMs on the two hosts and run again.": ""
   "Flows output only to ports that exist.": ""
   "needs a second sample of the flows": ""
@@ -1258,9 +1259,9 @@ sentences:
   "Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.": ""
   "Pings between tunnel peers show no unusual loss or delay.": ""
   "too few pings were sent or answered to measure loss": ""
-  "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost; the round trip takes {rtt_avg_ms:g} ms (usually {usual_rtt_ms:g} ms)": ""
   "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost": ""
-  "Look for a cable, switch port or overloaded link that the lossy paths of {host} and {peer} share, and check its error counters. An ICMP rate limit has the same symptoms.": ""
+  "the round trip between {from_address} and {to_address} takes {rtt_avg_ms:g} ms (usually {usual_rtt_ms:.1f} ms)": ""
+  "Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the same symptoms.": ""
   "Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.": ""
   "no host uses a ZooKeeper, Cassandra or API server": ""
   "a firewall drops some or all pings, which is not a fault": ""
@@ -1324,7 +1325,7 @@ sentences:
   "A time source answers, and the selected one answers regularly.": ""
   "the time daemon lists no sources, or this host is the time server for the others": ""
   "{daemon} has no time source but the host's own clock": ""
-  "none of the {len(sources)} time sources of {daemon} answers": ""
+  "none of {daemon}'s time sources is responding": ""
   "the time source {source} answered fewer than 4 of the last 8 requests": ""
   "Configure {daemon} on {host} with the time servers that the other hosts use.": ""
   "Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.": ""
@@ -1455,8 +1456,8 @@ sentences:
   "requests take {latency_ms.avg:g} ms on average": ""
   "Check the transaction log disk (fsync warnings in the ZooKeeper log) and garbage collection on {host}.": ""
   "No client is close to ZooKeeper's connection limit per address.": ""
-  "{client} has {connections} of at most {limit} connections, and ZooKeeper recently refused more from one address": ""
-  "{client} has {connections} of at most {limit} connections": ""
+  "{client} is using {connections} of its {limit} allowed connections, and ZooKeeper recently refused more from one address": ""
+  "{client} is using {connections} of its {limit} allowed connections": ""
   "a client has used all of its connections, and ZooKeeper recently refused more": ""
   "Find the program that opens them on {client} (`ss -tnp`) and stop it. If they are needed, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.": ""
   "Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.": ""
@@ -2086,6 +2087,7 @@ sentences:
   "the fleet has no gateways": ""
   "no session was found": ""
   "the daemon's answer was incomplete, or it has too many routes to list": ""
+  "AS {0} from BGP peer {1}, but NSDB has AS {2}": ""
   "its daemon did not report its sessions": ""
   "{0} in {1}": ""
   "its routes were not listed": ""
@@ -2478,6 +2480,7 @@ facts:
   "arp": ""
   "arping": ""
   "arrived": ""
+  "as_mismatches": ""
   "as_path": ""
   "asn": ""
   "auth_provider": ""

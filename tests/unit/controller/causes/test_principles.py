@@ -518,7 +518,7 @@ def test_remedies_are_told_once_with_their_hosts() -> None:
     findings[0] = replace(findings[0], remedy="Free space.")
     findings[1] = replace(findings[1], remedy="Start ZooKeeper.")
     [cause] = name(findings, EDGES)
-    assert cause.remedy == "on z1: Free space; on z2: Start ZooKeeper"
+    assert cause.remedy == "On z1: Free space. On z2: Start ZooKeeper."
 
 
 # --- circles

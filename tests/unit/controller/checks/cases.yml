@@ -415,7 +415,7 @@
 - {check: zookeeper.latency, host: z1, item: [zookeeper.srvr], expect: warn, replace: ["0/1/120", "0/120/900"]}
 - {check: zookeeper.latency, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.ruok], expect: unknown}
 
-- {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: fail, says: 1 of at most 1, replace: ["maxClientCnxns=60", "maxClientCnxns=1"]}
+- {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: fail, says: 1 of its 1 allowed, replace: ["maxClientCnxns=60", "maxClientCnxns=1"]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: pass, note: no limit, replace: ["maxClientCnxns=60", "maxClientCnxns=0"]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.log, expect: fail, says: all of, note: only the log tells,
    append: "2026-11-22 12:13:37,120 [myid:1] - WARN  [NIOServerCxnFactory.AcceptThread:0.0.0.0/0.0.0.0:2181:NIOServerCnxnFactory@300] - Too many connections from /10.0.0.11 - max is 60\n",
@@ -611,6 +611,9 @@
    text: "### login\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"Connection to Keystone failed\",\"code\":401}\n"}
 - {check: api.auth, host: a1, item: topology.rest, expect: fail, note: a wrong password, says: rejects the user,
    text: "### login\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"KeystoneClient: keystone login creds not found auth: { tenantName: admin }\",\"code\":401}\n"}
+- {check: api.auth, host: a1, item: topology.rest, expect: fail, note: the log knows better, says: "login to the API on a1; its log says",
+   and: [{host: a1, item: api.log, append: "2026.11.22 12:13:37.000 ERROR [main] o.m.c.KeystoneClient Keystone is unavailable\n"}],
+   text: "### login\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"Invalid Keystone credentials: {error={code=401}}\",\"code\":401}\n"}
 - {check: api.auth, host: a1, item: topology.rest, expect: fail, note: Keystone refuses the API itself, says: own service account,
    text: "### login\nHTTP/1.1 200 OK\n### /hosts\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"Invalid Keystone credentials: {error={code=401}}\",\"code\":401}\n"}
 - {check: api.auth, host: a1, item: topology.rest, expect: fail, note: Keystone hangs, says: when Keystone hangs, text: "### login\n",
@@ -680,7 +683,7 @@
 - {check: underlay.name.resolves, host: c1, item: underlay.names, expect: warn, says: own name, replace: ["172.16.0.11     c1\n", ""]}
 - {check: underlay.name.resolves, host: c1, item: underlay.names, expect: unknown}
 
-- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: fail, says: none of the 1, regex: ['(?s)^\^\*.*41ms', "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
+- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: fail, says: time sources is responding, regex: ['(?s)^\^\*.*41ms', "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: warn, says: fewer than 4, replace: ["3   6   377", "3   6   301"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: pass, note: one is lost, replace: ["3   6   377", "3   6   367"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: skipped, note: timesyncd, text: "### chronyc\n### ntpq\n### timedatectl\n      Local time: Sun 2026-11-22 12:14:07 JST\n  Universal time: Sun 2026-11-22 03:14:07 UTC\n        RTC time: Sun 2026-11-22 03:14:07\n       Time zone: Asia/Tokyo (JST, +0900)\n Network time on: yes\nNTP synchronized: yes\n RTC in local TZ: no\n"}
