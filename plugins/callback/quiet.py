@@ -67,7 +67,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._play = ""
         self._states: Counter[str] = Counter()
         self._said: set[str] = set()
-        self._run: dict[str, Any] = {}  # what the task returned that opened the record
+        self._run: dict[str, Any] = {}  # result of the task that opened the record
         self._progress: Progress | None = None
         self._pid = os.getpid()
         self._on_sigint: Any = None  # Ansible's own handler, while ours is installed
@@ -112,7 +112,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def v2_runner_on_unreachable(self, result: Any) -> None:
         data, host, _task = self._received(result)
         message = str(data.get("msg") or _json(data))
-        # What we refuse or fail at concerns the run, not the host on which Ansible happened to be.
+        # Our own errors apply to the whole run, not to the host that happened to run the task.
         self._once(f"{t('word.error')}: " + (translated(message) if "midonet_error" in data else f"{host}: {message}"), "bright red")
 
     def _received(self, result: Any) -> tuple[dict[str, Any], str, Any]:
@@ -133,7 +133,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._on_sigint = None
 
     def _interrupted(self, _signal: int, _frame: Any) -> None:
-        """Stop the workers and become a run of analyse: this process may be in the middle of anything, even a fork."""
+        """Stop the workers and exec the analyse playbook. This process may be in any state, even halfway through a fork."""
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         if os.getpid() != self._pid:  # a worker that has inherited this handler
             signal.raise_signal(signal.SIGINT)
@@ -154,7 +154,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._display.display(line, color=colour)
 
     def _end_of_play(self) -> None:
-        """What a round of questions brought."""
+        """Print the summary of a collection round."""
         if self._progress:
             self._progress.stop()
             self._progress = None
@@ -166,7 +166,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._states.clear()
 
     def _once(self, text: str, colour: str) -> None:
-        """The same error on a thousand hosts is one line."""
+        """Print a message only once, however many hosts report it."""
         line = plain(" ".join(text.split()))
         if line not in self._said:
             self._said.add(line)

@@ -97,7 +97,7 @@ attributes:
       - midonet.diagnostics.info
 """
 
-    # The group of modules that playbooks of this collection are made of.
+    # The modules that this collection's playbooks use.
     ACTIONGROUP_RUN = r"""
 options: {}
 attributes:

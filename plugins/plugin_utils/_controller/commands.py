@@ -23,7 +23,7 @@ _Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 class CommandError(FileError):
-    """A file of items is wrong. The text is one line: file, item, what."""
+    """An invalid command file. The message is one line with the file, the command and the problem."""
 
 
 @lru_cache(maxsize=1)
@@ -32,9 +32,9 @@ def _schema() -> Schema:
 
 
 def load_commands(paths: Iterable[Path | str]) -> list[Command]:
-    """Read files of items, in the order given. Raises ItemError for the first thing wrong, a duplicate id included.
+    """Load command files in order. Raises CommandError at the first problem, including a duplicate ID.
 
-    The role of an item is the name of the directory its file is in.
+    A command's role is the name of its file's directory.
     """
     items: dict[str, Command] = {}
     origin: dict[str, Path] = {}
@@ -66,7 +66,7 @@ def _load(path: Path) -> Iterator[Command]:
 
 
 def _problem(data: Any) -> str | None:
-    """The first thing wrong with a file of items; an item is named by its id if it has one, else by its position."""
+    """The first problem in a command file. Commands are identified by ID, or else by position."""
     schema = _schema()
     outline = {**schema, "properties": {"commands": {"type": "array"}}}
     wrong = problem(data, outline)

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The words that the rooms of the collection share: subject, finding, cause, diagnosis.
+"""Types shared by all packages: subject, finding, cause and diagnosis.
 
-Checks make findings, causes order them into a diagnosis, the report renders it. These types are what they hand
-to each other; none of them imports another's insides. PRIVATE to the collection: may change without notice.
+Checks produce findings, causes turn them into a diagnosis, and the report renders it. These packages communicate only through these
+types. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from typing import Any, Literal, NamedTuple
 
 Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 
-# From the most to the least urgent; the order in which a screen or a table shows them.
+# Most urgent first, which is also the display order.
 STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "skipped", "pass")
-# Nobody has to act on these.
+# Statuses that need no action.
 QUIET: tuple[Status, ...] = ("pass", "skipped")
 
-# Names of MidoNet's generations in records and checks that were made before they got their names.
+# Generation names used by older records and checks.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
 
 # The groups that every slice of a fleet includes.
@@ -29,12 +29,12 @@ SERVERS = frozenset({"zookeeper", "cassandra", "api"})
 
 Layer = Literal["underlay", "overlay", "simulation", "topology"]
 
-# Bottom to top, as the guide walks.
+# Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
 
 def duration(seconds: float) -> str:
-    """A time in words, in the largest unit of which there are at least two."""
+    """Format a duration in the largest unit that gives at least 2."""
     size, unit = next(
         ((size, unit) for size, unit in ((86400, "{} days"), (3600, "{} h"), (60, "{} min")) if seconds >= 2 * size), (1, "{} s")
     )
@@ -130,7 +130,7 @@ class Symptom:
 
 @dataclass(frozen=True)
 class PossibleCause:
-    """A finding that was not judged and that could explain a root."""
+    """An unevaluated finding that could explain a root."""
 
     finding: Finding
     because: str  # the edge's reason
@@ -138,7 +138,7 @@ class PossibleCause:
 
 @dataclass(frozen=True)
 class Difference:
-    """Something that sets a suspected host apart from its peers: evidence to read, not a finding."""
+    """A way in which a suspected host differs from its peers. It is a hint, not a finding."""
 
     host: str
     text: str
@@ -149,7 +149,7 @@ Certainty = Literal["direct evidence", "inferred", "possible"]
 
 @dataclass(frozen=True)
 class Cause:
-    """One root: the findings that are the cause (several when they fold into one), and what they explain.
+    """A root cause: one or more grouped findings, and their symptoms.
 
     certainty  direct evidence: it was seen; inferred: it was concluded from several findings;
                possible: it may itself follow from what was not judged (suspects)
@@ -167,5 +167,5 @@ class Cause:
 
     @property
     def fails(self) -> bool:
-        """Whether something fails: the cause itself, or what follows from it when the cause alone is only a warning."""
+        """Whether the cause, or any symptom of a cause that is only a warning, is a failure."""
         return any(one.status == "fail" for one in (*self.findings, *(symptom.finding for symptom in self.symptoms)))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A list and a mapping that keep their content compressed, so that 10,000 hosts fit into memory. PRIVATE to the collection.
 
-What is read from them may be a copy, or shared with other readers: do not change it. They use pickle, so they never go into a record.
+Values read from them may be copies or shared, so do not modify them. They use pickle, and must never be stored in a record.
 """
 
 from __future__ import annotations

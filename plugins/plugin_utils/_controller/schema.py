@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The part of JSON Schema that the collection needs: made from record types, and to validate small files, with one line for their authors.
+"""A subset of JSON Schema: derive schemas from record types, and validate small files with one-line errors.
 
-Written out because a controller that runs the collection has no jsonschema package. Keywords that are not handled here are
-not used in our schemas; a test holds that. PRIVATE to the collection: may change without notice.
+The controller may not have the jsonschema package. A test ensures that our schemas only use the keywords handled here. PRIVATE to the
+collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ class FileError(ValueError):
     """A file's content is invalid. The message is one line with the file, the position and the problem."""
 
 
-# What problem() understands; the second line says nothing about validity.
+# The keywords that problem() supports. Those on the second line don't affect validation.
 KEYWORDS = frozenset(
     "$ref anyOf oneOf type enum pattern minLength maxLength minimum maximum properties required additionalProperties items minItems "
     "uniqueItems $schema $id $defs title description".split()
@@ -83,7 +83,7 @@ def follow(reference: str, document: Schema) -> Schema:
 
 
 def problem(value: Any, schema: Schema, document: Schema | None = None, place: str = "") -> str | None:
-    """The first thing in which value breaks the schema, as "place: what"; None when it fits."""
+    """The first schema violation, as "place: problem"; None if the value is valid."""
     document = schema if document is None else document
     if "$ref" in schema:
         return problem(value, follow(schema["$ref"], document), document, place)

@@ -2,10 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Typed facts about one host, with the same structure for every version of every tool.
 
-`build` runs one builder per subsystem. `facts[subsystem]` is the builder's data or None when it could not be learnt;
-`facts["about"][subsystem]` tells the state (known, partial, unknown, not_applicable), the reason, the items of evidence
-it came from and the number of lines that nobody understood. Nothing here raises: a builder that crashes leaves its own
-subsystem unknown, with the crash noted in `about`, so that the run can say that the tool is at fault and not the host.
+`build` runs one builder per subsystem. `facts[subsystem]` is its data, or None if unavailable. `facts["about"][subsystem]` has the state
+(known, partial, unknown, not_applicable), the reason, the source commands and the number of unparsed lines. Nothing here raises: if a
+builder crashes, its subsystem is unknown and the crash is noted in `about`, so that it is reported as an internal error.
 
 How to add a parser and facts: docs/add-a-parser.md. A builder is a module with
     ITEMS   the ids of the commands whose output it reads
@@ -124,7 +123,7 @@ class HostFacts(TypedDict):
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
 
 
-# Name -> the module that builds it. The imports above name each one, because Ansible packs what it finds there.
+# Builders by name. Each is imported explicitly above, because Ansible only ships modules that it finds in imports.
 SUBSYSTEMS: Dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
 _KEYS = {module: [(item, number) for item in module.ITEMS for number in (1, 2)] for module in SUBSYSTEMS.values()}
 
@@ -134,8 +133,8 @@ __all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "b
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     """The facts of one host.
 
-    outputs  what its commands said, by (item id, round)
-    host     what the record knows of it: name, groups, state (complete, partial, not_reached, failed), reason, clock;
+    outputs  its command outputs, by (item id, round)
+    host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
              optionally "skip" (subsystems to leave unknown) and "pack" (makes the topology's long lists)
     """
     return build_each([(outputs, host)])[0]
@@ -166,7 +165,7 @@ def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
         return None, _about(evidence, "not_applicable", str(why))
     except Missing as why:
         return None, _about(evidence, "unknown", _unreached(host) or str(why))
-    except Exception as crash:  # our own fault: it must neither look like the host's nor take the other subsystems along
+    except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
         return None, _about(evidence, "unknown", "internal error", _crash(crash))
     return data, _about(evidence, "partial" if evidence.gaps or evidence.unread else "known", "; ".join(evidence.gaps))
 
@@ -190,7 +189,7 @@ def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:
 
 
 def _unreached(host: Mapping[str, Any]) -> str:
-    """Why nothing at all is known of a host; empty when it answered."""
+    """Why the host returned no data; empty if it answered."""
     if host.get("state") not in ("not_reached", "failed"):
         return ""
     words = "the host was not reached" if host["state"] == "not_reached" else "the host could not be queried"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a host that the inventory calls a compute or gateway host has a MidoNet agent at all."""
+"""Detect compute and gateway hosts that have no MidoNet agent."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ _FILE = re.compile(r"/midolman\b|/midonet_host_id\.")
 
 
 def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> List[str]:
-    """Groups of agents that the host is in although it shows no trace of one: no package, process, file or log.
+    """The host's agent groups, if it has no agent package, process, file or log.
 
-    Empty when there is a trace, or when any of these could not be looked for.
+    Empty if any of these exists or could not be checked.
     """
     groups = [group for group in AGENT_GROUPS if group in (host.get("groups") or ())]
     return groups if groups and _is_absent(outputs) else []

@@ -13,12 +13,12 @@ from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Pa
 
 T = TypeVar("T")
 
-# What one command said (collector.command.Output). Duck-typed, because these files also run on managed hosts:
-# state, exit_code, stdout, stderr, truncated, reason, started.
+# A command's result (collector.command.Output). Duck-typed, because this code also runs on managed hosts: state, exit_code, stdout, stderr,
+# truncated, reason, started.
 Output = Any
 Outputs = Mapping[Tuple[str, int], Output]
 
-# What a shell or the kernel says when the command itself could not be started.
+# Shell and kernel errors for a command that could not be started.
 _COULD_NOT_START = {126: "could not be run (permission denied or not executable)", 127: "command not found"}
 
 _STATES = {
@@ -39,13 +39,13 @@ class Missing(Exception):
 
 
 class NotApplicable(Exception):
-    """Raised by a builder: this host has no such subsystem, and that is known."""
+    """Raised by a builder if the host is known not to have the subsystem."""
 
 
 class Evidence:
     """One builder's view of a host's outputs. Tracks the commands it read and the lines that could not be parsed.
 
-    Every subsystem gets an instance of its own, so that `about` can tell which items its facts came from.
+    Each subsystem gets its own instance, so that `about` can list the commands it used.
     """
 
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
@@ -54,7 +54,7 @@ class Evidence:
         self.items: List[str] = []
         self.unread = 0
         self.gaps: List[str] = []
-        # Items of the first round whose lists may lack entries: what is not in them may still exist.
+        # Round 1 commands whose lists may be incomplete.
         self.cut: List[str] = []
 
     @property
@@ -74,10 +74,10 @@ class Evidence:
     def text(self, item: str, number: int = 1, accept: Optional[Collection[int]] = (0,)) -> str:
         """The command's output, which may be empty.
 
-        accept   exit codes that are no news; None when the code says nothing (the last of several commands)
+        accept   expected exit codes; None to ignore the code (the last of several commands)
 
-        Raises Missing when nothing was collected or the command could not tell. An output that was cut short, or comes
-        with another exit code, is returned and noted as a gap: the facts made from it are partial.
+        Raises Missing if the command was not run or gave no usable output. Truncated output, or output with an unexpected exit code, is
+        returned and noted as a gap.
         """
         output = self.output(item, number)
         if output is None:
@@ -99,7 +99,7 @@ class Evidence:
     def take(self, item: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
         """Return the parsed data and record any unparsed lines. Raises Missing if nothing was parsed.
 
-        empty_is_known   an empty answer means "there are none"; when it is False, an empty answer tells nothing
+        empty_is_known   an empty answer means "there are none"; when it is False, an empty answer means unknown
         """
         self.output(item)
         self.unread += len(parsed.unread)
@@ -153,10 +153,10 @@ class Evidence:
             return None
 
     def read_second_sample(self, item: str, parse: Callable[[str], Parsed[T]], accept: Optional[Collection[int]] = (0,)) -> Optional[T]:
-        """The second sample of an item (round 2), or None. That there is none is no gap: smoke runs make one round."""
+        """A command's second sample (round 2), or None. A missing one is not a gap, because smoke runs have only one round."""
         if (item, 2) not in self._outputs:
             return None
-        # What a second sample lacks has no difference; it is in the first all the same.
+        # Entries missing from the second sample only lose their delta.
         before = list(self.cut)
         found = self.read_optional(item, parse, 2, accept)
         self.cut = before
@@ -188,7 +188,7 @@ class Evidence:
             self.cut.append(item)
 
     def not_obtained(self) -> List[str]:
-        """Ids of the items whose command was not run, could not be started, or did not come to its own end; sorted."""
+        """Sorted IDs of the commands that were skipped, could not start or did not finish."""
         return sorted(
             {
                 item
@@ -224,10 +224,9 @@ def instant(text: Optional[str]) -> Optional[float]:
 def delta(
     before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]], seconds: Optional[float], names: Collection[str]
 ) -> Optional[Dict[str, Any]]:
-    """By how much counters grew between two samples: {"seconds": …, name: difference or None, …}.
+    """Counter deltas between two samples: {"seconds": …, name: delta or None, …}.
 
-    None without a second sample, without a known interval, or when any counter went backwards: it was reset in between
-    (agent restart, interface made anew), so that no difference means anything.
+    None if there is no second sample, the interval is unknown, or a counter was reset (agent restart, recreated interface).
     """
     if before is None or after is None or seconds is None:
         return None
@@ -244,7 +243,7 @@ def delta(
 
 
 def ratio(bad: Optional[float], good: Optional[float]) -> Optional[float]:
-    """The bad ones' share of all (0 to 1): 0 when there were none at all, None when a number is not known."""
+    """The fraction that is bad (0 to 1); 0 if the total is zero, and None if a number is unknown."""
     if bad is None or good is None:
         return None
     return round(bad / (bad + good), 6) if bad else 0.0

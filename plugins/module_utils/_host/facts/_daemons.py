@@ -30,7 +30,7 @@ T = TypeVar("T")
 PROCESSES = "agent.processes"
 _SOCKETS = "underlay.sockets"
 
-# What the commands that list processes say when the kernel shows this user no others (/proc mounted with hidepid).
+# Printed by process listings when /proc is mounted with hidepid.
 _HIDDEN = re.compile(r"^.*\bhidepid\b.*$", re.MULTILINE)
 _REFUSED = re.compile(r"[Cc]onnection refused|\brefused\b")
 _TIMED_OUT = re.compile(r"[Tt]imed out|TIMEOUT")
@@ -38,8 +38,8 @@ _SECOND_ROUND = 2
 
 
 def processes(evidence: Evidence) -> Optional[List[ps.Process]]:
-    """The processes that matter, or None when the list could not be had. Where the kernel hides some, the list may lack entries."""
-    # The exit code is that of the pipe's end. Nothing on either stream is an answer: there is no such process.
+    """The relevant processes, or None if unavailable. The list may be incomplete if the kernel hides some."""
+    # The exit code comes from the end of the pipeline. No output on either stream means no such process.
     found = evidence.read_optional(PROCESSES, _shared.parse_ps, accept=(0, 1))
     output = evidence.output(PROCESSES)
     complaint = first_line(output.stderr) if output is not None else ""
@@ -53,7 +53,7 @@ def processes(evidence: Evidence) -> Optional[List[ps.Process]]:
 
 
 def hides(evidence: Evidence, item: str) -> bool:
-    """Whether the kernel kept processes from an item that lists some; a gap when it did."""
+    """Whether the kernel hid processes from this command. Notes a gap if so."""
     output = evidence.output(item)
     said = _HIDDEN.search((output.stderr or "") if output is not None else "")
     if said is not None:
@@ -62,17 +62,17 @@ def hides(evidence: Evidence, item: str) -> bool:
 
 
 def commands(evidence: Evidence) -> Optional[List[str]]:
-    """The command lines of the processes that matter, or None when the list could not be had."""
+    """Command lines of the relevant processes, or None if unavailable."""
     found = processes(evidence)
     return None if found is None else [process["command"] for process in found]
 
 
 def running(evidence: Evidence, pattern: Pattern[str]) -> Optional[bool]:
-    """Whether a process runs whose command line has the pattern in it; None when the processes are not known."""
+    """Whether any command line matches the pattern; None if the processes are unknown."""
     found = commands(evidence)
     if found is not None and any(pattern.search(command) for command in found):
         return True
-    # Of a list that was cut, the rest may have it.
+    # It may be in the truncated part of the list.
     return None if found is None or PROCESSES in evidence.cut else False
 
 
@@ -89,15 +89,15 @@ def silence(evidence: Evidence, item: str) -> Optional[str]:
         return "refused"
     if _TIMED_OUT.search(said):
         return "timeout"
-    # say ends with 0 or 1 without a word of its own when the other side was reached and said nothing.
+    # `say` exits silently with 0 or 1 if it connected but got no reply.
     return "silent" if not said.strip() and output.exit_code in (0, 1) else None
 
 
 def takes_connections(evidence: Evidence, item: str, runs: Optional[bool], port: Optional[int], usual: Tuple[int, ...]) -> Optional[bool]:
     """Interpret a refused connection: False if the service is not listening, None if it may be listening on another address.
 
-    port    where its configuration says that it listens; None when that is not known
-    usual   where services of its kind listen
+    port    the configured port; None if unknown
+    usual   the default for this service
     """
     ports = (port, *usual)
     listed = _listeners(evidence)
@@ -105,7 +105,7 @@ def takes_connections(evidence: Evidence, item: str, runs: Optional[bool], port:
     if found is not None:
         evidence.note_missing(f"{item} was refused, but something is listening on {found['address']} port {found['port']}")
         return None
-    # Whoever listens elsewhere may be the service itself: all of them are Java programs.
+    # All of these services run on Java, so a Java listener on another address may be the service.
     nowhere = listed is not None and _SOCKETS not in evidence.cut and (port or not any(_may_be_java(one) for one in listed))
     if runs is False or nowhere:
         return False
@@ -118,7 +118,7 @@ def _may_be_java(socket: listening.Socket) -> bool:
 
 
 def _listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
-    """The TCP sockets of the host itself that wait for connections; None when they are not known."""
+    """Listening TCP sockets in the host's own namespace; None if unknown."""
     if evidence.output(_SOCKETS) is None:
         evidence.items.remove(_SOCKETS)
         return None

@@ -58,7 +58,7 @@ class Log(TypedDict):
 
 
 HOUR_S = 3600
-# What the collector's log_records says where none of the files is there.
+# Printed by the collector's log_records when none of the files exists.
 NONE_THERE = "no log:"
 _NEWEST = 5
 _WHILE_READING_S = 60
@@ -116,10 +116,10 @@ def build(evidence: Evidence, item: str, leave_out: Tuple[str, ...] = ()) -> Opt
 
 
 def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bool = False) -> Optional[Dict[str, Any]]:
-    """Counts, known messages, who logs most, and the newest errors and warnings.
+    """Counts, known messages, the busiest loggers, and the newest errors and warnings.
 
-    leave_out   words in the names of files that tell of something else than errors (the event logs)
-    is_cut      the end is missing: how many there were within the last hour is not known
+    leave_out   skip files with these words in their names (the event logs)
+    is_cut      the end is missing: the hourly counts are unknown
     """
     if log is None:
         return None
@@ -178,12 +178,12 @@ def _age(record: logs.Record, now: Optional[int]) -> Optional[float]:
     if now is None or record["time_s"] is None:
         return None
     age = round(now - record["time_s"], 3)
-    # The clock was read before the log: what was written in between is new, and not of the future.
+    # The clock was read before the log, so an entry can appear to be slightly in the future.
     return 0.0 if -_WHILE_READING_S < age < 0 else age
 
 
 def _loggers(records: List[logs.Record]) -> List[Dict[str, Any]]:
-    """Who logs errors and warnings, the most errors first."""
+    """Loggers with errors or warnings, most errors first."""
     found: Dict[str, Dict[str, Any]] = {}
     for record in records:
         if record["level"] not in (*_ERRORS, "warn"):

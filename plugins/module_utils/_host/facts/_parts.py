@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One part of an item that prints several."""
+"""Read sections of a command's output."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def activity(evidence: Evidence, number: int = 1) -> Dict[str, str]:
 
 
 def activity_again(evidence: Evidence) -> Optional[Dict[str, str]]:
-    """The same of the second round; None when there was none. That is no gap: smoke runs make one round."""
+    """Like activity(), for round 2. Returns None, without noting a gap, if there was no second round."""
     if evidence.output(ACTIVITY, 2) is None:
         return None
     try:

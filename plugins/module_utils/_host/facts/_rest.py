@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The answers of the REST API that the items below hold.
+"""REST API responses in the output of the commands below.
 
 ### login
 HTTP/1.1 200 OK
@@ -24,20 +24,20 @@ from ._context import Evidence, Missing, first_line
 LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
 _ITEMS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", DETAILS)
-# What the details are asked of at most, of each kind.
+# Details are requested for at most this many objects of each kind.
 _AT_MOST = 100
 _LONGEST_HEAD = 65536
 _OK = 200
 _UNAUTHORIZED = 401
 _SERVER_ERROR = 500
-# What the API says when it refuses its client: who is to blame. The first that fits counts.
+# The API's login errors, by culprit. The first match wins.
 _REFUSALS = (
     ("identity_service", ("Connection to Keystone failed", "Could not connect to Keystone")),
-    # Keystone has no such token (404), whatever its release says of it.
+    # Keystone returns 404 for an unknown token; the wording varies by release.
     ("token", ("code=404", "Authentication error", "Token not found", "token has expired")),
     ("credentials", ("Invalid Keystone credentials", "login creds not found", "Authorization header is not valid")),
 )
-# A list that the release does not have. What stays refused for its form (406) is a gap.
+# Statuses for a list that this release does not have. A rejected media type (406) is a gap.
 _NO_SUCH = (404, 405)
 
 
@@ -69,7 +69,7 @@ class Answers:
             self._evidence.items.remove(item)
             return
         try:
-            # The exit code is that of the last of many commands.
+            # The exit code only reflects the last command.
             text = self._evidence.text(item, accept=None)
         except Missing as missing:
             self._evidence.note_missing(str(missing))
@@ -94,17 +94,17 @@ class Answers:
         answer = self._answers.get("login")
         if answer is None:
             return None
-        # A token that is good for nothing is no login.
+        # The login only counts if its token works.
         later = self._answers.get("/hosts")
         let_in = answer.status == _OK
         if let_in and later is not None and later.status == _UNAUTHORIZED:
             answer = later
         blamed = next((who for who, words in _REFUSALS if any(one in answer.body.text for one in words)), "other")
         if let_in and blamed == "credentials":
-            # Those of the client were good; to have its token checked the API logs in to Keystone itself.
+            # The client's credentials worked. The API then uses its own account to validate the token.
             blamed = "own_credentials"
         elif let_in and answer.status == _UNAUTHORIZED and '"message":"' not in answer.body.text:
-            # 5.x says nothing to users who are no administrators.
+            # 5.x returns no message to users without the admin role.
             blamed = "role"
         if answer.status is None and self._timed_out(answer.item):
             return {"http_status": None, "accepted": False, "blamed": "silence"}
@@ -120,7 +120,7 @@ class Answers:
         if output is None:
             return False
         complaint = (output.stderr or "").strip()
-        # What was cut may have been followed by an answer.
+        # The response may be in the truncated part.
         return "(28) Operation timed out" in complaint if complaint else not self._evidence.ended_early(item)
 
     def reads_database(self) -> Optional[bool]:
@@ -137,7 +137,7 @@ class Answers:
     def rows(self, pattern: str, parse: Callable[[str], Parsed[List[Any]]]) -> Optional[List[Dict[str, Any]]]:
         """The rows of all responses whose path matches, or None if there are no such responses.
 
-        A named group of the pattern is a field of each row: what a thing belongs to stands in the path, and often nowhere else.
+        Named groups become fields of each row, because an object's parent often appears only in the path.
         """
         found: Optional[List[Dict[str, Any]]] = None
         asked = 0

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which facts are wanted: the option gather_subset; and the result."""
+"""Interpret gather_subset and build the result."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ ARGUMENTS: Dict[str, Any] = {
 }
 
 
-# What a single host cannot be asked without knowing more, and who can.
+# Subsystems that need parameters, and the modules that accept them.
 _ELSEWHERE = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
 
 
@@ -51,7 +51,7 @@ def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[
     positive = [word for word in words if not word.startswith("!")]
     named = set().union(*(meaning.get(word, set()) for word in positive))
     chosen = named if positive else set(names)
-    # First, wherever it stands: "!min,!all" leaves nothing, as in setup.
+    # Applied first regardless of position: "!min,!all" selects nothing, as in setup.
     if "!all" in words:
         chosen = {"host"} | (named if "all" not in positive else set())
     for word in words:

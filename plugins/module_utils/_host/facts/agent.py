@@ -142,7 +142,7 @@ ITEMS: Tuple[str, ...] = (
     "agent.meters",
     "agent.hosts",
 )
-# API hosts have no agent, but the same configuration file tells where their network state database is.
+# API hosts have no agent, but use the same configuration file to find NSDB.
 GROUPS: Tuple[str, ...] = ("compute", "gateway", "api")
 _WITH_AGENT = ("compute", "gateway")
 
@@ -155,7 +155,7 @@ _SETTINGS = "agent.settings"
 _HOSTS = "agent.hosts"
 _ZOOKEEPER_PORT = 2181
 _CASSANDRA_PORT = 9042
-# The watchdog says that its child is unresponsive, kills it, and then says that it died: one restart.
+# The watchdog logs an unresponsive child, kills it, and then logs its death. That is one restart.
 _SAME_RESTART_S = 60
 
 
@@ -189,7 +189,7 @@ def _processes(evidence: Evidence) -> Dict[str, Any]:
     if found is None:
         return _no_processes()
     agents = sorted((process for process in found if _is_agent(process["command"])), key=lambda process: process["age_s"] or 0)
-    # Of a list that was cut, the rest may have the agent.
+    # The agent may be in the truncated part of the list.
     whole = "agent.processes" not in evidence.cut
     watchdog = any(_is_watchdog(process["command"]) for process in found)
     return {
@@ -202,13 +202,13 @@ def _processes(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _is_watchdog(command: str) -> bool:
-    """A program of its own in 5.x, a Python script before: the first or the second word."""
+    """The watchdog is a binary in 5.x and a Python script before, so check the first two words."""
     return any(word.rsplit("/", 1)[-1] == "wdog" for word in command.split(None, 2)[:2])
 
 
 @memoised
 def _is_agent(command: str) -> bool:
-    """The virtual machine that runs the agent; the watchdog has the agent's class in its command line too."""
+    """Whether this is the agent's JVM. The watchdog's command line also contains the agent's class."""
     return _MIDOLMAN.search(command) is not None and not _is_watchdog(command)
 
 
@@ -242,7 +242,7 @@ def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
             logback = evidence.try_take("agent.config", placed(_shared.parse_logback_xml(part.text), part))
             level = logback["root_level"] if logback else None
         else:
-            # midolman.conf comes first and counts.
+            # midolman.conf takes precedence.
             read = evidence.try_take("agent.config", placed(_shared.parse_midolman_conf(part.text), part))
             values, configured = {**(read or {}), **values}, True
     if not configured:
@@ -289,7 +289,7 @@ def _settings(evidence: Evidence) -> Optional[Dict[str, Any]]:
     if output is not None and output.exit_code == 127 and not (output.stdout or "").strip():
         return None
     try:
-        # The exit code is that of grep.
+        # The exit code comes from grep.
         text = evidence.text(_SETTINGS, accept=(0, 1))
     except Missing as missing:
         evidence.note_missing(str(missing))
@@ -380,7 +380,7 @@ def _logs(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _pipeline(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """The newest measurements of the agent's queues; None, and no gap, where it writes none."""
+    """The latest queue metrics. None, without a gap, if the agent logs none."""
     found = _daemons.optional(evidence, "agent.metrics", metrics_log.parse)
     if not found or not found["measures"]:
         return None

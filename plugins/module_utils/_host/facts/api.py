@@ -75,7 +75,7 @@ _PORTS = (8181, 8080)
 _OK, _UNAUTHORIZED, _NOT_FOUND = 200, 401, 404
 _OF_PROXIES = (502, 503, 504)
 _NO_DATABASE = ("Can not access topology information", "Resource read timeout")
-# An API that waits for ZooKeeper says so every thirty seconds or more often.
+# An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
 _CLUSTER = re.compile(r"\borg\.midonet\.cluster\.ClusterNode\b|\bClusterNode\b")
 _TOMCAT = re.compile(r"\borg\.apache\.catalina\.startup\.Bootstrap\b|[/-]catalina\b|\bcatalina\.home\b")
@@ -98,7 +98,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     if kind is None and response:
         kind = _kind_of_server(response["server"])
     answers = Answers(evidence)
-    # An answer proves that something runs, whatever it is called; but a proxy, too, tells that there is nothing behind it.
+    # A response proves that a server is running under some name, unless it is a proxy's error page.
     by_proxy = status in _OF_PROXIES and response is not None and response["body"] != "json"
     running = running or (True if response is not None and running is False and not by_proxy else running)
     log = _log.read(evidence, "api.log") if _log.asked(evidence, "api.log") else None
@@ -125,7 +125,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _port(config: Optional[Dict[str, Any]]) -> Optional[int]:
-    """The port by which midonet-cli finds the API."""
+    """The API port that midonet-cli uses."""
     found = re.search(r":([0-9]{1,5})(?:/|$)", (config or {}).get("client_api_url") or "")
     return int(found.group(1)) if found else None
 
@@ -136,7 +136,7 @@ def _said(evidence: Evidence) -> str:
 
 
 def _reads_database(answers: Answers, said: str) -> Optional[bool]:
-    """Whether the API can read the network state database; None when that did not show."""
+    """Whether the API can read NSDB; None if unknown."""
     return False if any(words in said for words in _NO_DATABASE) else answers.reads_database()
 
 
@@ -191,7 +191,7 @@ def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
     if not _log.asked(evidence, _CONFIG):
         return None
     try:
-        # The exit code is that of the last file's.
+        # The exit code only reflects the last file.
         parts = [part for part in sections(evidence.text(_CONFIG, accept=(0, 1)), is_name=lambda name: name.startswith("/")) if part.name]
     except Missing as missing:
         evidence.note_missing(str(missing))

@@ -224,18 +224,18 @@ ITEMS: Tuple[str, ...] = (
     "bgp.log",
     "bgp.files",
 )
-# Those that are one part for each namespace.
+# Commands with one section per namespace.
 _OF_NAMESPACES = ITEMS[1:10]
 _PATHS = "bgp.paths"
 _ZEBRA = "bgp.zebra"
 _ZEBRA_LINES = 1000
-# Not asked of every host, or added later than the others: a record without them is no poorer for that.
+# Optional or newer commands, whose absence is not a gap.
 _LATER = ("bgp.sessions", "bgp.routes", _PATHS, _ZEBRA)
 GROUPS: Tuple[str, ...] = ("gateway",)
 
 _NAMESPACE = re.compile(r"mbgp\S*|bgp-\S*|vrf:\S*")
 _VRF = "vrf:"
-# What the host's own network has is among its other facts.
+# Other subsystems cover the host's own namespace.
 _NOT_OF_VRFS = ("bgp.links", "bgp.addresses", "bgp.neighbours")
 _NO_ROUTER = re.compile(r"(?:% |Default )?(?:BGP instance not found|No BGP process is configured)")
 _PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
@@ -334,7 +334,7 @@ def _was_asked(evidence: Evidence, item: str) -> bool:
 
 
 def _round(item: str) -> int:
-    """Paths are looked for when it is known to which network."""
+    """The round in which a command runs. Paths can only be requested once the prefix is known."""
     return 2 if item == _PATHS else 1
 
 
@@ -370,7 +370,7 @@ def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str,
 
     lines = [line.strip() for line in processes.text.split("\n") if line.strip()]
     pids = [int(process.group(1)) for process in map(_PROCESS.fullmatch, lines) if process]
-    # A line that is no process at all may have been that of the daemon.
+    # An unparsable line may have been the daemon's.
     unsure = bool(_said(evidence, _LISTED)) or not all(line.split(" ", 1)[0].isdigit() for line in lines)
     if unsure and not _said(evidence, _LISTED):
         evidence.note_missing(f"{_LISTED}: a line of {name} is not a process")
@@ -418,7 +418,7 @@ def _zebra(evidence: Evidence, part: Optional[Section]) -> Optional[Dict[str, An
     return {
         "software": version["software"] if version else None,
         "version": version["version"] if version else None,
-        # What follows the last line that was kept is not known.
+        # The output was truncated.
         "complete": None if routes is None or table is None else table.text.count("\n") < _ZEBRA_LINES and _ZEBRA not in evidence.cut,
         "routes": None if routes is None else [_zebra_route(one) for one in routes],
     }
@@ -440,7 +440,7 @@ def _cidr(address: Any) -> str:
 
 
 def _peer(peer: Dict[str, Any], states: Optional[Dict[Any, Any]]) -> Dict[str, Any]:
-    # The neighbour table that was asked for is that of IPv4.
+    # Only the IPv4 neighbour table is collected.
     known = states is not None and ":" not in peer["address"]
     return {
         **{name: peer[name] for name in _PEER},
@@ -465,7 +465,7 @@ def _routes(table: Optional[vtysh_rib_summary.Summary]) -> Optional[Dict[str, An
 
 
 def _configured(config: Optional[Dict[str, Any]], name: str) -> Optional[Dict[str, Any]]:
-    """The daemon's first router of the VRF; None when it has none, as when the daemon that holds it does not run."""
+    """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
     vrf = name[len(_VRF) :] if name.startswith(_VRF) else ""
     router = next((one for one in (config or {}).get("routers") or () if (one["vrf"] or "default") == (vrf or "default")), None)
     if router is None:
@@ -478,9 +478,9 @@ def _configured(config: Optional[Dict[str, Any]], name: str) -> Optional[Dict[st
 
 
 def _tell_apart(evidence: Evidence, routers: List[Dict[str, Any]]) -> None:
-    """A namespace has a network of its own, but not a file system: where daemons share a control socket, all namespaces get one's answer.
+    """Handle daemons that share a control socket. Namespaces share the file system, so one daemon may answer for all of them.
 
-    Then it belongs to the namespace that has the router's address, and the others are not known.
+    Its answer is assigned to the namespace with the router's address, and the others become unknown.
     """
     for router in routers:
         if router["namespace"].startswith(_VRF):

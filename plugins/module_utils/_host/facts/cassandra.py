@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A Cassandra server: its configuration, its answer to a client's first words, and the ring as it sees it."""
+"""A Cassandra server: its configuration, its CQL handshake and its view of the ring."""
 
 from __future__ import annotations
 

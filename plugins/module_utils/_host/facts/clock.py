@@ -60,7 +60,7 @@ GROUPS: Tuple[str, ...] = ()
 _ITEM = "underlay.time_daemon"
 _SECONDS_CUT_OFF = 2.0  # both times are whole seconds, and the shell counts in steps
 _SELECTED = "*o"
-# ntpd's driver of the host's own clock: it follows itself.
+# ntpd's local clock driver.
 _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
 _OPENNTPD = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
@@ -100,7 +100,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 def _skew(evidence: Evidence, skew: Optional[float], clock: Optional[Mapping[str, Any]]) -> Optional[float]:
     """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
 
-    The collector counts on from the clock that it found when it began; `date` came to run some time within its item.
+    The collector counts from the time at which it started, and `date` ran at some point during its command.
     """
     output = evidence.output("underlay.clock")
     if skew is None or output is None or clock is None or clock["epoch_s"] is None:
@@ -119,7 +119,7 @@ def _nothing(synced: Optional[bool]) -> Dict[str, Any]:
 
 def _discipline(evidence: Evidence) -> Dict[str, Any]:
     """The status of the first time daemon that answers. A host may have the clients of all three installed."""
-    # The exit code is that of the last "command -v": it tells only which tool is not there.
+    # The exit code comes from the last "command -v", so it only shows which tool is missing.
     parts = {part.name: part for part in sections(evidence.text(_ITEM, accept=None))}
     refused = False
     for name, read in (("chronyc", _chrony), ("ntpq", _ntpd)):
@@ -135,7 +135,7 @@ def _discipline(evidence: Evidence) -> Dict[str, Any]:
         stratum = openntpd.group(1)
         return {**_nothing(stratum is not None), "daemon": "openntpd", "stratum": int(stratum) if stratum else None}
     output = evidence.output(_ITEM)
-    # ntpq complains on the other stream.
+    # ntpq prints errors on stderr.
     refused = refused or "ntpq: read: Connection refused" in ((output.stderr or "") if output is not None else "")
     status = parts.get("timedatectl")
     if status is not None and status.text.strip():
@@ -149,7 +149,7 @@ def _discipline(evidence: Evidence) -> Dict[str, Any]:
             runs = systemd["timesyncd_active"] or (systemd["timesyncd_active"] is None and systemd["ntp_enabled"] and alone)
             return {**_nothing(systemd["synchronized"]), "daemon": "timesyncd" if runs and not refused else None}
     if refused:
-        # A tool is there and its daemon is not: nothing disciplines the clock.
+        # A client is installed but its daemon is not running, so nothing disciplines the clock.
         return _nothing(False)
     raise Missing(f"{_ITEM}: no time daemon answered")
 
@@ -189,7 +189,7 @@ def _ntpd(evidence: Evidence, part: Section, _parts: Mapping[str, Section]) -> T
 
 
 def is_own_clock(source: str) -> bool:
-    """Whether a source of ntpd is the driver of the host's own clock."""
+    """Whether an ntpd source is the local clock driver."""
     return _OWN_CLOCK.match(source) is not None
 
 
@@ -206,7 +206,7 @@ def _sources_of_chrony(evidence: Evidence, part: Optional[Section]) -> Optional[
 
 
 def _disagreement(synced: Optional[bool], sources: Optional[List[Dict[str, Any]]]) -> Dict[str, Any]:
-    """The sources that answer and contradict each other, and how far they are apart, where the daemon can follow none for it."""
+    """The conflicting sources and their spread, if the conflict stops the daemon from selecting one."""
     if sources is None:
         return {"disagreeing": None, "disagree_s": None}
     apart = [source for source in sources if source["state"] == "falseticker"] if synced is False else []
@@ -218,7 +218,7 @@ def _disagreement(synced: Optional[bool], sources: Optional[List[Dict[str, Any]]
 
 
 def _source(name: str, state: str, told: Mapping[str, Any]) -> Dict[str, Any]:
-    """One source in the terms that both daemons have."""
+    """Convert a chrony or ntpd source to the common format."""
     reach = told["reach"]
     return {
         "name": name,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kernel datapath with its ports, and by how much its counters grew between the two samples."""
+"""The kernel datapath, its ports, and counter deltas between the two samples."""
 
 from __future__ import annotations
 
@@ -99,10 +99,10 @@ class Datapath(TypedDict):
 ITEMS: Tuple[str, ...] = ("overlay.datapath", "overlay.open_vswitch")
 GROUPS: Tuple[str, ...] = ("compute", "gateway")
 
-# What mm-dpctl says of a datapath that is not there: its own words up to 2015.06, the kernel's in 5.x.
+# mm-dpctl's errors for a missing datapath: its own up to 2015.06, the kernel's in 5.x.
 _OPEN_VSWITCH = "overlay.open_vswitch"
 _NO_DATAPATH = re.compile(r"Could not find datapath|No such device|No such datapath|Could not find any installed datapath")
-# The kernel knows no family of messages by this name.
+# The kernel has no such netlink family.
 _NO_MODULE = re.compile(r"mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
 _GROWING = ("hits", "lost", "misses")
 
@@ -110,7 +110,7 @@ _GROWING = ("hits", "lost", "misses")
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     if _is_absent(evidence):
-        # An agent that has just been started makes it anew, and then it is there at the second look.
+        # A starting agent recreates the datapath, so it may only exist in the second sample.
         first = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", _parse)
         second = None
         if _says(evidence, _NO_MODULE):
@@ -124,7 +124,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
             raise Missing("overlay.datapath was truncated before any usable output")
         second = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", _parse)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
-        second = None  # the datapath was made anew in between
+        second = None  # the datapath was recreated between samples
     seconds = evidence.seconds_between("overlay.datapath")
     return {
         "exists": True,
@@ -205,7 +205,7 @@ def _grown(first: Mapping[str, Any], second: Optional[Mapping[str, Any]], second
     grown = delta(first, second, seconds, _GROWING)
     if grown is not None:
         lost, misses = grown["lost"], grown["misses"]
-        # Every lost packet is a missed one first.
+        # Lost packets are also counted as misses.
         known = lost is not None and misses is not None
         grown["lost_ratio"] = round(lost / misses, 6) if known and misses else 0.0 if known and not lost else None
     return grown
@@ -217,7 +217,7 @@ def _ports(first: List[Dict[str, Any]], second: List[Dict[str, Any]], seconds: O
     for port in first:
         counters = _counters(port)
         after = later.get((port["no"], port["name"], port["type"]))
-        # A port without counters has no difference either.
+        # A port without counters has no delta.
         grown = links.growth(counters, after, seconds) if port["stats"] is not None else None
         ports.append({"number": port["no"], "name": port["name"], "kind": port["type"].lower(), **counters, "delta": grown})
     return ports

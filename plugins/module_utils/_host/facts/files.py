@@ -40,7 +40,7 @@ ITEMS: Tuple[str, ...] = ("agent.files",)
 GROUPS: Tuple[str, ...] = ()
 
 _ITEM = "agent.files"
-# Where each service's files are; the first that fits counts.
+# The locations of each service's files. The first match wins.
 _SERVICES: Tuple[Tuple[str, str], ...] = (
     ("bgp", r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\."),
     ("agent", r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/"),
@@ -55,7 +55,7 @@ _KINDS: Tuple[Tuple[str, str], ...] = (
     ("config", r""),
 )
 _DENIED = "Permission denied"
-# Without one of these the service does not start, or not as it should.
+# Files that a service needs to start correctly.
 _NEEDED: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
     ("agent", "midolman.conf", ("compute", "gateway")),
     ("agent", "midolman-env.sh", ("compute", "gateway")),
@@ -63,7 +63,7 @@ _NEEDED: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
     ("zookeeper", "zoo.cfg", ("zookeeper",)),
     ("cassandra", "cassandra.yaml", ("cassandra",)),
 )
-# One of these is enough: the first is that of the old generation.
+# Either file is enough; the first is the legacy one.
 _API = ("web.xml", "midonet.conf")
 
 
@@ -75,7 +75,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     for complaint in complaints:
         evidence.note_missing(f"{_ITEM}: {first_line(complaint)}")
     files = [_file(one, found["now_s"]) for one in found["files"]]
-    # What is not in a list that was cut may be there, too.
+    # A file that is missing from a truncated list may still exist.
     unsure = any(_DENIED in one for one in complaints) or _ITEM in evidence.cut
     return {"found": files, "needed": _needed(files, evidence.groups, unsure)}
 

@@ -25,7 +25,7 @@ ITEMS: Tuple[str, ...] = ("underlay.filesystems",)
 GROUPS: Tuple[str, ...] = ()
 
 _ITEM = "underlay.filesystems"
-_KIBIBYTE = 1024  # the unit that the command asks for, if the heading does not tell
+_KIBIBYTE = 1024  # the requested unit, used if the heading has none
 
 
 def build(evidence: Evidence) -> List[Dict[str, Any]]:

@@ -42,7 +42,7 @@ _ITEM = "underlay.firewall"
 _FIREWALLD = "underlay.firewalld"
 _TABLES = ("raw", "mangle", "nat", "filter", "security")
 _BY_NFT = "(nf_tables)"
-# What `iptables -L` prints, where there is no iptables-save.
+# Output of `iptables -L`, the fallback for iptables-save.
 _LISTED = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
 _NOT_LOADED = "# nf_tables is not loaded"
 
@@ -70,7 +70,7 @@ def _firewalld(evidence: Evidence) -> Optional[Dict[str, Any]]:
     """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
     if not _log.asked(evidence, _FIREWALLD):
         return None
-    # It ends with 252 when the daemon does not run, and says so on either stream.
+    # It exits with 252 if the daemon is stopped, and may print that on either stream.
     output = evidence.output(_FIREWALLD)
     said = first_line((output.stdout or "") + (output.stderr or "")) if output is not None else ""
     if "not running" in said:
@@ -80,12 +80,12 @@ def _firewalld(evidence: Evidence) -> Optional[Dict[str, Any]]:
 
 
 def _is_used(zone: Dict[str, Any]) -> bool:
-    """Most zones come with the software, and nothing comes into them."""
+    """Whether the zone receives traffic. Most predefined zones don't."""
     return bool(zone["active"] or zone["interfaces"] or zone["sources"])
 
 
 def _has_parts(evidence: Evidence) -> bool:
-    """Whether the item printed its second part too; the exit code then is that of nft alone."""
+    """Whether the output includes the second section, in which case the exit code is nft's."""
     output = evidence.output(_ITEM)
     return output is not None and "### nft" in (output.stdout or "")
 
@@ -93,7 +93,7 @@ def _has_parts(evidence: Evidence) -> bool:
 def _nftables(evidence: Evidence, part: Optional[Section], told: bool) -> Optional[Dict[str, Any]]:
     """The IPv4 nftables rules; None if they could not be listed.
 
-    told   iptables has printed its own tables itself, whose rules are plainer in its own words
+    told   iptables has already listed its tables, in a more readable form
     """
     if part is None or not part.text.strip():
         return None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The host itself: which system it is, and how well it answered. Never missing: its name and groups are always known."""
+"""The host's operating system and collection status. Always present, because its name and groups are always known."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ _OF_AGENTS = ("agent.", "nsdb.", "overlay.")
 
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
-    # The exit code is that of reading two files of which every host has only one.
+    # The command reads two files, and hosts only have one of them, so ignore the exit code.
     found = evidence.read_optional("underlay.system", _shared.parse_system, accept=None, empty_is_known=False)
     without_agent = list(evidence.host.get("without_agent") or ())
     return {

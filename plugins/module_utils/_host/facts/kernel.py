@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kernel's modules, and whether the Open vSwitch module fits the kernel that runs."""
+"""Kernel modules, and whether the Open vSwitch module matches the running kernel."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ ITEMS: Tuple[str, ...] = ("underlay.kernel_modules",)
 GROUPS: Tuple[str, ...] = ("compute", "gateway")
 
 _ITEM = "underlay.kernel_modules"
-_NAMES = ("openvswitch", "openvswitch_mod")  # the second is that of the first packages outside the kernel
+_NAMES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
 _NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
 _NO_MATCH = 1  # grep's exit code, which is the item's
 
 
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
-    # The exit code is that of the last command, which looks for built-in modules and mostly finds none.
+    # The exit code comes from the search for built-in modules, which usually finds none.
     text = evidence.text(_ITEM, accept=None)
     output = evidence.output(_ITEM)
     stderr = (output.stderr or "") if output is not None else ""

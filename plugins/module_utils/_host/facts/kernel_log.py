@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Messages of the kernel that mean trouble."""
+"""Kernel messages that indicate problems."""
 
 from __future__ import annotations
 
@@ -43,13 +43,13 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     output = evidence.output(_ITEM)
     complaint = first_line(output.stderr) if output is not None else ""
     if complaint and not log["lines"]:
-        # The pipe's end is fine with nothing, so that only the other stream tells that the log may not be read.
+        # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
         raise Missing(f"{_ITEM}: {complaint}")
     return {"events": _together(log["events"], log["now_s"])}
 
 
 def _together(events: List[kernel_log.Event], now: Optional[float]) -> List[Dict[str, Any]]:
-    """Messages of the same meaning about the same thing are one entry, which quotes the last; in the order of their last."""
+    """Group messages by signature and subject, ordered by last occurrence. Each group quotes its last message."""
     counted: Dict[Tuple[str, Optional[str]], Dict[str, Any]] = {}
     for event in events:
         key = (event["signature"], event["subject"])

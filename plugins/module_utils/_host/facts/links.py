@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interfaces with their flags and counters, and by how much the counters grew between the two samples."""
+"""Interfaces with their flags, counters, and counter deltas between the two samples."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ GROWING = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object per interface."""
     first = evidence.read("underlay.ip_link", ip_link.parse, empty_is_known=False)
-    # An interface that was deleted and made anew in between has another index.
+    # A recreated interface has a new index.
     second = {(link["name"], link["index"]): link for link in evidence.read_second_sample("underlay.ip_link", ip_link.parse) or []}
     seconds = evidence.seconds_between("underlay.ip_link")
     return [{**link, "delta": growth(link, second.get((link["name"], link["index"])), seconds)} for link in first]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Memory, and which processes have some of theirs swapped out."""
+"""Memory usage, and swap usage per process."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def _swapped(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
     swapped = [process for process in found if process["pid"] is not None and process["swapped_bytes"]]
     if not swapped:
         return None if _daemons.hides(evidence, "underlay.resources") else []
-    # The files do not tell command lines; the item agent.processes does, for the processes that matter.
+    # These files have no command lines, so take them from agent.processes.
     output = evidence.output("agent.processes")
     known = {process["pid"]: process["command"] for process in _shared.parse_ps(output.stdout or "").data} if output is not None else {}
     entries = [

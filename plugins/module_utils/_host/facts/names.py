@@ -28,7 +28,7 @@ _NOT_FOUND = 127
 
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object per name."""
-    # The exit code is that of the last name: 2 when it does not resolve, which is news and no failure.
+    # The exit code reflects the last name. 2 means that it does not resolve, which is a valid result.
     parts = _parts.parts(evidence, _ITEM)
     output = evidence.output(_ITEM)
     if not parts or (output is not None and output.exit_code == _NOT_FOUND):
@@ -37,7 +37,7 @@ def build(evidence: Evidence) -> List[Dict[str, Any]]:
     cut = output is not None and output.truncated
     for place, (name, part) in enumerate(parts.items()):
         if cut and place == len(parts) - 1:
-            # Its answer was to come, or even the rest of the name.
+            # The output ends before the answer, possibly in the middle of the name.
             break
         entries = _parts.read(evidence, _ITEM, part, getent_hosts.parse) or []
         addresses = list(dict.fromkeys(entry["address"] for entry in entries))

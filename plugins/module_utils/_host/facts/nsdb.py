@@ -72,7 +72,7 @@ def _sessions(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
     output = evidence.output("nsdb.sessions")
     complaint = first_line(output.stderr) if output is not None else ""
     if found is None or (not found and complaint):
-        # The item always ends well, so that a host without connections can say so: what it complains of is the tool.
+        # The command always exits with 0, because having no connections is valid. Any error is about the tool.
         if complaint:
             evidence.note_missing(f"nsdb.sessions: {complaint}")
         return None
@@ -93,7 +93,7 @@ def _sessions(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
 
 @memoised
 def _ports(config: str) -> Set[int]:
-    """The ports of the configured servers; where the configuration is not known, the usual one."""
+    """The ports of the configured servers, or the default port if the configuration is unknown."""
     ports: Set[int] = set()
     for part in sections(config, is_name=lambda name: name.startswith("/")):
         servers = _shared.parse_midolman_conf(part.text).data.get("zookeeper.zookeeper_hosts")

@@ -14,7 +14,7 @@ from ._context import Evidence, Missing, NotApplicable
 
 
 class PathFlow(TypedDict):
-    """All flows with the same ends, the same way in and the same way out."""
+    """Flows with the same endpoints, input port and outputs."""
 
     sources: Annotated[list[str], "Source address (ARP sender) and its translation. Empty: any."]
     destinations: Annotated[list[str], "Destination address (ARP target) and its translation. Empty: any."]
@@ -62,7 +62,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     if evidence.output(_ITEM, _ROUND) is None:
         raise NotApplicable("the flows between the VMs were not requested")
     parts = [part for part in sections(evidence.text(_ITEM, _ROUND)) if part.name.startswith(_PART)]
-    # Of a dump that failed not even the number of its flows is there.
+    # A failed dump does not even have a flow count.
     if len(parts) != 2 or not all(part.text.strip() for part in parts):
         raise Missing(f"{_ITEM}: the flows could not be read twice")
     output = evidence.output(_ITEM, _ROUND)
@@ -123,7 +123,7 @@ def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
         "tunnel_to": sorted({str(one["ipv4_dst"]) for one in changed if one["key"] == "Tunnel"}),
         "out_ports": sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"}),
     }
-    # The agent looks only at the tunnel key: the rest is that of whichever packet came first.
+    # The agent only matches on the tunnel key. The other fields come from the first packet.
     if row["tunnel_from"] and masks and all((mask or {}).get(side, _NOBODY) == _NOBODY for side in (source, destination)):
         row.update(sources=[], destinations=[], from_mac=None, to_mac=None, protocol=None, from_port=None, to_port=None, arp=False)
     return row
@@ -138,7 +138,7 @@ def _keys(keys: List[Dict[str, Any]]) -> Dict[str, Dict[str, Any]]:
 
 
 def _port(matched: Optional[int], keys: Dict[str, Dict[str, Any]], masks: Dict[str, Dict[str, Any]], side: str) -> Optional[int]:
-    """A port of TCP, UDP or SCTP, unless the flow is for any."""
+    """A TCP, UDP or SCTP port, unless it is wildcarded."""
     name = next((one for one in ("TCP", "UDP", "SCTP") if one in keys or one in masks), None)
     if name is None or (name in masks and not masks[name][side]):
         return None
@@ -147,7 +147,7 @@ def _port(matched: Optional[int], keys: Dict[str, Dict[str, Any]], masks: Dict[s
 
 
 def _addresses(address: Optional[str], mask: Optional[Dict[str, Any]], field: str, changed: List[Dict[str, Any]]) -> List[str]:
-    """The address as it comes and as it leaves; none when the flow is for any."""
+    """The address before and after rewriting; empty if it is wildcarded."""
     if address is None or (mask is not None and mask.get(field) == _NOBODY):
         return []
     return sorted({address, *(str(one[field]) for one in changed if one["key"] == "IPv4")})

@@ -78,7 +78,7 @@ ITEMS: Tuple[str, ...] = ("underlay.ping", "underlay.ping_full_size")
 GROUPS: Tuple[str, ...] = ("compute", "gateway")
 
 _ROUND = 2
-# What the collector puts after the output of a program.
+# The trailer that the collector appends to a program's output.
 _CODE = re.compile(r"^rc=[0-9]{1,3}\n?\Z", re.MULTILINE)
 _SMALL = ("peer", "sent", "received", "loss_ratio", "rtt_avg_ms", "error")
 PING_HEADERS = 28  # bytes of an IPv4 echo request that are not payload

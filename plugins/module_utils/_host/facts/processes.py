@@ -26,7 +26,7 @@ class Process(TypedDict):
 ITEMS: Tuple[str, ...] = (_daemons.PROCESSES,)
 GROUPS: Tuple[str, ...] = ()
 
-# The first that fits counts. A program is told by the name of its file or, of Java, by its class: no other word of a line tells it.
+# The first match wins. Programs are identified only by executable name or Java main class.
 _CLASSES: Tuple[Tuple[str, Pattern[str]], ...] = tuple(
     (name, re.compile(rf"(?:^|\s)(?:[a-z0-9_]{{1,40}}\.)+{re.escape(word)}(?:\s|$)"))
     for name, word in (
@@ -63,7 +63,7 @@ def build(evidence: Evidence) -> List[Dict[str, Any]]:
 
 @memoised
 def program(command: str) -> Optional[str]:
-    """Which of the programs a command line is of."""
+    """Identify the program from its command line."""
     words = command.split(None, 3)[:3]
     files = [word.rsplit("/", 1)[-1] for word in words]
     # A script runs as its interpreter's first argument; qemu's guests may be called anything.

@@ -68,7 +68,7 @@ def _stat(evidence: Evidence, files: Dict[str, str]) -> Optional[proc_stat.Stat]
 
 
 def _delta(first: proc_stat.Stat, second: proc_stat.Stat, seconds: Optional[float]) -> Optional[Dict[str, Any]]:
-    """The shares of all time; None when the counters went backwards (idle and iowait may, by a tick, in some kernels) or did not move."""
+    """CPU time shares. None if the counters stood still or went backwards (some kernels let idle and iowait drop by a tick)."""
     before, after = first["ticks"], second["ticks"]
     grown: Dict[str, Optional[int]] = {}
     for name in _TIMES:

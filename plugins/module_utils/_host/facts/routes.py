@@ -29,7 +29,7 @@ ITEMS: Tuple[str, ...] = ("underlay.ip_route",)
 GROUPS: Tuple[str, ...] = ()
 
 _ITEM = "underlay.ip_route"
-# The exit code is that of the table until the rules are asked for, which an old kernel may not have.
+# Once the rules are requested, the exit code is theirs, and old kernels may not support rules.
 _RULES = re.compile(r"^### rules$", re.MULTILINE)
 _NETSTAT = re.compile(r"^(?:Kernel IP routing table|Destination +Gateway)", re.MULTILINE)
 
@@ -70,7 +70,7 @@ def _route(route: ip_route.Route) -> Dict[str, Any]:
         "source": route["source"],
         # iproute2 prints an IPv4 metric only when it is not zero.
         "metric": route["metric"] or 0,
-        # "dead" is what the kernel says of a next hop whose interface was set down.
+        # The kernel marks a next hop as "dead" when its interface is disabled.
         "linkdown": route["linkdown"] or route["dead"],
         "multipath": route["multipath"],
     }

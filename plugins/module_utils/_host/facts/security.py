@@ -89,7 +89,7 @@ def _apparmor(status: apparmor.Status) -> Dict[str, Any]:
 
 
 def _logged(evidence: Evidence) -> List[access_denials.Denial]:
-    """Without auditd the kernel writes refusals into its own log."""
+    """Denials in the kernel log, where they go if auditd is not running."""
     try:
         text = evidence.text(_LOG, accept=None)
     except Missing as missing:
@@ -100,7 +100,7 @@ def _logged(evidence: Evidence) -> List[access_denials.Denial]:
 
 
 def _together(denials: List[access_denials.Denial], now: Optional[float]) -> List[Dict[str, Any]]:
-    """Refusals of the same thing to the same process are one entry; the most frequent first."""
+    """Group identical denials, most frequent first."""
     counted: Dict[Tuple[Any, ...], Dict[str, Any]] = {}
     for denial in denials:
         key = tuple(denial[name] for name in _SAME)  # type: ignore[literal-required]

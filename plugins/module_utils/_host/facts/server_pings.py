@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Packets to servers of ZooKeeper, Cassandra and the API: round 2 only."""
+"""Pings to ZooKeeper, Cassandra and API servers in round 2."""
 
 from __future__ import annotations
 

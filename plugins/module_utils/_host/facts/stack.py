@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How the network stack treats packets that come by another interface than answers would leave by, and changes of carrier."""
+"""The network stack: reverse path filtering, error counters and carrier changes."""
 
 from __future__ import annotations
 
@@ -114,7 +114,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _filters(files: Dict[str, str]) -> Optional[List[Dict[str, Any]]]:
-    """By interface the filter in force, which is the larger of its own and that of "all"."""
+    """The effective rp_filter of each interface: the higher of its own setting and the global one."""
     values = {
         path[len(_CONF) : -len("/rp_filter")]: maybe_integer(text.strip())
         for path, text in files.items()
@@ -139,7 +139,7 @@ def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, O
 
 
 def _carrier(before: Dict[str, str], after: Optional[Dict[str, str]]) -> Optional[List[Dict[str, Any]]]:
-    """How often an interface got or lost its carrier since it was made, and between the samples."""
+    """Carrier changes per interface, in total and between the samples."""
     first = _changes(before)
     if first is None:
         return None

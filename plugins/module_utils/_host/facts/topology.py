@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology from the API, as far as other hosts' facts are compared with it."""
+"""The parts of the API's virtual topology that are compared with other hosts' facts."""
 
 from __future__ import annotations
 
@@ -226,7 +226,7 @@ _BINDING = ("host:host_id", "interface", "port")
 _ROUTER = ("id", "name", "admin_up", "asn")
 _LISTED_PORT = ("id", "device", "admin_up", "plugged", "mac", "address", "network", "peer")
 _ROUTER_PORT = tuple("active:plugged" if name == "plugged" else name for name in _LISTED_PORT)
-# Which item of midonet-cli has a list.
+# The midonet-cli command that provides each list.
 _ITEM_OF = {
     "hosts": "overlay.hosts",
     "zones": "overlay.tunnel_zones",
@@ -236,7 +236,7 @@ _ITEM_OF = {
     "ports": "topology.routers",
 }
 _NEUTRON_ITEM, _COPY_ITEM = "topology.neutron", "topology.neutron_copy"
-# By list, what is kept of an entry.
+# The fields to keep from each list.
 _NEUTRON = {
     "networks": ("id", "name", "kind"),
     "routers": ("id", "name", "status", "admin_up"),
@@ -286,7 +286,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     }
     _listed(evidence, data)
     if all(rows is None for name, rows in data.items() if name != "neutron") and not (data["neutron"] or {}).get("ports"):
-        # It is asked first, and for nothing else when it hangs.
+        # This request comes first. If it hangs, no others are sent.
         hangs = evidence.output("topology.rest") is None and silence(evidence, "api.http") is not None
         raise Missing("the API does not answer" if hangs else "; ".join(evidence.gaps) or "the API returned nothing")
     return data
@@ -311,7 +311,7 @@ def _of_routers(ports: Rows) -> Rows:
 def _listed(evidence: Evidence, data: Dict[str, Any]) -> None:
     """Add midonet-cli's listings, which are only collected when the REST API cannot be queried directly.
 
-    Older records have both; there a listing that is not whole gives way to what the API answered.
+    Older records have both. There, the API's response takes precedence over an incomplete listing.
     """
     found: Dict[str, Rows] = {}
     if _log.asked(evidence, "overlay.hosts"):
@@ -395,7 +395,7 @@ def _one(evidence: Evidence, item: str, parse: _Parse) -> Rows:
 def _two(evidence: Evidence, item: str, parse: _Parse, second: str, parse_second: _Parse) -> Tuple[Rows, Rows]:
     """The listing of an item, and the one in its second section.
 
-    The tool prints nothing for an empty listing; after a failure that is no answer.
+    The tool prints nothing for an empty list, so empty output only counts if it succeeded.
     """
     try:
         text = evidence.text(item)

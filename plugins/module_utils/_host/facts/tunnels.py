@@ -59,7 +59,7 @@ GROUPS: Tuple[str, ...] = ("compute", "gateway")
 
 _ITEM = "overlay.datapath"
 _PART = "tunnels"
-# The kernel works the time of last use out from how long ago it was, in ticks: it differs from one dump to the next.
+# The kernel derives the last-used time from an age in ticks, so it varies between dumps.
 _JITTER_MS = 2000
 _SUMS = ("flows", "packets", "bytes", "large_packets", "largest_mean_bytes", "dropped_packets")
 
@@ -89,7 +89,7 @@ def _losses(evidence: Evidence, first: tunnel_flows.TunnelFlows, second: tunnel_
 
 
 def _sample(evidence: Evidence, number: int) -> tunnel_flows.TunnelFlows:
-    """One sample in which no peer is missing. Raises Missing, and NotApplicable for a record that was made without sums."""
+    """One complete sample. Raises Missing, or NotApplicable for a record without flow totals."""
     text = evidence.text(_ITEM, number)
     part = next((part for part in sections(text) if part.name == _PART), None)
     if part is None:

@@ -124,7 +124,7 @@ GROUPS: Tuple[str, ...] = ("zookeeper",)
 
 _PROCESS = re.compile(r"\borg\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)\b|\bQuorumPeerMain\b")
 _WORDS = ("zookeeper.ruok", "zookeeper.srvr", "zookeeper.mntr", "zookeeper.isro")
-# Refused where it was asked, though the service may listen elsewhere: no answer at all.
+# The service may be listening on another address, so this refusal proves nothing.
 _ELSEWHERE = "elsewhere"
 _PORTS = (2181,)
 _SERVING_MODES = ("leader", "follower", "observer", "standalone")
@@ -145,7 +145,7 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     mode = srvr.get("mode") or mntr.get("mode")
     values = mntr.get("values") or {}
     data = {
-        # Who answers runs, whatever the process is called.
+        # A server that answers is running, whatever its process is called.
         "running": True if ruok or mode else runs,
         "config": config,
         "ruok": ruok.get("answer") or (None if silences["zookeeper.ruok"] == _ELSEWHERE else silences["zookeeper.ruok"]),
@@ -202,9 +202,9 @@ def _ask(evidence: Evidence, item: str, parse: Any, silences: Dict[str, Optional
 
 
 def _serving(mode: Optional[str], answers: Tuple[Dict[str, Any], ...], silences: Dict[str, Optional[str]]) -> Optional[bool]:
-    """Whether the server takes reads and writes from clients, as part of a quorum or standing alone."""
+    """Whether the server accepts reads and writes, in a quorum or standalone."""
     told = [answer["serving"] for answer in answers if answer.get("serving") is not None]
-    # The words were said one after the other: whoever once says that he does not serve is no server to rely on.
+    # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
     if mode in _SERVING_MODES and False not in told:
         return True
     if mode == "read-only" or False in told:
@@ -213,7 +213,7 @@ def _serving(mode: Optional[str], answers: Tuple[Dict[str, Any], ...], silences:
         return True
     if "refused" in silences.values():
         return False
-    # A single reply can get lost; a server that takes the connection and answers none of its questions does not serve.
+    # One reply can be lost, but a server that accepts connections and never replies is not serving.
     return False if all(what in ("silent", "timeout") for what in silences.values()) else None
 
 
@@ -262,12 +262,12 @@ def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
         evidence.note_missing("zookeeper.config: zoo.cfg was not read")
         return None
     if cut and "myid" not in parts:
-        # Lines of servers may have been cut off.
+        # The server lines may have been truncated.
         config["servers"] = None
         return {name: config[name] for name in _CONFIG}
     if config["servers"] is None:
         evidence.note_missing("zookeeper.config: the file with the list of servers (dynamicConfigFile) was not read")
-    # A server that stands alone needs no number.
+    # A standalone server needs no ID.
     if "myid" in parts and parts["myid"].text.strip():
         config["my_id"] = evidence.try_take("zookeeper.config", placed(zookeeper.parse_my_id(parts["myid"].text), parts["myid"]))
     elif config["servers"]:

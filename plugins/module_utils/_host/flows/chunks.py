@@ -8,23 +8,23 @@ from .layouts import FLOW_LINES, layout_of
 
 __metaclass__ = type
 
-# Of what a region may be.
+# Region types.
 FLOWS = "flows"  # ends right before a "Flow" line
 LINES = "lines"  # ends at any line end: no flow begins in it, or none that is spelled as mm-dpctl spells it
 LONG = "long"  # the beginning of a line that is longer than any region
 REST = "rest"  # the end of the dump, from the last "Flow" line on; maybe without a line end
 
-# What a region may grow to while no "Flow" line comes. A flow has one or two kilobytes.
+# The maximum size of a region without a "Flow" line. A flow takes one or two kilobytes.
 LONGEST = 1 << 20
-# Where no flow was seen until here, none is expected.
+# Stop expecting flows if there are none before this offset.
 _UNDECIDED = 1 << 16
 
 
 class Regions:
     """Iterates over (kind, data, start, end): a region is data[start:end]. `layout` is that of the dump as far as it was seen.
 
-    What is read is handed out as it is, but for the flow in which one piece ends and the next begins: joining whole pieces, or
-    cutting off what was handed out, would cost as much as reading them.
+    Buffers are yielded without copying, except for the flow that spans two of them. Joining or trimming buffers would cost as much as
+    reading them.
     """
 
     def __init__(self, stream, size, longest=LONGEST):
@@ -34,7 +34,7 @@ class Regions:
         self.layout = None
 
     def __iter__(self):
-        data = b""  # what was read and not handed out
+        data = b""  # read but not yet yielded
         more = True
         while more and self.layout is None and len(data) < _UNDECIDED:
             piece = self.stream.read(self.size)
@@ -42,7 +42,7 @@ class Regions:
             data += piece
             self.layout = layout_of(data)
         while more:
-            # The tool's log may have been longer than one waits for the first flow.
+            # The tool's log output may have delayed the first flow beyond that limit.
             self.layout = self.layout or layout_of(data)
             line = FLOW_LINES.get(self.layout)
             kind, cut = self._cut(data, line)
@@ -66,7 +66,7 @@ class Regions:
                 more = bool(piece)
                 first = piece.find(line) + 1
             data += piece
-        # A dump whose last piece holds many flows is cut once more, so that only its last flow is the rest.
+        # Split the last buffer again, so that the remainder holds only the last flow.
         kind, cut = self._cut(data, FLOW_LINES.get(self.layout))
         if cut:
             yield kind, data, 0, cut

@@ -1,11 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flows of mm-dpctl in full, like full_reader.py, several times as fast for flows that are printed as mm-dpctl prints nearly all.
+"""A fast path for full_reader.py that parses mm-dpctl flows in their common forms.
 
-One pattern reads a whole flow. What differs from flow to flow (addresses, ports of TCP and UDP, keys of tunnels, counters) has a
-group in it for each value; what comes again and again (masks, ports of the datapath, EtherTypes, actions that only output) has one
-for its text, which is looked up among the texts read before. So values are shared between flows: to be read, not to be changed. A
-flow with anything unusual in it is left to full_reader.py.
+One pattern matches a whole flow. Values that vary (addresses, TCP and UDP ports, tunnel keys, counters) have a group each. Parts that
+repeat (masks, datapath ports, EtherTypes, output actions) are captured as text and looked up in a cache. Flows share the cached values,
+so do not modify them. Uncommon flows fall back to full_reader.py.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -18,13 +17,12 @@ from . import values as v
 
 __metaclass__ = type
 
-# Texts that are remembered, of each kind, and how long they may be; longer ones hardly come twice. Genuine dumps have some hundreds
-# that come again; when there are more, all are forgotten.
+# The number and length of cached texts per kind. Real dumps repeat a few hundred short ones. A full cache is cleared.
 _REMEMBERED = 4096
 _LONGEST_REMEMBERED = 100
 _LONGEST_MASK = 2000
 
-# Narrower than what full_reader.py accepts, so that the text is the value, or its int() is.
+# Stricter than full_reader.py, so that matched text needs no conversion other than int().
 _IPV4 = v.IPV4_TEXT
 _MAC = v.MAC_TEXT
 _PORT = r"([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3})"
@@ -49,7 +47,7 @@ class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has none
         return value
 
 
-# Keys whose values hardly come twice, by class: the pattern of what stands in the brackets, and what makes a key of its groups.
+# Keys whose values rarely repeat, by class: the pattern for the bracketed text, and the function that builds the key.
 
 
 def _ethernet(src, dst):
@@ -125,7 +123,7 @@ def _action(text):
 
 
 def _lines(text):
-    """Lines that begin with six blanks and end whole, without both."""
+    """Complete lines with a six-space indent, without the indent and the newline."""
     return text[6:-1].split("\n      ")
 
 
@@ -140,7 +138,7 @@ def _more_masked_keys(text):
     lines = _lines(text)
     if len(lines) != 2 * text.count("\n        mask: "):
         raise ValueError("not a mask for each key")
-    # What is no key where a key belongs is refused, a mask too, so the others are the masks.
+    # Anything but a key in a key's position is rejected, so the remaining lines are the masks.
     return [_key(line) for line in lines[::2]], [_masks_per_key[line[8:]] for line in lines[1::2]]
 
 
@@ -192,7 +190,7 @@ _UNMASKED = _old_pattern("()")
 
 
 def _old(text, start):
-    """A flow of 2014.11 to 2015.06 that begins here, and where it ends; ValueError or KeyError for one that is unusual."""
+    """Parse a 2014.11 to 2015.06 flow and return it with its end offset. Raises ValueError or KeyError for an uncommon one."""
     found, known_keys = _MASKED(text, start), _known_masked_keys
     if found is None:
         found, known_keys = _UNMASKED(text, start), _known_keys
@@ -266,7 +264,7 @@ _NEW = re.compile(
 
 
 def _new(text, start, byte=v.BYTES):
-    """A flow of 5.x likewise."""
+    """Like _old(), for 5.x."""
     found = _NEW(text, start)
     if found is None:
         raise ValueError("unusual")
@@ -276,7 +274,7 @@ def _new(text, start, byte=v.BYTES):
         sent_id, sent_near, sent_far, sent_flag, sent_tos, sent_ttl, more_actions,
         packets, size, flags, used,
     ) = found.groups()  # fmt: skip
-    # The most usual ones in one piece: a dictionary that grows costs twice as much.
+    # Build the common case as one literal, because growing a dictionary costs twice as much.
     if port is None:
         match = full_reader.match(other_match)
     elif src_port is None or vlan is not None or ethertype != "0800" or (key is not None and tun_tos is None):
@@ -380,7 +378,7 @@ def _runs(text):
                 raise ValueError("unusual")
             flow, start = read(text, start)
         except (ValueError, KeyError):
-            # Whatever the patient reader makes of it, up to what may be a usual flow.
+            # Use the full reader up to the next flow that may be a common one.
             end = text.find(line, start) + 1 if usual else 0
             yield full_reader.flows(text[start : end or len(text)])
             start = end or len(text)

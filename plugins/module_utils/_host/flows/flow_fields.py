@@ -62,7 +62,7 @@ class View:
         self._add(self.tunnel_keys, match, "TunnelKey")
         self._pair(match, "NetworkSrc", "NetworkDst", self.source, self.destination)
         self._pair(match, "EthSrc", "EthDst", self.source_mac, self.destination_mac)
-        # Type and code of ICMP stand in the same fields.
+        # The ICMP type and code use the same fields.
         if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != 0x0806:
             self._pair(match, "SrcPort", "DstPort", self.source_port, self.destination_port)
 
@@ -77,7 +77,7 @@ class View:
 
 
 def row(flow, view):
-    """The flow as a row of a tally.Tally."""
+    """The flow as a row for totals.Tally."""
     packets, size, used = flow["packets"] or 0, flow["bytes"] or 0, flow["last_used_ms"]
     never_used = used == 0 or (used is None and packets == 0)
     dropped = flow["actions"] == [] and not flow["unknown"]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flows of mm-dpctl in full, as typed dictionaries.
+"""Parse mm-dpctl flows into typed dictionaries.
 
 For a few flows out of a million, on any Python from 2.7 on. A flow has
 
@@ -26,9 +26,9 @@ _FLOW = re.compile(r"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
 _LABEL = re.compile(r"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?used ?time)\s*:\s*", re.IGNORECASE)
 _STATS = re.compile(r"FlowStats\{packets=(-?[0-9]{1,20}), bytes=(-?[0-9]{1,20})\}\Z")
 _DELIMITER = re.compile(r"[{}\[\]]|, ")
-# Genuine texts nest four deep.
+# Real dumps nest four levels deep.
 _DEEPEST = 16
-# Texts whose values are remembered, of each kind: the same masks, ports and tunnel ends come again and again.
+# The cache size per kind. Masks, ports and tunnel endpoints repeat often.
 _REMEMBERED = 4096
 _LONGEST_REMEMBERED = 2000
 
@@ -42,7 +42,7 @@ def _inside(text, name, brackets="{}"):
 
 
 def _parts(text):
-    """Split at the commas that are in no bracket."""
+    """Split at commas outside brackets."""
     if not text:
         return []
     if "{" not in text and "[" not in text:
@@ -248,7 +248,7 @@ def mask(text):
 
 
 def flows(text):
-    """The flows in this text, all of them taken as whole."""
+    """Parse the flows in a text, assuming that all are complete."""
     result = []
     flow = section = None
     for line in text.split("\n"):
@@ -332,7 +332,7 @@ def _unlabelled(flow, section, text):
     if section == "keys":
         if flow["keys"] is None:
             flow["keys"], flow["masks_per_key"] = [], []
-        # A key that is not understood still takes its place, so that the mask below it does not go to the key above.
+        # Keep a slot for an unparsed key, so that its mask is not assigned to the previous key.
         flow["keys"].append(None)
         flow["masks_per_key"].append(None)
         flow["keys"][-1] = key(text)

@@ -1,11 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The layouts of a flow dump, and for each of mm-dpctl's a pattern that reads a usual flow in one step.
+"""Flow dump layouts, with a pattern for each mm-dpctl layout that matches a common flow in one step.
 
-A pattern matches a whole flow, from its "Flow" line to the next one, or any single line. What of a flow it does not match comes
-out line by line and goes to the reader of lines (lines.py), so a pattern may be strict and has to be: it must not accept a line
-that the reader of lines would not. Every part ends at a line end and no two neighbouring parts begin alike, so a flow that
-does not match costs no more than its length.
+A pattern matches either a whole flow or a single line. Unmatched flows go to line_reader.py line by line, so a pattern must never accept
+a line that line_reader.py would reject. Every part ends at a newline and adjacent parts start differently, so a failed match takes
+linear time.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -29,15 +28,15 @@ MASK_LINE = b"\n        mask: "
 USED_LINE = re.compile(br"\n    lastUsedTime: -?[0-9]{1,20}\n")
 OVS_LINE = re.compile(br"packets:[0-9]{1,20}, bytes:[0-9]{1,20}, used:[^,\n]{1,40},[^\n]* actions:")
 
-# Numbers below zero, which genuine dumps do not have in these places, are left to the reader of lines.
+# Negative numbers don't occur here in real dumps, and are left to line_reader.py.
 _NUMBER = br"[0-9]{1,20}"
 _ADDRESS = br"[0-9.]{7,15}"
 _PORT = br"([0-9]{1,10})"
-# Sums of some ten thousand such numbers are exact as floating point numbers, see flow_dump.py.
+# Floating-point sums of tens of thousands of such numbers are exact; see summary.py.
 _EXACT = br"([0-9]{1,11})"
 _COUNTED = br"FlowStats\{packets=(?:0, bytes=0|" + _EXACT + br", bytes=" + _EXACT + br")\}\n"
 _NOT_COUNTED = br"FlowStats\{packets=0, bytes=0\}\n"
-# One digit tells that it is not 0.
+# One digit is enough to show that it is not 0.
 _USED = br"(?:0|([1-9])[0-9]{0,19})\n"
 _ANY_LINE = br"|([^\n]*\n)"
 

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read a dump of mm-dpctl line by line, as far as a summary needs it: any layout, any order, any damage.
+"""Read an mm-dpctl dump line by line for a summary. Handles any layout, order or damage.
 
-This is what the patterns of layouts.py are a fast form of. Of a line that is understood only its class and what is summed are
-read; the full types are in full_reader.py.
+The patterns in layouts.py are a fast path for this reader. It only extracts each line's class and the summed values; full_reader.py
+parses everything.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -68,7 +68,7 @@ class Unknown:
 
 
 class Reader:
-    """Takes lines, hands each complete flow to `sink(row, text)`; see tally.Tally for the row."""
+    """Reads lines and passes each complete flow to `sink(row, text)`. See totals.Tally for the row."""
 
     def __init__(self, sink, unknown):
         self.sink = sink
@@ -76,7 +76,7 @@ class Reader:
         self.announced = None
         self.flows = 0  # that the sink got
         self.layout = None  # that the lines show
-        self.always_ends = False  # this layout tells the time of last use of every flow
+        self.always_ends = False  # this layout prints a last-used time for every flow
         self.flow = None
 
     def take(self, line):
@@ -105,7 +105,7 @@ class Reader:
             self.unknown.add(text)
 
     def close(self):
-        """The flow that is being read has all its lines."""
+        """Finish the current flow."""
         flow, self.flow = self.flow, None
         if flow is not None:
             self.flows += 1
@@ -115,8 +115,8 @@ class Reader:
     def end(self, rest, before):
         """Finish the dump. `rest` is the text after its last newline, and `before` the number of flows that other readers handled.
 
-        True when it ends between flows. A flow of which the end is missing is not counted. 2014.11 leaves lines out, so
-        there only the number of flows in the first line tells that the last one is whole.
+        Returns True if the dump ends between flows. A truncated flow is not counted. 2014.11 omits lines, so only the count in its
+        header shows whether the last flow is complete.
         """
         if self.flow is None:
             if rest.strip() and self.announced is None:

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Flow filters.
 
-The rarest thing that is asked for is searched as bytes; a flow that holds it is read in full, and only then it is decided. So
-the bytes may be found in a mask, in a tunnel's end or in what an action sets: that costs time, not truth.
+The most selective value is searched for as bytes, and each flow that contains it is parsed and checked. False hits in masks, tunnel
+endpoints or actions cost time but do not affect the result.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -17,7 +17,7 @@ __metaclass__ = type
 
 
 def _address(value):
-    """An address of either family in the form of flows in full."""
+    """Normalise an IPv4 or IPv6 address to the form used in parsed flows."""
     text = str(value).strip()
     try:
         if ":" not in text:
@@ -59,8 +59,7 @@ def _one(name):
     return lambda view, wanted: wanted in getattr(view, name)
 
 
-# By option: how its value is read, and whether a View has it. The first of these that is given is what is searched for, so
-# what is rare comes first.
+# By option: its parser, and its test against a View. The first option given is the one searched for, so the most selective come first.
 CRITERIA = (
     ("address", _address, _either("source", "destination")),
     ("src", _address, _one("source")),
@@ -76,7 +75,7 @@ CRITERIA = (
     ("out_port", _datapath_port, _one("outputs")),
 )
 
-# What stands before and after the value where it can be meant, by the kind of option. mm-dpctl prints it after "=" or "{".
+# The context in which a value can appear, by option type. mm-dpctl prints it after "=" or "{".
 _PLACES = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
     "mac": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=EthSrc)|(?<=EthDst))="),

@@ -5,8 +5,7 @@
     recirc_id(0),in_port(2),eth(src=00:00:00:00:00:01,dst=...),eth_type(0x0800),ipv4(src=10.0.0.1,dst=10.0.0.2/255.255.255.0,proto=6,
     tos=0/0,ttl=64,frag=no),tcp(src=1,dst=80), packets:10, bytes:980, used:1.2s, flags:SP., actions:set(tunnel(tun_id=0x64,...)),3
 
-Keys get the names and fields that mm-dpctl's have, so that a flow looks the same whoever dumped it; a key that MidoNet does not
-have keeps its name and has its text as "value".
+Keys use the same names and fields as mm-dpctl's. A key that MidoNet lacks keeps its name, with its text as "value".
 """
 
 from __future__ import absolute_import, division, print_function
@@ -24,14 +23,13 @@ _LINE = re.compile(
     br"(?: flags:([^,\s]*),)?(?: [a-z_]+:[^,\s]*,)* actions:(.*)\Z",
     re.DOTALL,
 )
-# What the tools print between flows of several threads and datapaths.
+# Headings printed between the flows of different threads and datapaths.
 _HEADING = re.compile(br"\s*(?:flow-dump from .*|[\w-]+@[\w-]+:|)\s*\Z")
 _DELIMITER = re.compile(r"[(){},]")
 _BRACKET = re.compile(r"[(){}]")
 _FLAGS = {"F": "FIN", "S": "SYN", "R": "RST", "P": "PSH", ".": "ACK", "U": "URG", "E": "ECE", "C": "CWR", "N": "NS"}
 _DEEPEST = 16
-# A part and the comma after it, with brackets in it three deep: what nearly all lines have. Of a longer text the attempt could cost
-# the square of its length.
+# A part and its trailing comma, with brackets up to three deep. This covers most lines, but can take quadratic time on long ones.
 _INSIDE = r"[^(){}]*"
 _DEEPER = _INSIDE + r"(?:\(" + _INSIDE + r"\)" + _INSIDE + r")*"
 _PART = re.compile(r"([^(){},]+(?:\(" + _INSIDE + r"(?:\(" + _DEEPER + r"\)" + _INSIDE + r")*\)[^(){},]*)*)(?:,|\Z)")
@@ -39,7 +37,7 @@ _USUAL_LENGTH = 2000
 # Keys one after the other, with brackets in them one deep: all of each but the last bracket.
 _KEYS_IN_A_ROW = re.compile(r"(?<![0-9a-z_])([a-z_][0-9a-z_]*\([^(){}]*(?:\([^(){}]*\)[^(){}]*)*)\)(?:,|\Z)")
 _PAIR_INSIDE = re.compile(r"[a-z_]*\([^()]*\([^()]*\)[^()]*\Z")
-# Texts that come again and again are read once; of each kind, so many are remembered.
+# The number of parsed texts to cache per kind.
 _REMEMBERED = 4096
 _LONGEST_REMEMBERED = 200
 _LONGEST_REST = 60
@@ -104,7 +102,7 @@ _KEYS = {
 
 
 def _parts(text):
-    """Split at the commas that are in no bracket."""
+    """Split at commas outside brackets."""
     if len(text) <= _USUAL_LENGTH:
         if not _BRACKET.search(text):
             return [part.strip() for part in text.split(",") if part.strip()]
@@ -115,7 +113,7 @@ def _parts(text):
 
 
 def _unusual_parts(text):
-    """The same, whatever the text."""
+    """Like _parts(), for arbitrary text."""
     parts, depth, start = [], 0, 0
     for found in _DELIMITER.finditer(text):
         what = found.group()
@@ -257,7 +255,7 @@ def _key(text):
 
 
 def _read_key(text):
-    """The same, with patience."""
+    """The slow path of _key()."""
     name, bracket, inside = text.partition("(")
     if not bracket:
         raise ValueError("not a key")
@@ -288,9 +286,9 @@ _known_keys = _Known(_read_key)
 
 
 def _pair(name, first, second, value, read):
-    """A reader of keys that begin with two values which hardly come twice, of this pattern.
+    """Return a parser for keys that start with two rarely repeated values of this pattern.
 
-    What follows them has mostly come before. A key that begins otherwise is left to the patient reader.
+    The rest of the key is usually cached. Other keys take the slow path.
     """
     called = _KEYS[name][0]
     value += "(?:/" + value + "|)"
@@ -319,7 +317,7 @@ def _pair(name, first, second, value, read):
 
 
 def _tunnel(text, inside):
-    """Likewise of a tunnel: its ends come again, its key does not."""
+    """Parse a tunnel key. The endpoints are cached, and the ID is not."""
     found = _TUNNEL.match(inside)
     if found is None:
         return _known_keys[text]
@@ -334,7 +332,7 @@ def _tunnel_key(number, rest):
 
 
 def _arp(text, inside):
-    """Likewise of ARP, of which nothing but the operation comes again."""
+    """Parse an ARP key. Only the operation is cached."""
     found = _ARP.match(inside)
     if found is None:
         return _known_keys[text]
@@ -362,7 +360,7 @@ _ARP = re.compile(
     ",sha=" + v.MAC_TEXT + "(?:/" + v.MAC_TEXT + "|),tha=" + v.MAC_TEXT + "(?:/" + v.MAC_TEXT + r"|)\Z"
 )
 _TUNNEL = re.compile(r"tun_id=" + _NUMBER + r",(.*)\Z")
-# What does not come twice, by key.
+# Parsers for keys that rarely repeat.
 _CHANGING = {
     "eth": _pair("eth", "src", "dst", v.MAC_TEXT, str),
     "ipv4": _pair("ipv4", "src", "dst", "([^,/]*)", v.quick_ipv4),
@@ -376,7 +374,7 @@ _CHANGING = {
 }
 
 
-# A flow as nearly all are: what comes again and again in one group, what does not in a group for each value.
+# A common flow: repeating parts are captured as a whole, and varying values one by one.
 _DECIMAL = "(0|[1-9][0-9]{0,4})"
 _PORT_PAIR = "src=" + _DECIMAL + "(?:/" + _NUMBER + "|),dst=" + _DECIMAL + "(?:/" + _NUMBER + "|)"
 _ADDRESS = "([0-9.]{7,15})"
@@ -427,7 +425,7 @@ def _actions(text):
         except (ValueError, KeyError, TypeError):
             pass  # found out below
     while "(" in text and " " not in text and len(text) <= _USUAL_LENGTH:
-        # What sets a key hardly comes twice; what is left does.
+        # Set actions rarely repeat, but the others do.
         head, _comma, rest = text.partition(",")
         if "(" in head:
             head, _comma, rest = text.partition(")),")
@@ -442,8 +440,8 @@ def _actions(text):
 
 
 def _read_actions(text):
-    """The same, with patience."""
-    # Datapaths in user space tell of themselves behind the actions.
+    """The slow path of _actions()."""
+    # Userspace datapaths print extra fields after the actions.
     text = text.partition(", dp-extra-info:")[0].rstrip()
     if " " in text:
         # The end of this line is missing, and it goes on with the next one.
@@ -485,7 +483,7 @@ def _flow(keys, masks, unread, packets, size, used, flags, actions):
         "bytes": int(size),
         "tcp_flags": flags,
         "tcp_flag_names": names,
-        # The tool tells how long ago, not when.
+        # The tool prints an age, not a timestamp.
         "last_used_ms": 0 if used == "never" else None,
         "idle_s": None if used == "never" else float(used),
         "unknown": unread + unread_actions,
@@ -493,13 +491,13 @@ def _flow(keys, masks, unread, packets, size, used, flags, actions):
 
 
 def flow(line):
-    """The flow in a line in full; ValueError when it is none."""
+    """Parse the flow in a line. Raises ValueError if there is none."""
     found = _USUAL.match(line.decode("utf-8", "replace"))
     if found is not None:
         try:
             return _usual_flow(*found.groups())
         except (ValueError, KeyError, TypeError, socket.error):
-            pass  # read key by key, what cannot be read is found out
+            pass  # parse each key to find the invalid one
     found = _LINE.match(line)
     if found is None:
         raise ValueError("not a flow")
@@ -529,7 +527,7 @@ class Reader:
         self.layout = None
 
     def take(self, data, match=None):
-        """Whole lines. With a match, the line of a flow is only looked at by it."""
+        """Read complete lines. If there is a filter, only the filter inspects the flows."""
         for line in data.split(b"\n"):
             try:
                 one = flow(line)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Where a dump comes from: a tool that is run with a deadline, or a file.
 
-Nothing but what COMMANDS lists is ever run, and none of it changes anything.
+Only the commands in COMMANDS are run, and all of them are read-only.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -119,7 +119,7 @@ class Command:
             time.sleep(0.01)
         if self._process.poll() is None and not self.reason:
             self.reason = "stopped after %g s" % self.seconds
-        # What the command left running in its group goes too.
+        # Also kill anything it left running in its process group.
         try:
             os.killpg(self._process.pid, signal.SIGKILL)
         except OSError:
@@ -137,7 +137,7 @@ class Command:
 
 
 def _now():
-    # No other clock of Python 2.7 goes on by itself; a step of the host's clock moves the deadline there.
+    # Python 2.7 has no monotonic clock, so a clock step moves the deadline there.
     return getattr(time, "monotonic", time.time)()
 
 

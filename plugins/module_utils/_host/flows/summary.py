@@ -16,15 +16,14 @@ from .totals import Tally, Top
 
 __metaclass__ = type
 
-# Bytes that are read at once. Larger pieces are slower: what is found in them must stay in the processor's cache. And a piece
-# with a new top flow in it is looked through twice.
+# The read size in bytes. Larger buffers are slower: they fall out of the CPU cache, and any with a new top flow is scanned twice.
 CHUNK = 1 << 16
-# Likewise with a filter, when nearly all of it is only searched.
+# The read size with a filter, when most data is only searched.
 SEARCHED = 1 << 18
-# The memory of the fast path: sums by what flows match and by where they go, before they are given to the Tally.
+# The number of totals that the fast path caches before flushing them to the Tally.
 _REMEMBERED = 4096
-# How many flows are summed up there. The sums are floating point numbers, which are made of text in half the time: those of so many
-# numbers with the digits that layouts.py allows stay below 2 ** 53, up to where they are exact.
+# The number of flows between flushes. Totals are floats, which parse twice as fast as integers. With the digits that layouts.py allows,
+# this many stay below 2 ** 53 and are exact.
 _SUMMED = 1 << 16
 
 
@@ -41,7 +40,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     layout            "2014.11", "2015.01-2015.06", "5.x", "ovs"; None when no flow was seen
     announced         how many flows the dump's first line announces; None where the layout has no such line
     flows             how many whole flows there are
-    complete          whether all that was announced came; None when it cannot be told
+    complete          whether all announced flows were read; None if unknown
     note              why not, in words; empty when complete
     packets, bytes    sums over the flows; numbers since each was made
     never_used        flows that never saw a packet
@@ -143,7 +142,7 @@ class _Run:
         return ovs.flows(text) if self.layout == layouts.OVS else fast_reader.flows(text)
 
     def _count(self, data, start, end):  # noqa: PLR0912, PLR0915 (each function that it called would cost as much as all that is done here for a flow)
-        """Sum up the flows of a region. This is where the time goes: everything in the loop counts."""
+        """Sum the flows in a region. This is the hot loop."""
         if self.layout == layouts.OLD and data.find(layouts.MASK_LINE, start, end) >= 0:
             self.masked = True
         pattern = layouts.FLOWS[layouts.MASKED if self.layout == layouts.OLD and self.masked else self.layout]
@@ -162,7 +161,7 @@ class _Run:
             if pending:
                 reader.close()
                 pending = False
-            # A key of one text is found faster than one of three.
+            # One string is a faster key than a tuple of three.
             key = (one, two, inside or kind) if two or inside or kind else one
             try:
                 matched = by_match[key]
@@ -201,7 +200,7 @@ class _Run:
             self._remember_no_more()
 
     def _offer(self, flows):
-        """Look for top flows among the matches of a region; seldom, once the first regions are through."""
+        """Look for new top flows in a region. This is rarely needed after the first few regions."""
         top = self.top
         for flow in flows:
             size = flow.group(8)
@@ -209,7 +208,7 @@ class _Run:
                 top.offer(int(size), flow.group())
 
     def _remember_no_more(self):
-        """Give the sums of the fast path to the tally."""
+        """Flush the fast path's totals to the tally."""
         tally = self.tally
         port_first = self.layout == layouts.NEW
         for key, sums in self.by_match.items():
@@ -229,7 +228,7 @@ class _Run:
     def _search(self, data, start, end):
         """Fully parse only the flows in a chunk that contain the search text."""
         line = layouts.FLOW_LINES[self.layout]
-        # What stands before the first "Flow" line belongs to what the reader of lines has before it.
+        # Text before the first "Flow" line continues the line reader's current flow.
         first = start if data.startswith(line[1:], start) else (data.find(line, start, end) + 1 or end)
         if first > start:
             self._lines(data[start:first])

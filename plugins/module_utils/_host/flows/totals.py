@@ -8,12 +8,12 @@ import heapq
 
 __metaclass__ = type
 
-# Ports and peers of a host are some hundreds; a dump that names more than this is hostile, and the rest of it goes to "others".
+# A host has a few hundred ports and peers. Keys beyond this limit go to "others", to bound memory on hostile input.
 TRACKED = 4096
 
 
 class Sums:
-    """Flows, packets and bytes per key, of the first TRACKED keys; the others' go together."""
+    """Flows, packets and bytes for each of the first TRACKED keys, plus one total for the rest."""
 
     def __init__(self, tracked=TRACKED):
         self.entries = {}
@@ -21,7 +21,7 @@ class Sums:
         self.tracked = tracked
 
     def add(self, key, flows, packets, size):
-        """Add so many flows with these packets and bytes."""
+        """Add flows, packets and bytes to a key."""
         entry = self.entries.get(key)
         if entry is None:
             if len(self.entries) < self.tracked:
@@ -53,7 +53,7 @@ def _named(entry):
 
 
 class Top:
-    """The k records with most bytes; of equal ones the first stay."""
+    """The k records with the most bytes. Earlier records win ties."""
 
     def __init__(self, most):
         self.most = most
@@ -124,7 +124,7 @@ class Tally:
             self.out_ports.add(port, flows, packets, size)
 
     def result(self, keep):
-        """The sums as plain data, of each table the `keep` entries with most bytes."""
+        """The totals as plain data, with the `keep` largest entries of each table."""
         tables = {
             "in_ports": (self.in_ports, lambda port: {"port": port}),
             "out_ports": (self.out_ports, lambda port: {"port": port}),

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Values as dumps print them, to plain types; each raises ValueError.
+"""Convert values in dumps to plain types. Each function raises ValueError for invalid input.
 
 8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed. The parsers have the same rules
 in parsers/_numbers.py, which Python 2.7 cannot read.
@@ -146,7 +146,7 @@ def flag_names(text):
 
 
 def byte_flag_names(text):
-    """The same of the flags that a flow has seen: a byte, which has no room for NS. Java extends it with its highest bit, which is CWR."""
+    """Names of the TCP flags that a flow has seen. They are stored in a byte, so NS is only Java's sign extension of CWR."""
     names = flag_names(text)
     return [name for name in names if name != "NS"] if "CWR" in names else names
 

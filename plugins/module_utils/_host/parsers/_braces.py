@@ -12,7 +12,7 @@ from typing import List, NamedTuple, Optional, Tuple, Union
 
 _DELIMITER = re.compile(r"[{}\[\],=]")
 _CLOSER = {"{": "}", "[": "]"}
-# Genuine texts nest four deep (FlowMask[Encap{keys=[IPv4{...}]}]); a bound keeps hostile ones from costing more than they are long.
+# Real texts nest four levels deep (FlowMask[Encap{keys=[IPv4{...}]}]). The limit keeps hostile input linear.
 _DEEPEST = 16
 
 
@@ -71,7 +71,7 @@ class _Open:
 
 
 def read(text: str, start: int = 0) -> Node:
-    """Read the one node that text holds from start on; BraceError when there is anything else. Linear time."""
+    """Parse the single node at `start` in linear time. Raises BraceError if the text contains anything else."""
     node, end = _read(text, start)
     rest = text[end:]
     if rest.strip():

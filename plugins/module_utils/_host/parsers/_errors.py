@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Recognise error messages that a tool, the shell, the kernel or a JVM prints in place of normal output.
 
-Only asked about a text in which a parser found nothing of the tool's own.
+Only used when a parser has found no normal output.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _REASONS = (
     "|没有那个文件或目录|权限不够|不允许的操作|拒绝连接|连接被拒绝|未找到命令|命令未找到|沒有此一檔案或目錄|拒絕不符權限的操作|命令找不到|找不到指令"
     "|그런 파일이나 디렉터리가 없습니다|허가 거부|명령어?를 찾을 수 (?:없음|없습니다)"
 )
-# Programs that prefix their complaints with their name, whatever the language of the rest.
+# Programs that prefix errors with their name in every language.
 _PROGRAMS = (
     "(?:ba|da|a|k|z|tc|c)?sh|sudo|su|doas|env|timeout|nice|nohup|setsid|nsenter|unshare|chroot|ssh|docker|lxc-attach|cat|tac|ls|grep|sed|awk|gawk"
     "|mawk|head|tail|wc|sort|find|stat|test|readlink|echo|printf|id|hostname|uname|date|uptime|nc|ncat|netcat|telnet|curl|wget|openssl"
@@ -75,7 +75,7 @@ _COMPLAINTS = re.compile(
     r"|internal:0:0-0: Error: .*|# .*: cannot open: .*|dpkg-query: .*|no packages found matching .*"
     r")"
 )
-# What comes before the complaint and is none.
+# Harmless lines that may precede the error.
 _CHATTER = re.compile(
     r"(?:bash|sh|-bash|perl|locale|/\S+): warning: .*|Picked up \w+: .*|.*VM warning: .*|WARNING: .*|WARN .*|stdin: is not a tty|mesg: .*"
     r"|sudo: unable to resolve host .*|SLF4J: .*|log4j:WARN .*|\s*|rc=[0-9]+"
@@ -88,9 +88,9 @@ TRACEBACK = "Traceback (most recent call last):"
 def complaint(text: str, prefixes: Sequence[str] = ()) -> Optional[str]:
     """The error message if the text starts with one, otherwise None.
 
-    Of Python's traceback this is the last line, of Java's stack the first. At most 300 characters.
+    Returns the last line of a Python traceback or the first of a Java stack trace, limited to 300 characters.
 
-    prefixes  more beginnings of complaints that only this tool has
+    prefixes  additional error prefixes for this tool
     """
     said = [line.strip()[:_LONGEST] for line in text.split("\n", _MOST_LINES)[:_MOST_LINES]]
     said = [line for line in said if not _CHATTER.fullmatch(line)]

@@ -1,15 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""JSON as tools print it: maybe cut anywhere, maybe with a warning before it or another document after it.
+"""Parse JSON that may be truncated, preceded by a warning, or followed by another document.
 
 [{"ifname":"lo","mtu":65536},{"ifname":"eth0","mtu":15
 
-A document is read member by member, so that of a cut one all that came before the cut is there. What was closed is a plain value of
-Python (dict, list, str, …); what was not is a Part, which nobody takes for a record: its absent half would look like something that
-the host does not have. Numbers, names and words at the very end are not believed, because they may go on. Where a byte in the middle
-of a document makes no sense, reading goes on with the next member that can be told, and the record that the byte is in stays a Part.
+Documents are read member by member, so everything before a truncation is kept. Complete values become plain Python values. Incomplete
+ones become a Part, which must not be used as a record: its lost fields would appear to be missing on the host. A number, name or word at
+the very end may be truncated and is ignored. After an invalid byte, parsing resumes at the next recognisable member, and the damaged
+record stays a Part.
 
-NaN and infinities, numbers that nobody counts to, and a name that comes twice with two simple values, tell nothing: None.
+NaN, infinities, absurdly large numbers and duplicate names with two scalar values become None.
 """
 
 from __future__ import annotations
@@ -30,9 +30,9 @@ _COLON = re.compile(r"[ \t\r\n]*:[ \t\r\n]*")
 _START = re.compile(r"^[ \t\ufeff]*(?=\[[ \t]*(?:[\[{\]\"\r]|$)|\{[ \t]*(?:[\"}\r]|$))", re.MULTILINE)
 _WARNINGS = 2000
 _LONGEST_NUMBER = 40
-# Genuine documents nest nine deep (rules of nftables). A bound keeps hostile ones from costing more than they are long.
+# Real documents nest nine levels deep (nftables rules). The limit keeps hostile input linear.
 _DEEPEST = 40
-# How often reading goes on after a byte that makes no sense, in one document.
+# The maximum number of recoveries per document.
 _MOST_DAMAGES = 32
 _STRING = r'"(?:[^"\\\n]|\\[^\n]){0,200}"'
 _NAME = re.compile(r'\{[^\[\]{}"]{0,8}("(?:[^"\\\n]|\\[^\n]){0,200}")\s*:')
@@ -68,7 +68,7 @@ class Document(NamedTuple):
     begin: int
     end: int
     closed: bool
-    damages: List[int]  # places at which it made no sense, and after which it was read on
+    damages: List[int]  # offsets of errors that parsing recovered from
 
     @property
     def whole(self) -> bool:
@@ -174,7 +174,7 @@ def each_object(text: str) -> Iterator[Dict[str, Any]]:
 def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
     """Return every complete object in the text's lists, in order, and the positions that could not be parsed.
 
-    iproute2 prints an empty object for what its filters left out; those are dropped.
+    iproute2 prints empty objects for filtered entries. These are dropped.
     """
     found = read(text)
     complete: List[Dict[str, Any]] = []
@@ -283,16 +283,15 @@ def _document(text: str, at: int) -> Document:
 
 
 def _resume(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int, int]]:
-    """Where to read on after a place that makes no sense, and in which of the open lists and objects.
+    """Find where to resume after a syntax error, and in which open list or object.
 
-    That is told by the brackets that open and close, unless one of them is what makes no sense. Then it is the next simple member of the
-    same object, when no bracket comes before it; else whatever comes first of what begins like the members that were read of an open list
-    or object of records.
+    Brackets decide, unless a bracket is the error. In that case, resume at the next scalar member of the same object if no bracket
+    precedes it, or else at the first text that starts like the records already read.
     """
     counted = _by_brackets(text, at, holders)
     if counted is not None:
         return counted
-    # An object where a name should stand may be the next record.
+    # An object in place of a name may be the next record.
     after = at if text[at : at + 1] in ("{", "[") else at + 1
     bracket = _BRACKET.search(text, after)
     if not holders[-1].is_list and bracket is not None:
@@ -328,7 +327,7 @@ def _by_brackets(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int,
 
 
 def _reopen(holder: Part) -> None:
-    """Where names follow an object of a list, a bracket that makes no sense has closed it."""
+    """Reopen an object that a stray bracket closed, which shows as member names inside a list."""
     at = len(holder.members) - 1 if holder.is_list else -1
     while at >= 0 and isinstance(holder.members[at].value, str):
         at -= 1
@@ -351,7 +350,7 @@ def _start(text: str, holder: Part) -> Optional[str]:
         kind = r"\{\s*" + re.escape(first.group(1)) + r"\s*:"
         kind = r"\[\s*" + kind if begin != member.at else kind
         kind = kind if member.name is None else rf"{_STRING}\s*:\s*{kind}"
-        # Of a document that is printed for people the depth is seen.
+        # Pretty-printed documents show the depth by their indentation.
         line = text.rfind("\n", max(0, member.at - _WARNINGS), member.at) + 1
         indent = _blank(text, line) - line
         if line and _blank(text, line + indent, _BLANK if member.name is None else _NAMED) == member.at:
@@ -390,7 +389,7 @@ def _value(text: str, at: int) -> Optional[Tuple[Any, int]]:
         value, end = _DECODER.raw_decode(text, at)
     except (ValueError, RecursionError):
         return None
-    # The last digit of a number may be missing; what ends with a sign of its own was not cut.
+    # A number may have lost its last digits. Values with a closing delimiter are complete.
     if text[end - 1] not in '}]"' and text[end : end + 1] not in _AFTER_A_NUMBER:
         return None
     if isinstance(value, (dict, list)):
@@ -410,13 +409,13 @@ def _prune(value: Union[Dict[str, Any], List[Any]]) -> None:
 
 
 def number(record: Dict[str, Any], name: str) -> Optional[int]:
-    """A whole number of a record, or None when it is absent or something else."""
+    """An integer field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
 def word(record: Dict[str, Any], name: str) -> Optional[str]:
-    """A text of a record, or None when it is absent or something else."""
+    """A string field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, str) else None
 

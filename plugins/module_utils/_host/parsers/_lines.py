@@ -13,16 +13,16 @@ from ._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unr
 
 T = TypeVar("T")
 
-# Colours and cursor moves (CSI), window titles (OSC): mm-dpctl 5.x colours its errors even when nobody looks, and an
-# interactive midonet-cli switches bracketed paste on and off around each answer.
+# Colours and cursor movements (CSI), and window titles (OSC). mm-dpctl 5.x colours errors even without a terminal, and interactive
+# midonet-cli toggles bracketed paste around each answer.
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
 _LONGEST_QUOTE = 300
 
 
 class Line(NamedTuple):
-    """One line of a text: its number from 1, its characters without the line end, and whether a line end was there.
+    """A line's number (from 1), its text without the newline, and whether it had a newline.
 
-    A last line without its line end may have been cut: a number at its end is not to be trusted.
+    An unterminated last line may be truncated, so don't trust a number at its end.
     """
 
     number: int
@@ -71,7 +71,7 @@ def first(text: str) -> List[Line]:
 
 
 def unread(line: Line, column: Optional[int] = None) -> Unread:
-    """A line that was not understood; without a column, the one of its first character that is not a blank."""
+    """An unparsed line. The column defaults to its first non-blank character."""
     if column is None:
         column = len(line.text) - len(line.text.lstrip()) + 1
     return Unread(line.number, column, line.text[:_LONGEST_QUOTE])

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Times in logs, against the host's own clock that was printed before them.
+"""Interpret log timestamps using the host's clock, which is printed before them.
 
 1795353042 2026-11-22 22:10:42 +0900
 """
@@ -61,7 +61,7 @@ def local(text: str, clock: Optional[Now]) -> Optional[float]:
 
 
 def latest(text: str, clock: Optional[Now]) -> Optional[float]:
-    """Seconds since the epoch of a time without year or day at the start of a text: the last time that clocks showed it."""
+    """Epoch seconds for a leading timestamp without a year or day, taking its most recent occurrence."""
     match = _SHORT.match(text)
     if clock is None or match is None:
         return None

@@ -81,7 +81,7 @@ def _statement(statement: Dict[str, Any]) -> str:
 
 
 def _text(value: Any) -> str:
-    """An expression in words; a question mark for one that has no words here."""
+    """Format an expression as text; "?" if it is not supported."""
     if isinstance(value, str):
         return value if _PLAIN.fullmatch(value) else '"' + _STRANGE.sub("?", value) + '"'
     if isinstance(value, int):

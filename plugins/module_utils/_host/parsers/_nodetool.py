@@ -21,7 +21,7 @@ _UNITS = {"bytes": 1, "KB": 1024, "MB": 1024**2, "GB": 1024**3, "TB": 1024**4, "
 
 
 def is_noise(text: str) -> bool:
-    """Warnings of the virtual machine, and the stack below an error."""
+    """Whether a line is a JVM warning or part of a stack trace."""
     return _NOISE.fullmatch(text) is not None
 
 

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Numbers as the tools print them.
 
-Java prints unsigned fields of a kernel as its own signed types: 8 and 16 bits are made unsigned again here, 32 and 64 bits
-stay as they are printed, because a counter above 2^63 cannot be told from a wrong one. Each function raises ValueError.
+Java prints the kernel's unsigned fields as signed. 8-bit and 16-bit values are converted back. 32-bit and 64-bit values are kept,
+because a counter above 2^63 is indistinguishable from a corrupt one. Each function raises ValueError for invalid input.
 """
 
 from __future__ import annotations

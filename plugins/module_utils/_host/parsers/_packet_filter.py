@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Rules of packet filters in one form, whether iptables or nftables printed them."""
+"""A common format for iptables and nftables rules."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Rule(TypedDict):
 
 
 class Chain(TypedDict):
-    """One chain; one with a hook is where packets come in from the kernel, the others are jumped to."""
+    """A chain. Chains with a hook receive packets from the kernel; the others are jump targets."""
 
     name: Annotated[str, "The chain name: INPUT or 'nat PREROUTING' for iptables, 'family table chain' for nftables."]
     hook: Annotated[

@@ -17,7 +17,7 @@ NOT_UNDERSTOOD = "not_understood"
 
 
 def blank(record: Type[T]) -> T:
-    """A record of which nothing is known: null in every field."""
+    """A record with None in every field."""
     return cast(T, dict.fromkeys(record.__annotations__))
 
 

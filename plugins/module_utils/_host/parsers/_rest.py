@@ -44,7 +44,7 @@ def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]
 
 
 def read_one(text: str, convert: Callable[[Record], Optional[T]], nothing: T) -> Parsed[T]:
-    """The object that a body is."""
+    """Convert a body that holds a single object."""
     parsed = read(text, convert)
     if parsed.state in ("ok", "partial") and len(parsed.data) == 1:
         return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
@@ -90,7 +90,7 @@ def addresses(record: Record, name: str) -> List[str]:
 
 
 def truth(record: Record, name: str) -> Optional[bool]:
-    """A truth value of a record, or None when it is absent or something else."""
+    """A boolean field, or None if it is missing or has another type."""
     value = record.get(name)
     return value if isinstance(value, bool) else None
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The parts of an item that prints several things one after another.
+"""Split a command's output into sections.
 
 what the first command said
 ### inodes

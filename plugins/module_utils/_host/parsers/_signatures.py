@@ -14,7 +14,7 @@ class Signature(NamedTuple):
     words: Tuple[str, ...]
 
 
-# What the agent and the cluster say when something is wrong, in the words of their sources (both generations). The first that fits counts.
+# Agent and cluster error messages, taken from the source of both generations. The first match wins.
 SIGNATURES: Tuple[Signature, ...] = (
     Signature("out_of_memory", ("java.lang.OutOfMemoryError",)),
     Signature("tunnel_peer_unknown", ("Unable to tunnel to peer",)),
@@ -65,10 +65,10 @@ SIGNATURES: Tuple[Signature, ...] = (
     Signature("neutron_sync_failed", ("Unexpected exception in NeutronDB polling thread",)),
 )
 
-# Healthy agents print these at WARN: they are records, and count for nothing.
+# Healthy agents log these at WARN, so they are not counted.
 BENIGN: Tuple[str, ...] = ("Unexpected reply to flow deletion; probably the late",)
 
-# What somebody without a token or with a wrong password leaves in the log of the API: our own questions among them.
+# The API logs these for requests without a token or with a wrong password, including ours.
 BENIGN_API: Tuple[str, ...] = (
     "auth error occurred",
     "No token was passed in",
@@ -76,7 +76,7 @@ BENIGN_API: Tuple[str, ...] = (
     "KeystoneClient: Token not found",
 )
 
-# What ZooKeeper's servers say (3.3 to 3.9).
+# ZooKeeper 3.3 to 3.9.
 ZOOKEEPER: Tuple[Signature, ...] = (
     Signature("zookeeper_shutdown", ("Unexpected exception causing shutdown",)),
     Signature("zookeeper_shutdown", ("Severe unrecoverable error",)),
@@ -92,7 +92,7 @@ ZOOKEEPER: Tuple[Signature, ...] = (
     Signature("out_of_memory", ("OutOfMemoryError",)),
 )
 
-# What Cassandra says (2.x to 5.x).
+# Cassandra 2.x to 5.x.
 CASSANDRA: Tuple[Signature, ...] = (
     Signature("cassandra_disk_failed", ("FSWriteError",)),
     Signature("cassandra_disk_failed", ("FSReadError",)),
@@ -107,12 +107,12 @@ CASSANDRA: Tuple[Signature, ...] = (
     Signature("cassandra_cluster_name", ("ClusterName mismatch",)),
     Signature("cassandra_seeds_unreachable", ("Unable to gossip with any",)),
     Signature("memory_not_locked", ("Unable to lock JVM memory",)),
-    # What it says at its start of its own options; there was no such error yet.
+    # It logs its JVM options at startup, which is not an actual error.
     Signature("stays_when_out_of_memory", ("not configured to stop on OutOfMemoryError",)),
     Signature("out_of_memory", ("OutOfMemoryError",)),
 )
 
-# What bgpd of Quagga and FRR says.
+# bgpd in Quagga and FRR.
 BGPD: Tuple[Signature, ...] = (
     Signature("bgp_bad_peer_as", ("Bad Peer AS",)),
     Signature("bgp_hold_timer_expired", ("Hold Timer Expired",)),
@@ -127,7 +127,7 @@ BGPD: Tuple[Signature, ...] = (
     Signature("bgp_socket_failed", ("bgp_read_packet error",)),
 )
 
-# What the API's own logs say besides the table of the agent and the cluster.
+# API messages, in addition to the agent and cluster ones.
 API: Tuple[Signature, ...] = (
     Signature("application_not_started", ("Exception sending context initialized event",)),
     Signature("application_not_started", ("startup failed due to previous errors",)),
@@ -136,7 +136,7 @@ API: Tuple[Signature, ...] = (
     Signature("out_of_memory", ("OutOfMemoryError",)),
 )
 
-# Programs whose logs repeat what harms nobody: a probe that hangs up, ours among them.
+# Programs that keep logging harmless events, such as probes (including ours) that disconnect.
 BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "EndOfStreamException",
     "Unable to read additional data from client",

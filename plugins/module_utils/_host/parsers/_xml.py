@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Elements of a configuration in XML, one after the other.
+"""A minimal tokeniser for XML configuration files.
 
-Written for logback.xml and web.xml, which have no entities of their own, no sections of raw text and no processing that matters:
-a library would read more, and would also do what a hostile file tells it (entities that grow, files that it names).
+logback.xml and web.xml use no custom entities, CDATA or processing instructions that matter. A full XML library would expose us to
+entity expansion and external entities.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ def tags(text: str) -> Iterator[Tag]:
 
 
 def _without_comments(text: str) -> str:
-    """The text with comments blanked, so that lines keep their numbers. One that does not end reaches to the end."""
+    """Blank out comments, keeping line numbers. An unterminated comment runs to the end of the text."""
     parts: List[str] = []
     at = 0
     while True:

@@ -20,13 +20,13 @@ class Denial(TypedDict):
     """One event. Missing fields are None."""
 
     system: str  # selinux or apparmor
-    enforced: Optional[bool]  # False: only noted, because permissive or in complain mode; None: an old kernel does not tell
+    enforced: Optional[bool]  # False in permissive or complain mode; None on old kernels
     epoch_s: Optional[float]
     pid: Optional[int]
     command: Optional[str]  # the process's name, cut to 15 characters by the kernel
     action: str  # permissions, or AppArmor's operation
     subject: Optional[str]  # SELinux context of the process, or the AppArmor profile
-    object: Optional[str]  # what was to be reached: a name, path or capability
+    object: Optional[str]  # the target: a name, path or capability
     object_class: Optional[str]  # SELinux: file, tcp_socket, …
 
 
@@ -41,7 +41,7 @@ _LONGEST = 8192
 
 
 def parse(text: str) -> Parsed[List[Denial]]:
-    """The refusals in the order of the log. Lines about anything else are no refusals."""
+    """The denials in log order. Other lines are skipped."""
     found: List[Denial] = []
     not_read = []
     anything = False

@@ -103,7 +103,7 @@ def _parse_json(text: str) -> Parsed[Status]:
                 data["processes"].append(
                     Confined(pid=int(pid), command=command, profile=_json.word(entry, "profile"), mode=_json.word(entry, "status"))
                 )
-    # Of a cut list the profiles before the cut are known, and that there are others too.
+    # In a truncated list, the profiles read so far are still valid.
     understood = bool(data["profiles"]) or isinstance(profiles, dict)
     data["enabled"] = True if understood else None
     return outcome(text, data, understood, found.unread or [_json.place(found.text, 0)] if not understood else found.unread)

@@ -101,7 +101,7 @@ def _of_bond(bond: Bond, name: str, value: str) -> None:
 
 def _of_member(member: Member, name: str, value: str, part: str) -> None:
     if name == "MII Status":
-        # "going down" and "going back" are on their way.
+        # "going down" and "going back" are transitional states.
         member["up"] = value == "up"
     elif name == "Speed":
         speed = _SPEED.fullmatch(value)

@@ -73,7 +73,7 @@ def _node(up: str, state: str, address: str, rest: str, datacenter: Optional[str
     host_id = _HOST_ID.search(rest)
     tail = rest[host_id.end() :].split() if host_id else []
     if len(tail) > 1 and _TOKEN.fullmatch(tail[0]):
-        # Without virtual nodes the node's token stands between the host id and the rack.
+        # Without virtual nodes, the token is printed between the host ID and the rack.
         del tail[0]
     owns = re.search(r"([0-9]{1,3}(?:[.,][0-9]{1,4})?)%", rest)
     return {

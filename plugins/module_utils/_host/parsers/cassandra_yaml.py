@@ -54,7 +54,7 @@ def parse_config(text: str) -> Parsed[Config]:
             continue
         found = _TOP.fullmatch(line.text)
         if not line.terminated and (top == "seed_provider" or found is None or found.group(1) in WANTED):
-            # A file may well lack its last line end; but then a value that matters may be half of itself.
+            # A missing final newline is legal, but the last value may then be truncated.
             cut = True
         elif found:
             top = found.group(1)
@@ -67,7 +67,7 @@ def parse_config(text: str) -> Parsed[Config]:
             not_read.append(unread(line))
     known = _KNOWN.intersection(settings)
     if not known:
-        # Nothing tells that this is Cassandra's: any line with a colon looks like a setting.
+        # Any line with a colon looks like a setting, so this may not be Cassandra's file.
         settings, not_read = {}, [unread(line) for line in lines(text) if line.text.strip()][:20]
     return outcome(text, _config(settings, seeds), bool(known), not_read, cut=cut)
 

@@ -53,7 +53,7 @@ _CSV_FIELDS = 14
 
 
 def parse_tracking(text: str) -> Parsed[Tracking]:
-    """The answer to `tracking`, for people or with -c."""
+    """Parse `tracking` output, in human-readable or CSV (-c) form."""
     found: Dict[str, str] = {}
     not_read = []
     for line, stripped in nonblank(text):
@@ -78,7 +78,7 @@ def parse_tracking(text: str) -> Parsed[Tracking]:
 
 
 def _from_csv(fields: List[str]) -> Dict[str, str]:
-    """The form of -c in the words of the other one. It counts the offset the other way round: above 0 is slow."""
+    """Convert CSV output to the human-readable fields. Its offset has the opposite sign: positive means slow."""
     found = {"Reference ID": f"{fields[0]} ({fields[1]})", "Stratum": fields[2], "Leap status": fields[13]}
     if _DECIMAL.fullmatch(fields[4]):
         found["System time"] = f"{fields[4].lstrip('+-')} seconds {'fast' if fields[4].startswith('-') else 'slow'} of NTP time"

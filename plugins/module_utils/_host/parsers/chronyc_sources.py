@@ -41,7 +41,7 @@ _LINE = re.compile(
 )
 _HEADING = re.compile(
     r"MS Name/IP address .*|=+|210 Number of sources = [0-9]+"
-    # What -v explains the columns with.
+    # The legend printed by -v.
     r"| *\.-- Source mode .*| / \.-? Source state .*|\| / +'.*|\|\|.*"
 )
 _AGES = {"m": 60, "h": 3600, "d": 86400, "y": 31557600}

@@ -25,7 +25,7 @@ class Clock(TypedDict):
 
 
 _CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
-# As people ask it; English in all its locales. What a zone's name means is only sure of these.
+# The default format in English locales. Only these zone names are unambiguous.
 _BY_NAME = re.compile(
     r"[A-Z][a-z]{2} +([A-Z][a-z]{2}) +([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4}) ([0-9]{4})"
 )
@@ -34,7 +34,7 @@ _DAY_FIRST = re.compile(
     r"[A-Z][a-z]{2},? +([0-9]{1,2}) +([A-Z][a-z]{2}) +([0-9]{4}) +([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4})"
 )
 _ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9]{2}:[0-9]{2}:[0-9]{2})(?:[.,][0-9]{1,9})? ?([+-][0-9]{2}:?[0-9]{2}|Z)")
-# In another language the zone is told and no more.
+# In other languages, only the zone is read.
 _ANY_LANGUAGE = re.compile(r"(?=.{0,60}(?<![0-9])[0-9]{4}(?![0-9]))[^\n]{3,50}?[0-9]{2}:[0-9]{2}:[0-9]{2} ([A-Z]{1,6})(?: [0-9]{4})?")
 _OFFSET = re.compile(r"([+-])([0-9]{2}):?([0-9]{2})")
 _UTC = ("UTC", "GMT")
@@ -47,7 +47,7 @@ def parse(text: str) -> Parsed[Clock]:
     for line in lines(text):
         said = line.text.strip()
         match = _CLOCK.fullmatch(said)
-        # A cut line is a whole one when it has come to the third word.
+        # An unterminated line is usable once it reaches the third word.
         if match is not None and clock is None and (line.terminated or match.group(5)):
             offset = (int(match.group(3)) * 60 + int(match.group(4))) * 60
             clock = Clock(epoch_s=int(match.group(1)), utc_offset_s=-offset if match.group(2) == "-" else offset, timezone=match.group(5))

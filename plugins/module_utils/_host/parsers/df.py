@@ -5,8 +5,8 @@
     Filesystem     1024-blocks    Used Available Capacity Mounted on
     /dev/vda1         20511356 8123456  11323344      42% /
 
-The heading may be in any language; without -P a long device name stands on a line of its own. With -T a column tells the kind. Of sizes
-for people (-h: 5.0G) bytes are made, which are as rounded as they are.
+The heading may be in any language. Without -P, a long device name gets its own line. -T adds a type column. Human-readable sizes (-h:
+5.0G) are converted to bytes, and remain approximate.
 """
 
 from __future__ import annotations
@@ -104,7 +104,7 @@ def _entry(line: str, block_bytes: Optional[int], typed: bool) -> Optional[FileS
 
 
 def _size(text: str) -> Optional[int]:
-    """Bytes of a size for people."""
+    """Convert a human-readable size to bytes."""
     match = _HUMAN.fullmatch(text)
     if match is None:
         return maybe_integer(text)
@@ -112,8 +112,8 @@ def _size(text: str) -> Optional[int]:
 
 
 def _ratio(used: Optional[int], available: Optional[int], percent: str) -> Optional[float]:
-    """From the numbers, because df rounds its percentage up; where the two contradict each other, the fuller one."""
-    # What is reserved for root is in neither number: df counts in the same way. Available is negative when root has used some of it.
+    """Calculate usage from the sizes, because df rounds its percentage up. If the two conflict, use the higher one."""
+    # Like df, exclude the space reserved for root. Available is negative if root has used some of it.
     if used is None or available is None or used < 0 or used + max(available, 0) == 0:
         return None
     counted = round(used / (used + max(available, 0)), 6)

@@ -30,13 +30,13 @@ class Feature(TypedDict):
 
     on: bool
     fixed: bool  # the driver does not let it be changed
-    requested: Optional[bool]  # what was asked for, where that is not what is
+    requested: Optional[bool]  # the requested state, if it differs
 
 
 class Device(TypedDict):
     """One interface. Missing and unknown values are None."""
 
-    name: Optional[str]  # None: only -i or -S were asked, which do not tell
+    name: Optional[str]  # None with only -i or -S, which don't print it
     speed_mbps: Optional[int]  # megabits per second; a constant of the driver on virtual interfaces
     duplex: Optional[str]  # Full, Half
     auto_negotiation: Optional[bool]
@@ -53,7 +53,7 @@ class Device(TypedDict):
 _HEADING = re.compile(r"(Settings|Features|Offload parameters) for ([^\s:][^:]{0,63}):")
 _STATISTICS = ("NIC statistics:", "Per-queue statistics:")
 _SETTING = re.compile(r"([A-Za-z][A-Za-z0-9 ()/_-]{0,60}): *(.*)")
-# Lists of link modes, of ways to correct errors and of message levels go on over several deeper lines.
+# Link modes, FEC modes and message levels continue on indented lines.
 _CONTINUED = re.compile(
     r"\s+(?:[0-9]{1,7}[Bb]ase\S{0,40}|drv|probe|link|timer|ifdown|ifup|rx_err|tx_err|tx_queued|intr|tx_done|rx_status|pktdata|hw|wol|unknown_\S{1,20}"
     r"|0x[0-9a-f]{1,16}|None|RS|BASER|LLRS|Off|Auto|Symmetric|Receive-only|Transmit-only|Not reported)(?:\s.*)?"
@@ -64,7 +64,7 @@ _REQUESTED = re.compile(r"\[requested (on|off)\]")
 _SPEED = re.compile(r"([0-9]{1,7})Mb/s.*")
 _DRIVER = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
 _OTHER_DRIVER_LINES = ("expansion-rom-version", "supports-")
-# ethtool says this on the other stream, and goes on.
+# ethtool prints this on stderr and continues.
 _NOTES = re.compile(
     r"(?i)(?:netlink error: .*|no (?:stats|data) available|cannot get .*|cannot restore .*|actual changes:.*|standard stats for .*"
     r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
@@ -103,7 +103,7 @@ def parse(text: str) -> Parsed[List[Device]]:
 
 
 def _device(found: List[Device], name: Optional[str], anew: bool) -> Device:
-    """The interface that a heading speaks of."""
+    """The interface named in a heading."""
     if not found or anew or (name is not None and found[-1]["name"] not in (None, name)):
         found.append(_nothing(name))
     if name is not None:
@@ -116,7 +116,7 @@ def _nothing(name: Optional[str]) -> Device:
 
 
 def _read(device: Device, part: str, line: Line, stripped: str) -> bool:
-    """Read a line of a part; False when it is none."""
+    """Parse a line in a section. Returns False if it is not recognised."""
     if part == "statistics":
         counter = _COUNTER.fullmatch(stripped)
         if counter:
@@ -152,7 +152,7 @@ def _feature(stripped: str) -> Optional[Tuple[str, Feature]]:
 def _setting(device: Device, name: str, value: str) -> None:
     if name == "Speed":
         speed = _SPEED.fullmatch(value)
-        # Drivers of old say 65535 for "unknown".
+        # Old drivers report 65535 for "unknown".
         device["speed_mbps"] = maybe_integer(speed.group(1)) if speed and speed.group(1) != "65535" else None
     elif name == "Duplex":
         device["duplex"] = value if value in ("Full", "Half") else None

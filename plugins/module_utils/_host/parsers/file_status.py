@@ -18,7 +18,7 @@ from ._parsed import Parsed
 
 
 class File(TypedDict):
-    """One file. The mode is octal, as people write it."""
+    """A file. The mode is in octal."""
 
     path: str
     modified_s: int  # seconds since the epoch

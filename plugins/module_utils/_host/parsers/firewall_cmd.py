@@ -12,7 +12,7 @@ public (active)
   rich rules:
         rule family="ipv4" source address="10.0.0.0/24" port port="9042" protocol="tcp" accept
 
-What becomes of a packet is told by the rules that firewalld made of this, which underlay.firewall reads.
+Verdicts come from the rules that firewalld generates, which underlay.firewall collects.
 """
 
 from __future__ import annotations
@@ -77,7 +77,7 @@ def parse(text: str) -> Parsed[Firewalld]:
             data["zones"].append(_new(zone.group(1), "active" in (zone.group(2) or "").split(", ")))
         else:
             not_read.append(unread(line))
-    # A word alone on its line is a zone only when something is said of it.
+    # A single word is only a zone name if settings follow it.
     told = any(one["target"] is not None for one in data["zones"])
     if not told and data["zones"]:
         first = next(line for line in lines(text) if line.text.strip())

@@ -47,14 +47,14 @@ def parse(text: str) -> Parsed[Response]:
     if complete:
         data["body"], said = _body(every[at + 1 :], headers)
         if said is not None and said.unread:
-            # Counted from where the body begins, which is its first line that says something.
+            # Count from the body's first non-blank line.
             begin = next(line.number for line in every[at + 1 :] if line.text.strip())
             not_read += [Unread(place.line + begin - 1, place.column, place.text) for place in said.unread]
     return outcome(text, data, True, not_read, cut=not complete)
 
 
 def split(text: str) -> Tuple[Optional[int], str, int]:
-    """(status, the body as it is, the number of the line that it begins with) of a response; (None, the text, 1) when it is none."""
+    """Split a response into (status, raw body, the body's first line number). Returns (None, text, 1) if it is not HTTP."""
     at, line = 0, 1
     status = _STATUS.match(text[:300])
     if status is None:

@@ -30,7 +30,7 @@ class Address(TypedDict):
     scope: Annotated[Optional[str], "The address scope: global, link, host or a number."]
 
 
-# Lines of `ip addr` that tell of the interface and not of its addresses; with -s there are counters too.
+# Lines that describe the interface rather than its addresses, including the counters of -s.
 _OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
 # With -o: one address, its interface before it, and a backslash where the line was folded.
@@ -108,7 +108,7 @@ def _address(link: str, words: List[str]) -> Optional[Address]:
 def _parse_json(text: str) -> Parsed[List[Address]]:
     found, not_read = _json.records(text)
     addresses = [entry for record in found for info in _json.parts(record, "addr_info") for entry in _from_json(record, info)]
-    # The interface that a cut text ends in has told its name before its addresses.
+    # An interface's name precedes its addresses, so it survives truncation.
     for cut in _json.cut_records(_json.read(text)):
         for info in _json.elements(_json.get(cut, "addr_info")):
             addresses += _from_json({"ifname": _json.get(cut, "ifname")}, info) if isinstance(info, dict) else []
@@ -116,7 +116,7 @@ def _parse_json(text: str) -> Parsed[List[Address]]:
 
 
 def _from_json(record: Dict[str, Any], info: Dict[str, Any]) -> List[Address]:
-    """The address of one entry; empty when it is none."""
+    """The address in an entry; empty if there is none."""
     link, family, address = _json.word(record, "ifname"), _json.word(info, "family"), _json.word(info, "local")
     if link is None or address is None or family not in ("inet", "inet6"):
         return []

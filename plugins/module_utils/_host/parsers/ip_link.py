@@ -67,7 +67,7 @@ class Link(TypedDict):
     tx_carrier_errors: Annotated[Optional[int], "Carrier errors since the interface was created (count)."]
 
 
-# A counter's name here, the table it stands in, the column there, and where JSON has it.
+# For each counter: our name, its table, its column and its JSON key.
 _COUNTERS = (
     ("rx_packets", "RX", "packets", "rx", "packets"),
     ("rx_bytes", "RX", "bytes", "rx", "bytes"),
@@ -89,7 +89,7 @@ _TABLE_WORDS = frozenset(
     " collsns aborted window heartbeat heartbt transns".split()
 )
 
-# First words of detail lines that are no kind of interface.
+# Words that start a detail line but are not interface types.
 _DETAIL = frozenset(
     "addrgenmode alias altname vf prog/xdp prog/xdpgeneric prog/xdpdrv promiscuity bridge_slave bond_slave"
     " openvswitch_slave macvlan_slave team_slave vrf_slave ingress-qos-map egress-qos-map numtxqueues parentbus parentdev"
@@ -205,7 +205,7 @@ def is_broken_off(line: str) -> bool:
 
 
 def admin_up(flags: Sequence[str]) -> bool:
-    """Whether somebody has set the interface up."""
+    """Whether the interface is administratively up."""
     return "UP" in flags
 
 
@@ -225,13 +225,13 @@ def _parse_plain(text: str) -> Parsed[List[Link]]:
     not_read = []
     link: Optional[Link] = None
     table: Optional[List[str]] = None  # the counters' names in the columns of the next line
-    functions = False  # what follows is of the virtual functions of a card, not of the card
+    functions = False  # the following lines describe virtual functions
     for line in lines(text):
         said = line.text
         if not said or said.isspace():
             continue
         if not line.terminated:
-            understood = False  # nobody knows how the line went on: "mtu 150" may have been 1500
+            understood = False  # truncated: "mtu 150" may have been 1500
         elif not said[0].isspace():
             if link is not None and is_broken_off(said):
                 continue

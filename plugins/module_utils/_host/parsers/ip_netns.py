@@ -24,7 +24,7 @@ class Namespace(TypedDict):
     id: Optional[int]  # None: no interface of the asking namespace has its other end there, or the release does not tell
 
 
-# A name is a file's name; what the shell says when there is no `ip` has a colon and blanks.
+# Names are file names. The shell's error for a missing `ip` contains a colon and spaces.
 _LINE = re.compile(r"([^\s:/]{1,255})(?: \(id: ([0-9]{1,10})\))?")
 
 

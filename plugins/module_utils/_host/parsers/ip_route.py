@@ -38,14 +38,14 @@ class Route(TypedDict):
 
 _TYPES = frozenset("unicast local broadcast multicast throw unreachable prohibit blackhole nat anycast".split())
 _PREFIX = re.compile(r"(?:[0-9]{1,3}(?:\.[0-9]{1,3}){0,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{0,41})(?:/([0-9]{1,3}))?")
-# Words that stand alone; all others are followed by a value.
+# Flags. All other keywords take a value.
 _FLAGS = frozenset("onlink linkdown dead pervasive offload rt_offload rt_offload_failed trap rt_trap unresolved notify cache".split())
 _VALUES = frozenset(
     "via dev proto scope src metric table tos dsfield mtu advmss hoplimit initcwnd initrwnd weight nhid pref realm"
     " realms error window rtt rttvar rto_min ssthresh cwnd reordering expires age users used congctl quickack iif uid"
     " fastopen_no_cookie features from preference".split()
 )
-# What -d tells of next hops that are objects of their own, and -s of routes that are cached.
+# Nexthop objects (-d) and cached routes (-s).
 _BESIDE = ("nh_info", "cache")
 
 
@@ -63,7 +63,7 @@ def _parse_plain(text: str) -> Parsed[List[Route]]:
         if line.text.strip() and not line.terminated:
             not_read.append(unread(line))
             break
-        # With -o a backslash stands where the line was folded.
+        # -o prints a backslash in place of each newline.
         for part in line.text.split("\\"):
             words = part.split()
             if words and not (part[0].isspace() and words[0] in _BESIDE):
@@ -112,7 +112,7 @@ def _words(route: Route, words: List[str]) -> Tuple[Optional[Route], Optional[st
     while at < len(words):
         word = words[at]
         if word == "encap":
-            # What the packets are wrapped into has a source and a destination of its own.
+            # The encapsulation has its own source and destination.
             at = next((later for later in range(at + 1, len(words)) if words[later] in ("via", "dev", "nhid")), len(words))
         elif word in _FLAGS:
             if word in ("linkdown", "dead"):

@@ -1,13 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`iptables -L -n -v`: chains and rules for people, in the shape of iptables_save; also without -v, with -x and --line-numbers.
+"""Parse `iptables -L -n -v` into the format of iptables_save. Also works without -v, and with -x or --line-numbers.
 
 Chain INPUT (policy DROP 12 packets, 3456 bytes)
  pkts bytes target     prot opt in     out     source               destination
     7   420 ACCEPT     udp  --  *      *       0.0.0.0/0            0.0.0.0/0            udp dpt:6677
 
-Without -v the interfaces are not printed, so that no rule says all that it matches on. Without -x big counters are rounded
-(12K is 12000 or so), and a counter of the policy may be one too.
+Without -v, interfaces are not printed, so every rule's matches are incomplete. Without -x, large counters are rounded (12K), including
+policy counters.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _RANGE = re.compile(r"[0-9]{1,5}(?:-[0-9]{1,5})?")
 _STATE = re.compile(r"(?:ct)?state (!?)(\S+)$")
 _COMMENT = re.compile(r"/\* .*? \*/")
 _LONGEST = 8192
-# What a target says of itself changes what is done, not what is matched.
+# Target options affect the action, not the match.
 _OF_TARGET = re.compile(r"\[goto\]|reject-with \S+|LOG (?:flags|level) .*|(?:tcp|udp|sctp)$")
 # The parts of a rule's end that belong together.
 _PARTS = re.compile(

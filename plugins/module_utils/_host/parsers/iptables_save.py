@@ -7,7 +7,7 @@
 [7:420] -A INPUT -p udp -m udp --dport 6677 -j ACCEPT
 COMMIT
 
-Chains of the table filter have their own names, those of others have the table before it ("nat PREROUTING").
+Chains outside the filter table are prefixed with their table ("nat PREROUTING").
 """
 
 from __future__ import annotations
@@ -99,7 +99,7 @@ def parse(text: str) -> Parsed[PacketFilter]:
         anything = True
     names = {one["name"] for one in data["chains"]}
     for one in data["rules"]:
-        # Only now it is known whether a target is a chain of the rule's table.
+        # Jump targets can only be resolved once all chains are known.
         target = f"{one['chain'].rpartition(' ')[0]} {one['target']}"
         one["target"] = target if target in names else one["target"]
     return outcome(text, data, anything, not_read)
@@ -142,7 +142,7 @@ def chain(table: str, name: str, policy: str, packets: Optional[int], size: Opti
 
 
 def named(table: str, name: str) -> str:
-    """The name of a chain with its table, but for the table filter."""
+    """A chain's name, prefixed with its table unless that is filter."""
     return name if table == "filter" else f"{table} {name}"
 
 
@@ -169,7 +169,7 @@ def _rule(table: str, name: str, words: List[str], text: str) -> Rule:
             negated, at = True, at + 1
             value, second = [*words[at + 1 : at + 3], "", ""][:2]
         if word in ("-j", "-g"):
-            # What follows are the target's own options: they change what is done, not what is matched.
+            # The remaining options belong to the target and don't affect the match.
             made["target"], made["goto"] = value or None, word == "-g"
             made["option"] = next((given for option, given in zip(words[at:], [*words[at + 1 :], ""]) if option in _OPTIONS), None)
             break
@@ -189,7 +189,7 @@ def _rule(table: str, name: str, words: List[str], text: str) -> Rule:
 
 
 def _match(word: str, value: str, second: str) -> Tuple[int, Optional[Match]]:
-    """One option as a condition, None when it is none, and how many words it takes."""
+    """Return an option's condition (or None) and the number of words it consumes."""
     if word in ("-m", "--comment"):
         return 2, None
     if word.startswith("--limit-iface"):

@@ -40,9 +40,9 @@ class Log(TypedDict):
     events: List[Event]
 
 
-# The first that is found in a message tells its meaning; a group is its subject.
+# The first match gives the message's signature, and its group is the subject.
 SIGNATURES: Tuple[Tuple[str, str], ...] = (
-    # Machines, and units of systemd, that reached their own limit; other groups are containers.
+    # VMs and systemd units that reached their own limit. Other cgroups are containers.
     ("oom_kill", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \((qemu[^()]{1,64}|kvm)\)"),
     ("oom_kill", r"CONSTRAINT_MEMCG.{0,400}?task_memcg=/system\.slice/[^,/]{1,128}\.service.{0,128}?,task=([^,]{1,64})"),
     ("group_out_of_memory", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \(([^()]{1,64})\)"),
@@ -74,7 +74,7 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ("read_only_file_system", r"[Rr]emounting filesystem read-only"),
     (
         "disk_error",
-        # Not of a floppy or CD drive, which may hold no medium.
+        # Exclude floppy and CD drives, which may be empty.
         r"I/O error, dev(?:ice)? (?!fd[0-9]|sr[0-9])(\w{1,32})|EXT[234]-fs error \(device (\S{1,32}?)\)"
         r"|XFS \((\S{1,32}?)\): .{0,80}?(?:[Ee]rror|shutdown|[Cc]orruption)",
     ),
@@ -113,7 +113,7 @@ class _Clock(NamedTuple):
 
 
 def parse(text: str) -> Parsed[Log]:
-    """Messages of known meaning, the oldest first, of at most 2000 the last; and how many messages there are."""
+    """The last 2000 known messages, oldest first, and the total number of messages."""
     data = Log(now_s=None, lines=0, events=[])
     not_read = []
     clock = _Clock(None, None)
@@ -134,7 +134,7 @@ def parse(text: str) -> Parsed[Log]:
 
 
 def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
-    """Read one line; False when it is no message of the kernel."""
+    """Parse a line. Returns False if it is not a kernel message."""
     uptime_s: Optional[float] = None
     epoch_s: Optional[float] = None
     prefix = _PREFIX.match(text)
@@ -152,7 +152,7 @@ def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
         sender = _SENDER.match(text, at) if "kernel:" in text else None
         at = sender.end() if sender else at
     if not seen:
-        # A message of several lines goes on indented.
+        # Continuation lines are indented.
         return bool(data["lines"]) and text[:1] in (" ", "\t")
     data["lines"] += 1
     if epoch_s is None and uptime_s is not None and clock.now is not None and clock.uptime_s is not None:
@@ -181,7 +181,7 @@ def _wall(text: str, at: int, clock: _Clock) -> Optional[Tuple[Optional[float], 
 
 
 def _without_year(match: Match[str], clock: _Clock) -> Optional[float]:
-    """A date without its year is of the last twelve months."""
+    """Place a date without a year within the last twelve months."""
     if clock.now is None:
         return None
     try:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sockets that wait for somebody: `ss -tulpn` (iproute2 3.x to 6.x) and `netstat -tulpen`, with or without their headings.
+"""Listening sockets from `ss -tulpn` (iproute2 3.x to 6.x) or `netstat -tulpen`, with or without headings.
 
 udp   UNCONN 0      0            0.0.0.0:6677      0.0.0.0:*    users:(("java",pid=1801,fd=5))
 tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      0          903393     1801/java
@@ -47,7 +47,7 @@ _CONNECTED = re.compile(
     r"(?:(?:tcp|udp|udpl|sctp|dccp|mptcp)\s+)?(?:ESTAB|SYN-SENT|SYN-RECV|FIN-WAIT-[12]|TIME-WAIT|CLOSE-WAIT|LAST-ACK|CLOSING|CLOSED|UNKNOWN)"
     r"\s+[0-9]+\s+[0-9]+\s+(\S+)\s+\S+(?:\s+\S.*)?"
 )
-# What netstat lists without -t and -u; no socket of a network.
+# Non-network sockets, which netstat lists without -t and -u.
 _UNIX = re.compile(r"Active UNIX domain sockets .*|Proto +RefCnt +Flags .*|unix +[0-9]+ +\[ .*")
 _NETSTAT = re.compile(r"(tcp|udp|udplite|raw)(6)?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 _STATE = re.compile(r"[A-Z][A-Z0-9_]{2,11}")
@@ -77,11 +77,11 @@ def parse(text: str) -> Parsed[List[Socket]]:
 
 
 def _socket(text: str) -> Tuple[bool, Optional[Socket]]:
-    """(whether the line is one of a socket, the socket if it waits for somebody)."""
+    """Return (whether the line describes a socket, the socket if it is listening)."""
     match = _SS.fullmatch(text)
     if match:
         protocol, state, local, _peer, rest = match.groups()
-        # Without a column for it (-t or -u alone) the state tells: only TCP listens.
+        # With only -t or -u there is no protocol column, but only TCP has the LISTEN state.
         protocol = protocol or ("tcp" if state == "LISTEN" else "udp")
         family = None
         owners = [Owner(name=name, pid=int(pid)) for name, pid in _USER.findall(rest or "")]

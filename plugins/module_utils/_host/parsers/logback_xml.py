@@ -10,7 +10,7 @@
     <root level="INFO"> <appender-ref ref="LOG-FILE"/> </root>
 </configuration>
 
-From 2015.03 on the agent's levels are those of mn-conf; this file then only says where to.
+Since 2015.03, the agent's levels come from mn-conf, and this file only sets the destination.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ class Logback(TypedDict):
 
     root_level: Optional[str]  # None: the file has no root (its level is then DEBUG, as logback's default)
     loggers: Dict[str, str]  # those with a level of their own
-    files: List[str]  # of the appenders, with variables as they stand there
+    files: List[str]  # of the appenders, with variables unexpanded
 
 
 _DEPTH = 200

@@ -8,10 +8,9 @@
     ### /var/log/cassandra/system.log from 2026-11-22 21:40:12
     ERROR [MutationStage-2] 2026-11-22 22:01:07,123 CassandraDaemon.java:199 - Exception in thread …
 
-The first line is the host's clock, from which a record's local time becomes seconds since the epoch. A line that begins no
-record belongs to the record before it: a stack trace. A file of which only the end was read says since when. Which program wrote a
-file is told by its name, and known messages are found in that program's table. A record of a program that is told to write
-otherwise than by default is read as a record too, as long as it begins with a time or a level.
+The first line is the host's clock, which converts local times to epoch seconds. A line that does not start a record, such as a stack
+frame, belongs to the previous one. A partly read file states the time it covers. The file name identifies the program and its table of
+known messages. Custom layouts work if each record starts with a time or a level.
 """
 
 from __future__ import annotations
@@ -43,7 +42,7 @@ class Record(TypedDict):
 class Log(TypedDict):
     """`now_s` is the host's clock when the log was read, and `files` lists the file headers.
 
-    since_s: of files that were not read from their beginning, since when the records are complete (None: not told).
+    since_s: for partly read files, the time from which the records are complete (None if not reported).
     """
 
     now_s: Optional[int]
@@ -55,7 +54,7 @@ class Log(TypedDict):
 _DATE = r"[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]{1,6})?"
 _LEVEL = r"(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE|FINE|CONFIG)"
 _THREAD = r"\[(?P<thread>[^\n]{0,200}?)\]"
-# One after the other; the first that fits a line counts.
+# The first matching layout wins.
 _LAYOUTS: Tuple[Any, ...] = tuple(
     re.compile(pattern)
     for pattern in (
@@ -116,7 +115,7 @@ _TABLES: Tuple[Tuple[str, Tuple[_signatures.Signature, ...], Tuple[str, ...]], .
 
 
 def parse(text: str) -> Parsed[Log]:
-    """The records of one or several logs in their order. A cut last line is a record when it has come to the message, and unread."""
+    """Parse one or more logs in order. A truncated last line is reported as unread, but kept if it reaches the message."""
     clock: Optional[_logtime.Now] = None
     records: List[Record] = []
     files: List[str] = []
@@ -144,7 +143,7 @@ def parse(text: str) -> Parsed[Log]:
             records.append(record)
             before = record
         elif before is not None:
-            # What has no end may be the beginning of the next record.
+            # An unterminated line may be the start of the next record.
             if line.terminated:
                 _belongs(before, said)
         elif said.strip() and line.terminated:
@@ -208,7 +207,7 @@ def _level(word: Optional[str]) -> Optional[str]:
 
 
 def _belongs(record: Record, line: str) -> None:
-    """Take a line that begins no record."""
+    """Handle a continuation line."""
     if not line.strip():
         return
     late = _OLD_TOMCAT_MESSAGE.fullmatch(line) if not record["message"] and record["level"] is None else None

@@ -6,7 +6,7 @@
     2026.11.22 22:10:00.123 compute1 - type=COUNTER, name=org.midonet.…PacketPipelineCounter.worker-0.packetsOnHold, count=0
     2026.11.22 22:10:00.124 compute1 - type=METER, name=org.midonet.netlink.NetlinkMeter.htbDrops, count=12, mean_rate=0.01, m1=0.2, …
 
-The agent writes them every so many seconds when somebody told it to; otherwise the file is empty.
+The agent writes metrics periodically if configured to. Otherwise the file is empty.
 """
 
 from __future__ import annotations

@@ -25,7 +25,7 @@ _CLOSE = re.compile(r"\}\s*,?")
 _ASSIGN = re.compile(_NAME + r"\s*(?:[:=]|\+=)\s*(.*)")
 _COMMENT = ("#", ";", "//")
 _LONGEST = 4096
-# Genuine files nest three deep. The names of what is deeper would grow with the text, and so would each of the values' names.
+# Real files nest three levels deep. Without a limit, dotted names would grow with the input.
 _DEEPEST = 32
 
 
@@ -53,7 +53,7 @@ def parse(text: str) -> Parsed[Dict[str, str]]:
         elif _CLOSE.fullmatch(said) and blocks:
             blocks.pop()
         elif not section and not blocks and complaint(said):
-            # Whoever complains writes a name and a colon before it, which looks like a value of no section.
+            # An error message ("program: …") looks like a setting outside any section.
             error = error or complaint(said)
             continue
         elif assigned is not None:

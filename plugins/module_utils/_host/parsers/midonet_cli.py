@@ -205,7 +205,7 @@ def _parse(text: str, listing: _Listing) -> Parsed[List[Row]]:
 def _row(text: str, start: int, listing: _Listing) -> Tuple[Optional[Row], int]:
     """The fields of one line from a place on, or None; and the column of the first thing that is not understood, else 0.
 
-    Of a field that nobody knows only itself is lost. One that is known and has a strange value costs the row.
+    An unknown field is skipped. A known field with an invalid value rejects the row.
     """
     text = text.rstrip()
     start += len(text[start:]) - len(text[start:].lstrip())
@@ -235,7 +235,7 @@ def _row(text: str, start: int, listing: _Listing) -> Tuple[Optional[Row], int]:
 
 
 def _next_label(text: str, at: int, wanted: Dict[str, Tuple[str, _Convert]]) -> int:
-    """Where the next field that is known begins after one that is not; the end of the line without one."""
+    """The offset of the next known field, or the end of the line."""
     places = (text.find(f" {label} ", at) for label in wanted)
     return min((place for place in places if place >= 0), default=len(text))
 
@@ -246,10 +246,10 @@ def _word_end(text: str, at: int) -> int:
 
 
 def _value_end(text: str, at: int, convert: _Convert, later: Dict[str, Tuple[str, _Convert]]) -> int:
-    """Where the value after the label that ends at a place ends.
+    """Find the end of the value that follows a label.
 
-    Only names are free text. A router may be called "state of the art": a name reaches to the last place where a later
-    field, in the order of the listing, stands with a value that fits it.
+    Only names are free text. A router may be called "state of the art", so a name extends to the last position where a later field
+    appears with a valid value.
     """
     if convert is not str:
         return _word_end(text, min(at + 1, len(text)))

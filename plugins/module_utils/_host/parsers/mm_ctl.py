@@ -10,7 +10,7 @@
       vport-host-if-bindings:
         VirtualPortMapping{virtualPortId=0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000, localDeviceName='eth1'}
 
-"(*)" marks the host on which the tool runs. From 2015.06 on the option is gone, and midonet-cli tells the same.
+"(*)" marks the local host. The option was removed in 2015.06; use midonet-cli instead.
 """
 
 from __future__ import annotations

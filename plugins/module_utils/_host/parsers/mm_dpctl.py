@@ -10,8 +10,7 @@ and the mixed ones in the printed guide::
       Hits  :10077                                  Flows  10
     Port #0 "midonet"  Internal  Stats{...}       Port #0 'midonet' Internal Stats{...}
 
-A line without its line end may have been cut, so nothing that ends at its end is believed; a port of which
-a part is missing there is left out, and the state is partial.
+An unterminated line may be truncated, so its last value is ignored. An incomplete port is dropped, and the state is partial.
 """
 
 from __future__ import annotations
@@ -24,13 +23,13 @@ from ._braces import BraceError, Node, read
 from ._lines import Line, lines, outcome, unread
 from ._parsed import Parsed, Unread
 
-# What mm-dpctl, its wrapper script or its logger says instead of an answer. Up to 2015.06 most of it goes to stdout.
+# Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
 _ERROR = re.compile(
     r"ERROR:|Error with the options|Didn't get result in time|\[[^\]]{0,20}mm-dpctl[^\]]{0,20}\]|Unexpected error|Request timeout"
     r"|[0-9:.]{8,14} (?:ERROR|WARN) |Exception in thread|(?:[a-z][\w$]*\.){2,}\w*(?:Exception|Error)\b|Could not find datapath"
 )
 _STACK = re.compile(r"\s*(?:at [\w.$<>]+\(|\.\.\. [0-9]+ (?:more|common frames omitted)|Caused by: |Wrapped by: )")
-# Other loggers of the same JVM may speak up before the answer.
+# Other loggers in the JVM may print lines before the output.
 _LOG = re.compile(r"[0-9:.]{8,14} (?:INFO|DEBUG|TRACE) ")
 
 _NAME = re.compile(r"\s*(?:Datapath name|Name)\s*:\s?(.*)", re.IGNORECASE)
@@ -118,7 +117,7 @@ def parse_show(text: str) -> Parsed[Datapath]:
 
 
 def _header(text: str, data: Datapath, whole: bool) -> bool:
-    """Read one line above the ports; of a line that may have been cut, only notice that it is one."""
+    """Parse a header line. A truncated one is recognised, but its values are ignored."""
     stat = _STAT.fullmatch(text)
     if stat:
         if whole:

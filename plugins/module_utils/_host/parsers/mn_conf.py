@@ -27,7 +27,7 @@ from ._errors import complaint
 from ._lines import outcome, plain
 from ._parsed import Parsed, Unread
 
-# Genuine configurations nest five deep.
+# Real configurations nest five levels deep.
 _DEEPEST = 32
 _TOKEN = re.compile(
     r"(?P<blank>[ \t\r]+)|(?P<comment>(?:#|//)[^\n]*)|(?P<newline>\n)"
@@ -44,7 +44,7 @@ Token = Tuple[str, str, int]
 
 
 class _Broken(ValueError):
-    """The text does not go on like a configuration; the place."""
+    """A syntax error, with its offset."""
 
     def __init__(self, at: int) -> None:
         super().__init__("not a configuration")

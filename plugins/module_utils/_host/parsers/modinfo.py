@@ -39,7 +39,7 @@ def parse(text: str) -> Parsed[ModuleFile]:
         if match is not None and complaint(line.text) is None:
             fields.setdefault(match.group(1).strip(), (match.group(2) or "").strip())
         elif not fields or not line.text[0].isspace():
-            # An indented line goes on with a signature.
+            # Indented lines continue a signature.
             not_read.append(unread(line))
     if not _KNOWN.intersection(fields):
         fields, not_read = {}, [unread(line) for line in lines(text) if line.text.strip()][:20]

@@ -19,7 +19,7 @@ from ._numbers import maybe_integer
 from ._parsed import Parsed
 from .ip_route import Route
 
-# In any language; the names of the columns differ, their places do not.
+# Column names are localised, but their positions are fixed.
 _TITLE = re.compile(r"(?=[^0-9]{0,80}\bIP(?:v[46])?\b)[^.:/]{5,80}")
 _FLAGS = re.compile(r"[A-Za-z!]{1,12}|-")
 _IPV4 = ("Destination", "Gateway", "Genmask", "Flags")
@@ -78,7 +78,7 @@ def _route_6(words: List[str]) -> Optional[Route]:
 
 
 def _route(destination: str, gateway: str, flags: str, metric: Optional[int], link: str) -> Route:
-    # These tools know one kind of route that leads nowhere; the newer ones tell blackhole, unreachable and prohibit apart.
+    # These tools don't distinguish between blackhole, unreachable and prohibit routes.
     rejects = "!" in flags or link in ("*", "-")
     return Route(
         destination=destination,

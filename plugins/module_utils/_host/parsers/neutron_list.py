@@ -81,7 +81,7 @@ _OLD_ADDRESS = re.compile(r"ip_address='([0-9a-fA-F.:]{2,45})'")
 
 
 def parse(text: str) -> Parsed[List[Entry]]:
-    """One list in the client's order; of a cut one, the entries before the cut."""
+    """Parse a list in order. A truncated list gives its complete entries."""
     return _listed(text, _entry)
 
 
@@ -154,7 +154,7 @@ def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddres
 
 
 def _word(columns: Dict[str, Any], *names: str) -> Optional[str]:
-    """The first of the columns that holds a text; the older client writes nothing as an empty one, the newer as None."""
+    """The first non-empty column. The older client prints missing values as "", the newer one as None."""
     found = (_json.word(columns, name) for name in names)
     return next((word for word in found if word and word != "None"), None)
 

@@ -10,8 +10,7 @@ table inet firewall {
         }
 }
 
-Chains are named "family table chain". The elements of named sets stand where the set is used; a verdict map is taken apart into one
-rule for each entry.
+Chains are named "family table chain". Named sets are inlined, and verdict maps are expanded to one rule per entry.
 """
 
 from __future__ import annotations
@@ -48,10 +47,10 @@ _ELEMENTS = re.compile(r'elements = \{((?:"[^"]*"|[^}"])*)\}')
 _TOKEN = re.compile(r'"[^"]*"|[{},:()|&]|[^\s{},":()|&]+(?::[^\s{},":()|&]+)*')
 _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
-# How nft prints what iptables made and it does not know: a match in lower case, a target in capitals.
+# iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
 _UNKNOWN_TO_NFT = re.compile(r"# xt_(\w+)")
 
-# What is compared, in the terms of _packet_filter; what is not here leaves a rule open.
+# Match fields, named as in _packet_filter. Any other field makes a rule undecidable.
 _FIELDS = {
     "ip saddr": "source",
     "ip daddr": "destination",
@@ -175,7 +174,7 @@ def _braces(said: str) -> int:
 
 
 def _about_chain(chain: Chain, said: str) -> bool:
-    """Read a line that speaks of the chain itself."""
+    """Parse a line that describes the chain itself."""
     hook = _HOOK.match(said)
     if hook:
         chain["hook"], chain["priority"] = hook.group(1), _priority(hook.group(3))
@@ -416,7 +415,7 @@ class _Reader:
         return self._rule("MARK", option=next((one for one in plain if one[0].isdigit()), None))
 
     def _map(self, key: Optional[str]) -> Iterator[Rule]:
-        """One rule for each entry of a verdict map; when they are not known, one for each verdict that there may be."""
+        """One rule per entry of a verdict map, or one per possible verdict if the entries are unknown."""
         name = self._peek()
         entries = self._braced() if name == "{" else self._sets.get(name[1:])
         if entries is None or len(entries) > _MOST_ELEMENTS:

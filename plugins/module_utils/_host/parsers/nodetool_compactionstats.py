@@ -24,7 +24,7 @@ from ._parsed import Parsed, Unread
 
 
 class Compaction(TypedDict):
-    """One that is under way."""
+    """A running compaction."""
 
     type: Annotated[str, "The operation: Compaction, Cleanup, Validation, …"]
     keyspace: Annotated[str, "Keyspace."]
@@ -83,7 +83,7 @@ def parse(text: str) -> Parsed[Compactions]:
 
 
 def _passed_over(text: str) -> bool:
-    """How many wait for each table, and the rates of 5.0."""
+    """Lines to skip: pending tasks per table, and the rates in 5.0."""
     waiting = re.fullmatch(r"- \S{1,200}: [0-9]{1,12}", text)
     by_table = re.fullmatch(r"(\S{1,100}) +(\S{1,100}) +([0-9]{1,12})", text)
     return bool(

@@ -11,7 +11,7 @@
 
                     UNREACHABLE: [172.16.2.18]
 
-4.0 and newer print counts of nodes, versions and keyspaces besides.
+4.0 and newer also print node counts, versions and keyspaces.
 """
 
 from __future__ import annotations

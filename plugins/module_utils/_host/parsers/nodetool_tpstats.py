@@ -8,7 +8,7 @@
     Message type           Dropped
     MUTATION                     0
 
-4.0 and newer print the latency of each type of message besides, DSE more columns of pools. Dropped messages are counted from the start on.
+4.0 and newer also print latencies per message type, and DSE has extra pool columns. Dropped messages are counted since startup.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from ._parsed import Parsed, Unread
 
 
 class Pool(TypedDict):
-    """Tasks of one pool of threads; blocked_ever since the start."""
+    """A thread pool's task counts. blocked_ever is the total since startup."""
 
     name: Annotated[str, "Name of the pool."]
     active: Annotated[int, "Active tasks (count)."]

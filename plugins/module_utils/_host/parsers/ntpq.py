@@ -71,7 +71,7 @@ def _peer(line: str) -> Optional[Peer]:
         return None
     remote = words[0]
     refid, stratum, kind, when, poll, reach, delay, offset, jitter = words[-_COLUMNS:]
-    del when  # how long ago it was last heard; `reach` tells that better
+    del when  # time since the last reply; `reach` is more useful
     numbers = [float(word) / 1000 if _FLOAT.fullmatch(word) else None for word in (delay, offset, jitter)]
     if not _KIND.fullmatch(kind) or not _OCTAL.fullmatch(reach) or maybe_integer(stratum) is None:
         return None

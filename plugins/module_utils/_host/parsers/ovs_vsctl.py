@@ -45,7 +45,7 @@ class Port(TypedDict):
 
 
 class Bridge(TypedDict):
-    """One bridge. controllers_connected: of its controllers, how many are."""
+    """A bridge. controllers_connected is the number of connected controllers."""
 
     name: str
     datapath_type: Optional[str]
@@ -56,7 +56,7 @@ class Bridge(TypedDict):
 
 
 class Show(TypedDict):
-    """The whole of it."""
+    """The complete output."""
 
     version: Optional[str]
     managers: List[str]

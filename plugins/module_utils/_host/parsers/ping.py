@@ -31,7 +31,7 @@ class Ping(TypedDict):
     loss_ratio: Optional[float]
     rtt_avg_ms: Optional[float]
     error: Optional[str]  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
-    path_mtu: Optional[int]  # that the error told, bytes
+    path_mtu: Optional[int]  # from the error message, in bytes
     exit_code: Optional[int]
 
 
@@ -43,7 +43,7 @@ _SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packet
 _RTT = re.compile(r"(?:rtt|round-trip) min/avg/max(?:/mdev|/stddev)? = [0-9.]{1,16}/([0-9]{1,9}(?:\.[0-9]{1,6})?)/.*")
 _EXIT = re.compile(r"rc=([0-9]{1,3})")
 _MTU = re.compile(r"mtu ?= ?([0-9]{1,6})")
-# What a line says, and what it means; the first that fits counts.
+# Error messages and their meanings. The first match wins.
 _ERRORS = (
     (re.compile(r"(?i).*\b(?:local error: )?message too long\b.*"), "message_too_long"),
     (re.compile(r"(?i).*\bfrag needed\b.*|.*\bfragmentation needed\b.*"), "frag_needed"),
@@ -74,7 +74,7 @@ _USUAL = re.compile(
 def parse(text: str) -> Parsed[List[Ping]]:
     """Every section of an item's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
 
-    A section whose name has a second word is what another program said of that peer, and is skipped.
+    Sections with a two-word name hold another program's output for that peer, and are skipped.
     """
     return _parse_usual(text) or _parse_sections(text)
 
@@ -105,7 +105,7 @@ def _parse_sections(text: str) -> Parsed[List[Ping]]:
         if part.name:
             found.append(ping)
         elif part.text.strip():
-            # What was said outside of any section is about no peer in particular.
+            # Text outside sections does not belong to any peer.
             stray = True
     if not text.strip():
         return Parsed(EMPTY, [])
@@ -126,7 +126,7 @@ def parse_one(text: str) -> Parsed[Ping]:
             anything = True
         else:
             not_read.append(unread(line))
-    # A complaint alone is not what ping prints of its packets.
+    # An error message alone is not a ping result.
     anything = anything and (ping["error"] != "failed" or ping["payload_bytes"] is not None or ping["exit_code"] is not None)
     if ping["sent"]:
         ping["loss_ratio"] = round(1 - min(ping["received"] or 0, ping["sent"]) / ping["sent"], 6)
@@ -148,11 +148,11 @@ def _line(ping: Ping, line: Line) -> bool:
         error = next((name for pattern, name in _ERRORS if pattern.fullmatch(said)), None)
         if error is not None:
             mtu = _MTU.search(said)
-            # Once a router has said so, the kernel remembers, and the next packets fail on the host itself: the router's word counts.
+            # The kernel caches a router's error, so later packets fail locally. Prefer the router's error.
             if ping["error"] is None or _RANK[error] < _RANK[ping["error"]]:
                 ping["error"] = error
             if mtu is not None and int(mtu.group(1)) > 0:
-                # A router that tells no next-hop MTU says 0.
+                # 0 means that the router reported no next-hop MTU.
                 ping["path_mtu"] = min(int(mtu.group(1)), ping["path_mtu"] or int(mtu.group(1)))
         return error is not None or _CHATTER.fullmatch(said) is not None
     return True

@@ -22,7 +22,7 @@ class Module(TypedDict):
     size_bytes: int
     references: Optional[int]  # None: the kernel does not count them
     used_by: List[str]
-    state: Optional[str]  # Live, Loading, Unloading; None from lsmod, which does not tell
+    state: Optional[str]  # Live, Loading or Unloading; None from lsmod
 
 
 _NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")

@@ -38,8 +38,8 @@ class Stat(TypedDict):
     processors: Optional[int]
     softirq_ticks: List[int]  # of each processor
     boot_epoch_s: Optional[int]
-    running: Optional[int]  # processes that run or could
-    blocked: Optional[int]  # processes that wait for a disk
+    running: Optional[int]  # runnable processes
+    blocked: Optional[int]  # processes blocked on I/O
 
 
 _NAMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal", "guest", "guest_nice")

@@ -21,7 +21,7 @@ class Process(TypedDict):
     """One process."""
 
     pid: int
-    parent_pid: Optional[int]  # None: no column tells
+    parent_pid: Optional[int]  # None without that column
     age_s: Optional[int]  # seconds since it was started
     command: str  # the command line, with what was scrubbed left out
 

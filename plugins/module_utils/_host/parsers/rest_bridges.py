@@ -25,7 +25,7 @@ from ._parsed import Parsed
 
 
 class Bridge(TypedDict):
-    """A virtual switch, which is a network of Neutron's."""
+    """A virtual switch (a Neutron network)."""
 
     id: Annotated[str, "UUID."]
     name: Annotated[Optional[str], "Name."]
@@ -48,7 +48,7 @@ class Subnet(TypedDict):
 
 
 class Lease(TypedDict):
-    """The address that a machine is given."""
+    """A VM's DHCP assignment."""
 
     mac: Annotated[str, "The VM's MAC address."]
     address: Annotated[Optional[str], "Its address."]
@@ -56,7 +56,7 @@ class Lease(TypedDict):
 
 
 class Entry(TypedDict):
-    """An entry of a bridge's table: where a hardware address is (port), or which address has it (address)."""
+    """An entry in a bridge's MAC table (port) or ARP table (address)."""
 
     bridge: Annotated[Optional[str], "UUID of the bridge."]
     mac: Annotated[Optional[str], "MAC address."]

@@ -30,7 +30,7 @@ class Chain(TypedDict):
 
 
 class Rule(TypedDict):
-    """One rule. A match that is None matches everything; `inverted` names the matches that are turned round."""
+    """A rule. A match of None matches everything, and `inverted` lists the negated matches."""
 
     id: Annotated[Optional[str], "UUID."]
     chain: Annotated[Optional[str], "UUID of the chain."]

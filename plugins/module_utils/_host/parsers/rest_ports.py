@@ -28,7 +28,7 @@ class Port(TypedDict):
     peer: Optional[str]  # the virtual port at the other end
     vif: Optional[str]  # Neutron's port
     admin_up: Optional[bool]
-    active: Optional[bool]  # its host's agent has it; None: the release does not tell
+    active: Optional[bool]  # plugged in by its agent; None if not reported
     mac: Optional[str]
     address: Optional[str]
     network: Optional[str]  # with the length of its prefix
@@ -39,7 +39,7 @@ class Port(TypedDict):
     bgp_status: Optional[str]  # what the BGP daemon said, 5.x
 
 
-# Before 2014.11 a port was also told by whether it led outside.
+# Before 2014.11, the type also distinguished interior and exterior ports.
 _KINDS = {
     "Router": "router",
     "ExteriorRouter": "router",

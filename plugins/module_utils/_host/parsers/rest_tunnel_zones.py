@@ -27,7 +27,7 @@ class Zone(TypedDict):
 
 
 class Member(TypedDict):
-    """A host in a zone, with the address that its tunnels have."""
+    """A zone member and its tunnel address."""
 
     zone: Optional[str]
     host: str

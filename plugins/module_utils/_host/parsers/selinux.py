@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`sestatus`, `getenforce`, and /sys/fs/selinux/enforce read with `grep .`: whether SELinux holds processes to its rules.
+"""The SELinux mode, from `sestatus`, `getenforce` or /sys/fs/selinux/enforce (read with `grep .`).
 
 SELinux status:                 enabled
 Current mode:                   enforcing

@@ -10,8 +10,7 @@
         JVM_OPTS="$JVM_OPTS -Dcom.sun.management.jmxremote"
     fi
 
-Such a file is a program, and only a shell could tell what it does: conditions are not looked at, the last assignment of a name
-counts, and names of variables that were set before it are replaced by their values.
+The file is not executed. Conditions are ignored, the last assignment wins, and previously set variables are expanded.
 """
 
 from __future__ import annotations

@@ -28,7 +28,7 @@ def parse(text: str) -> Parsed[Dict[str, str]]:
         if entry is not None:
             found[entry[0]] = entry[1]
         elif not (found and _NOTE.fullmatch(stripped)):
-            # What it may not read or does not know, it says between the others.
+            # Errors for unreadable or unknown keys are mixed in with the values.
             not_read.append(unread(line))
     return outcome(text, found, bool(found), not_read)
 

@@ -8,7 +8,7 @@
     ID=ubuntu
     VERSION_ID="14.04"
 
-Each part is known by its look, because any of the commands may fail.
+Each part is recognised by its format, because any of the commands may fail.
 """
 
 from __future__ import annotations

@@ -46,7 +46,7 @@ def parse(text: str) -> Parsed[TimeStatus]:
             last = match.group(1)
             found.setdefault(last, match.group(2).strip())
         elif not (line.terminated and line.text[0].isspace() and (last == "Warning" or ("DST" in last and _CHANGE.fullmatch(stripped)))):
-            # Only a warning and a change of summer time go on over several lines.
+            # Only warnings and DST changes span several lines.
             not_read.append(unread(line))
     zone = _first(found, _ZONE)
     data = TimeStatus(

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`tracepath -n ADDRESS`: the hops to an address, and how large a packet may be on the way.
+"""`tracepath -n ADDRESS`: the hops to an address and the path MTU.
 
 1?: [LOCALHOST]                      pmtu 1500
 1:  10.20.0.18                                            5.494ms
@@ -29,7 +29,7 @@ class Hop(TypedDict):
 
 
 class Path(TypedDict):
-    """The way to an address."""
+    """The path to an address."""
 
     hops: List[Hop]
     path_mtu: Optional[int]  # bytes: of the whole way, as far as it is known

@@ -25,7 +25,7 @@ from ._parsed import Parsed, Unread
 Summary = Dict[str, Any]
 Peer = Dict[str, Any]
 
-# What vtysh or the daemon says instead of an answer.
+# Error messages from vtysh or the daemon.
 ERROR = re.compile(
     r"%|View/Vrf |Exiting: \w+ is not running|failed to connect|vtysh:|Can't open|.*[Cc]onnection refused|.*daemon is not ready"
     r"|.*command not found|.*[Nn]o such file or directory|.*[Pp]ermission denied|Error"

@@ -27,7 +27,7 @@ _FRR = re.compile(r"frr (?:version|defaults) (\S.*)")
 _ROUTER = re.compile(r"router bgp ([0-9.]{1,12})(?: (?:vrf|view) (\S+))?(?: as-notation \S+)?")
 # A command of the configuration language: words, indented by its section. Anything else did not come from the daemon.
 _COMMAND = re.compile(r"[!-~][ -~]*")
-# What commands begin with, at the margin and in sections other than BGP's; and in BGP's sections. Of Quagga 0.99 to 1.2 and FRR 3 to 10.
+# Keywords that start a command outside and inside BGP sections, in Quagga 0.99 to 1.2 and FRR 3 to 10.
 _ANYWHERE = frozenset(
     """
     accept-lifetime access-class access-list address address-family admin-grp affinity affinity-map affinity-mode agentx
@@ -97,7 +97,7 @@ def parse_running_config(text: str) -> Parsed[Config]:
     if anything and data["software"] is None:
         data["software"] = "quagga"
     if not anything and not error:
-        # Nothing told that this is a configuration, so what looked like its commands was not understood either.
+        # The text is not recognisable as a configuration, so none of its lines count as parsed.
         not_read = [unread(line) for line in lines(text) if line.text.strip()][:20]
         data["routers"] = []
     return outcome(text, data, anything, not_read, error, cut=not ended)

@@ -11,7 +11,7 @@
       Connections established 1; dropped 0
       Last reset 00:00:34,  No AFI/SAFI activated for peer
 
-Only FRR's JSON has what the peer's operator said when he shut a session down. The collector puts these lines behind the text:
+Only FRR's JSON has the peer's shutdown message. The collector appends these lines to the text:
 
       "203.0.113.1":{
         "lastShutdownDescription":"maintenance until noon",
@@ -59,7 +59,7 @@ class Neighbour(TypedDict):
     connections_dropped: Optional[int]
     last_reset_s: Optional[int]  # seconds ago; None: never
     last_reset_reason: Optional[str]  # with the message of the peer's operator in quotation marks
-    password: Optional[bool]  # whether the session is protected by one; None when the tool does not tell
+    password: Optional[bool]  # whether one is set; None if not reported
     local_address: Optional[str]
     local_port: Optional[int]
     foreign_port: Optional[int]
@@ -122,7 +122,7 @@ def _flag(name: str) -> _Take:
     return take
 
 
-# What is taken, by the line without its indentation.
+# Handlers for each line, matched without its indentation.
 _LINES: Tuple[Tuple[Any, _Take], ...] = tuple(
     (re.compile(pattern), take)
     for pattern, take in (
@@ -151,15 +151,15 @@ _LINES: Tuple[Tuple[Any, _Take], ...] = tuple(
     )
 )
 _FAMILY = r"(?:(?:IPv[46]|VPNv[46]|L2VPN|Link-State)[ -][\w/ -]{1,30}|VPNv[46])"
-# Lines that tell nothing that is asked, as bgp_show_peer() of Quagga 0.99 to 1.2 and FRR 3 to 10 prints them (bgp_vty.c), in its order.
-# Of most the beginning is enough; what is not here, nobody has looked at, and is reported.
+# Lines to ignore, in the order that bgp_show_peer() prints them (bgp_vty.c in Quagga 0.99 to 1.2 and FRR 3 to 10). Most are matched by
+# prefix. Any other line is reported as unparsed.
 _OTHER = re.compile(
     # The peer itself.
     r"(?:Local Role|Remote Role|Domainname): .*|(?:Member of peer-group|Belongs to the subnet range group:?) .*|Last read .*"
     r"|Configured tcp-mss is .*|Configured conditional advertisements interval is .*|Time until conditional advertisements begin is .*"
     r"|Extended Optional Parameters Length is enabled.*|Sender side AS path loop detection .*|Neighbor graceful-shutdown .*"
     r"|Neighbor under common administration|Configured DelayOpenTime is .*"
-    # What was agreed upon.
+    # Negotiated capabilities.
     r"|Neighbor capabilities:.*"
     r"|(?:4 Byte AS|Extended Message|AddPath|Paths-Limit|Dynamic|Role|Extended nexthop|(?:Enhanced )?Route [Rr]efresh"
     r"|Long-lived Graceful Restart|Link-Local Next Hop|[\w -]{2,40} Capabil(?:i)?ty):.*"
@@ -282,7 +282,7 @@ def _finish(peer: Neighbour, cut: bool) -> None:
     if peer["admin_down"] and peer["state"] == "idle":
         peer["state"] = "idle_admin"
     if not cut and peer["state"] is not None:
-        # The tool prints a line only where it is so.
+        # These lines are only printed if they apply.
         peer["password"] = bool(peer["password"]) if peer["connect_retry_s"] is not None else peer["password"]
         told = peer["state"] == "established" and peer["accepted_prefixes"] is not None
         peer["policy_blocked"] = bool(peer["policy_blocked"]) if told else None

@@ -12,8 +12,8 @@
 
     Displayed  3 routes and 4 total paths
 
-A network stands in the first of its paths' rows only; one that is too long for its column has the rest on the next line. Quagga
-leaves the length out where the address tells it (0.0.0.0, 10.0.0.0, 192.0.2.0): it is added here.
+A network is only printed in the row of its first path, and a long one wraps the row. Quagga omits classful prefix lengths (0.0.0.0,
+10.0.0.0, 192.0.2.0), so they are added here.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class Route(TypedDict):
     best: bool
     multipath: bool
     internal: bool  # learned from a peer of the same AS
-    status: List[str]  # of what stands in the way of its use: suppressed, damped, history, unsorted, rib_failure, stale, removed
+    status: List[str]  # suppressed, damped, history, unsorted, rib_failure, stale, removed
     next_hop: Optional[str]
     metric: Optional[int]
     local_preference: Optional[int]
@@ -56,7 +56,7 @@ class Table(TypedDict):
     displayed_paths: Optional[int]
 
 
-# A network of one's own: weight 32768, next hop unspecified.
+# A locally originated network: weight 32768 and no next hop.
 OWN_WEIGHT = 32768
 
 HEAD = re.compile(r"BGP table version is [0-9]+, local router ID is ([0-9.]{7,15})(?:, vrf id \S+)?(?:, .*)?")
@@ -90,17 +90,17 @@ def parse(text: str) -> Parsed[Table]:
 
 
 def parse_part(text: str) -> Parsed[Table]:
-    """Head, some rows, and foot of ``show ip bgp``: the daemon counted more below it than there is."""
+    """Parse an excerpt of ``show ip bgp``, whose footer counts more rows than it contains."""
     return _parse_text(plain(text), part=True)
 
 
 def empty() -> Table:
-    """A table of which nothing is known."""
+    """A table with no data."""
     return Table(software=None, router_id=None, local_as=None, routes=[], displayed_networks=None, displayed_paths=None)
 
 
 def network_of(text: str) -> Optional[str]:
-    """A network with its length; the one that Quagga means where it prints none. None for anything else."""
+    """A network in CIDR notation, with the classful length if Quagga omits it. None if invalid."""
     match = _NETWORK.fullmatch(text)
     if match is None:
         return None
@@ -128,7 +128,7 @@ class Rows:
         return self._started is not None
 
     def take(self, text: str) -> Optional[Route]:
-        """A route, or None when the row goes on in the next line; ValueError when this is no row."""
+        """Return a route, or None if the row continues on the next line. Raises ValueError if it is not a row."""
         if self._started is not None:
             status, hop = self._started
             self._started = None
@@ -180,7 +180,7 @@ class Rows:
             valid="*" in status,
             best=">" in status,
             multipath="=" in status,
-            # RPKI's I (invalid) stands before the other ones; i is the last.
+            # RPKI's I (invalid) comes before the other flags, and i comes last.
             internal=status.rstrip().endswith("i"),
             status=[_STATUS[sign] for sign in status if sign in _STATUS],
             next_hop=hop.split("(", 1)[0].split("@", 1)[0].rstrip("<"),
@@ -335,7 +335,7 @@ def _json_route(network: str, path: Dict[str, Any]) -> Route:
     hop = next((one for one in hops if isinstance(one, dict) and one.get("used")), None) if isinstance(hops, list) else None
     address = hop.get("ip") if isinstance(hop, dict) else path.get("nextHop")
     origin = path.get("origin") or path.get("bgpOriginCode")
-    # What is sent to a neighbour has the signs of the text.
+    # Advertised routes use the same status symbols as the text format.
     symbols = path.get("appliedStatusSymbols")
     symbols = symbols if isinstance(symbols, dict) else {}
     return Route(

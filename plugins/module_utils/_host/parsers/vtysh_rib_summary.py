@@ -114,7 +114,7 @@ class _Counter:
 
 
 def summarise(pieces: Iterable[str]) -> Parsed[Summary]:
-    """A table from the pieces of its text, in one pass and bounded memory. The pieces may break lines; there are no colours in them."""
+    """Summarise a table in one pass and bounded memory. Chunks may split lines, and must not contain ANSI codes."""
     reader, counter = Reader(), _Counter()
     carry = tail = ""
     number = 0

@@ -23,7 +23,7 @@ from .vtysh import ERROR, uptime
 
 
 class NextHop(TypedDict):
-    """One way of a route."""
+    """A next hop of a route."""
 
     address: Optional[str]  # None: directly connected, or thrown away
     link: Optional[str]
@@ -66,7 +66,7 @@ _WAY = re.compile(
     r"(?P<recursive>,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
 )
 _UP = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
-# What stands between the way and the time.
+# Attributes between the next hop and the age.
 _BESIDE = re.compile(
     r"weight [0-9]+|\(vrf \S{1,64}\)(?: inactive)?|(?:inactive|onlink|linkdown|dup|bh|rej|rejected|unreachable|blackhole)|src \S{1,45}"
     r"|label \S{1,200}|tag [0-9]+|SR-TE color [0-9]+|[0-9]+"

@@ -6,7 +6,7 @@
     [wdog] 2026-11-22 22:01:07 Child died with status 29
     [wdog] 2026-11-22 22:05:40 Child is unresponsive
 
-Everything else in that log is what the agent's shell and its virtual machine printed: it is skipped.
+The rest of the log is shell and JVM output, which is skipped.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ class Event(TypedDict):
 
     event: str  # died or unresponsive
     time_s: Optional[float]  # seconds since the epoch; None when the time could not be read
-    status: Optional[int]  # exit code, for died; 128 and the number of the signal that ended it, as a shell has it
+    status: Optional[int]  # for died: the exit code, or 128 plus the signal number
 
 
 class WatchdogLog(TypedDict):
@@ -36,7 +36,7 @@ class WatchdogLog(TypedDict):
 
 
 _DIED = re.compile(r"[Cc]hild .{0,40}?(?:died|exited) with (?:exit )?(?:status|code):? ?(-?[0-9]{1,6})")
-# Not what it says after it was told to end: "Child received SIGTERM and exited gracefully".
+# Excludes a requested shutdown: "Child received SIGTERM and exited gracefully".
 _KILLED = re.compile(r"[Cc]hild .{0,40}?received signal:? ?([0-9]{1,2})\b")
 _UNRESPONSIVE = re.compile(r"[Cc]hild .{0,40}?(?:is unresponsive|not responding)")
 _JVM_ERROR = re.compile(

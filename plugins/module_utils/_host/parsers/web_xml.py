@@ -21,7 +21,7 @@ from ._xml import tags
 def parse(text: str) -> Parsed[Dict[str, str]]:
     """Values by name ("zookeeper-zookeeper_hosts"), white space around them left out. Parameters of servlets and filters are none of these.
 
-    The file is cut when </web-app> is not there.
+    The file is truncated if </web-app> is missing.
     """
     values: Dict[str, str] = {}
     name: Optional[str] = None

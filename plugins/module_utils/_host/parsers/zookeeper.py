@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read ZooKeeper's four-letter words and zoo.cfg, 3.3 to 3.9.
 
-A server that is up but has no quorum answers ruok with "imok" and every other word with one sentence; a server with a
-whitelist refuses words by name; a hung or overloaded one accepts the connection and says nothing. All three are answers,
-not errors: data["serving"] and data["allowed"] tell.
+A server without a quorum answers ruok with "imok" and other commands with a fixed message. A server with a whitelist refuses commands by
+name. A hung or overloaded one accepts the connection and stays silent. These are results, not errors: see data["serving"] and
+data["allowed"].
 """
 
 from __future__ import annotations
@@ -77,7 +77,7 @@ def _one_word(text: str, data: Answer, understood: bool) -> Parsed[Answer]:
 
 
 def parse_srvr(text: str) -> Parsed[Answer]:
-    """The answer to srvr, or to stat, which lists the clients besides.
+    """Parse the answer to srvr, or to stat, which also lists the clients.
 
     Data: serving (False when the server says so, True when it answers, None otherwise), allowed, version, mode, zxid (hexadecimal
     text), latency_ms {min, avg, max} since the start or the last reset, received, sent (packets), connections, outstanding
@@ -248,7 +248,7 @@ def parse_config(text: str) -> Parsed[Answer]:
     tick_ms, init_ticks, sync_ticks, max_client_connections (from one address; 0: no limit), min_session_timeout_ms,
     max_session_timeout_ms, data_size_bytes, log_size_bytes (both only in the answer to conf), purge_interval_h,
     snapshots_kept, whitelist (words, or None), my_id (always None here).
-    What the file does not mention is None; the defaults are the version's business. No servers: it stands alone.
+    Unset values are None; the defaults are the version's business. No servers: it stands alone.
     """
     every = lines(text)
     settings, not_read, cut = _settings(every)
@@ -301,7 +301,7 @@ def _config(settings: Dict[str, str]) -> Answer:
             servers.append(server)
     whitelist = settings.get("4lw.commands.whitelist")
     return {
-        # With dynamicConfigFile they stand in that file.
+        # With dynamicConfigFile, they are in that file.
         "servers": sorted(servers, key=lambda server: server["id"]) if servers or "dynamicConfigFile" not in settings else None,
         "my_id": None,
         "client_port": n.maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),

@@ -18,7 +18,7 @@ from .zookeeper import refusal
 
 
 class Connection(TypedDict):
-    """One client. A connection without a session has nothing but its packets: whoever sends a word like this one."""
+    """A client. Connections without a session, such as four-letter commands, only have packet counts."""
 
     address: str
     port: int
@@ -34,7 +34,7 @@ class Connection(TypedDict):
 
 
 class Clients(TypedDict):
-    """serving, allowed: as of the other words."""
+    """`serving` and `allowed` have the same meaning as in zookeeper.py."""
 
     serving: Optional[bool]
     allowed: Optional[bool]

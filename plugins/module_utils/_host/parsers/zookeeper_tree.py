@@ -44,7 +44,7 @@ def parse(text: str) -> Parsed[List[Node]]:
         if asked is not None:
             paths = asked.group(1).split()
         elif paths is not None and _BYTES.fullmatch(said):
-            # The last byte of a line that was cut is not believed.
+            # Ignore the last byte of a truncated line.
             digits += _BYTE.findall(said)[: None if line.terminated else -1]
         elif said:
             not_read.append(unread(line))
@@ -57,7 +57,7 @@ def parse(text: str) -> Parsed[List[Node]]:
 
 
 def _messages(data: bytes) -> Tuple[List[bytes], bool]:
-    """The messages that are whole, and whether the last one is not."""
+    """Return the complete messages, and whether the last one was truncated."""
     found: List[bytes] = []
     at = 0
     while at + 4 <= len(data):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find VMs in what the API told, and tell where they are, or where packets between two of them end."""
+"""Look up VMs in the API's data, and show where they are or where packets between them are lost."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from .errors import UserError
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
-# Which address is behind which port takes hundreds of requests and rarely changes. Bindings and rules are always read again.
+# Mapping addresses to ports takes hundreds of requests, and the result rarely changes. Bindings and rules are always read again.
 _DIRECTORY = ("topology.subnets", "topology.machines")
 _REUSE_S = 180
 _ANSWERED = ("complete", "partial")
@@ -70,7 +70,7 @@ class ActionModule(FleetAction):
         return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
 
     def _reuse(self, record: Record, asked: Sequence[str]) -> list[str]:
-        """Copy the addresses of VMs from a record of the last minutes that knows these VMs. Returns the commands that this saves."""
+        """Copy VM addresses from a recent record that has these VMs. Returns the commands that can then be skipped."""
         for path in sorted(record.path.parent.iterdir(), reverse=True)[:10]:
             with contextlib.suppress(OSError, RecordError, UserError, paths.NotFound):
                 if path == record.path or time.time() - (path / "hosts").stat().st_mtime > _REUSE_S:
@@ -145,7 +145,7 @@ class ActionModule(FleetAction):
 
 
 def named(kind: str, options: Mapping[str, Any]) -> list[str]:
-    """What the user calls the VMs: one to locate, two to trace. Raises UserError when a name is missing."""
+    """The VM names given by the user: one for locate, two for trace. Raises UserError if one is missing."""
     wanted = ["vm"] if kind == "locate" else ["from", "to"]
     missing = [f"-e midonet_{name}=…" for name in wanted if not options[name]]
     if missing:
@@ -176,7 +176,7 @@ def _api_hosts(record: Record) -> dict[str, str | None]:
 
 
 def _topology(record: Record) -> Topology:
-    """The virtual topology as the first API host told it that told anything. Raises UserError when none did."""
+    """The virtual topology from the first API host that returned one. Raises UserError if none did."""
     reasons = []
     for host in record.hosts():
         if "api" in record.host(host).groups:
@@ -188,7 +188,7 @@ def _topology(record: Record) -> Topology:
 
 
 def _find(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> list[str]:
-    """The hosts to ask next. The manifest keeps them, and what their flows are searched for."""
+    """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
     outside = any(end["outside"] for end in ends)
     known = {name: record.host(name) for name in record.hosts()}
     wanted = {site.host for site in sites if site.host} | {name for name, entry in known.items() if outside and "gateway" in entry.groups}
@@ -209,7 +209,7 @@ def _find(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]
 
 
 def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> list[dict[str, Any]]:
-    """What was found about a VM's port or tap, and what is broken of the agent on its host; the worst first."""
+    """Findings about a VM's port, its tap and its host's agent, worst first."""
     groups = [*diagnosis["causes"], *diagnosis["warnings"], *(group for cause in diagnosis["causes"] for group in cause["symptoms"])]
     found = [one for group in groups for one in group["findings"]]
     names = {end["port"], end["interface"]} - {"", None}

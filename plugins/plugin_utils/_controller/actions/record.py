@@ -399,7 +399,7 @@ _FOR_EVER_S = 1e9
 
 _MOST_FLOWS = 200_000  # that a host is asked to print for a trace
 
-_SLOW_HOSTS = 200  # above this, say at once what takes the time
+_SLOW_HOSTS = 200  # print a progress message above this size
 _NOTES = 5  # merge notes to print
 
 

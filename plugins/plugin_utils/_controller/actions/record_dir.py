@@ -27,14 +27,14 @@ _ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a 
 
 
 def has_room(directory: Path, hosts: int) -> bool:
-    """Whether a record of so many hosts can be written below a directory that may not exist yet; true for what is no disk at all."""
+    """Whether `directory`, which need not exist yet, has room for a record of this size. True if it is not on a disk."""
     existing = next(path for path in (directory, *directory.parents) if path.exists())
     disk = shutil.disk_usage(existing)
     return not disk.total or (os.access(existing, os.W_OK) and disk.free >= _BYTES_OF_RUN + hosts * _BYTES_OF_HOST)
 
 
 def last_healthy(directory: Path) -> str:
-    """The newest record below `directory` in which all was well; empty when there is none."""
+    """The newest healthy record in `directory`; empty if there is none."""
     newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_LOOKED_AT]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):

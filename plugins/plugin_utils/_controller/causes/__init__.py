@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cause graph and the naming of roots: from findings to the few causes that explain them.
+"""Build the cause graph and reduce the findings to their root causes.
 
-Pure functions of findings; how they are made and how causes are shown is not known here. The edges are data (edges.yml),
-and so are the rules about single checks. PRIVATE to the collection.
+These are pure functions of the findings, independent of checking and reporting. Edges and per-check rules are data (edges.yml). PRIVATE
+to the collection.
 """
 
 from __future__ import annotations

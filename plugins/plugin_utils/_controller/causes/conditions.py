@@ -1,10 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Corroboration: what a broad edge asks of cause and effect before it may connect them.
+"""Conditions that a cause and an effect must meet before an edge links them.
 
-A condition looks at the cause alone or at the effect alone, so that it is asked once per finding and not once per pair;
-the one thing that cause and effect must have in common is a `match`, which becomes a part of the join's key (joins.py).
-A value that is missing does not agree, unless the condition says `or_missing`. PRIVATE to the collection.
+A condition tests only one side, so it is evaluated once per finding, not once per pair. A value that both sides must share is a `match`,
+which becomes part of the join key (joins.py). A missing value fails a condition unless it has `or_missing`. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -18,14 +17,14 @@ from .fleet import FAILED, Fleet
 
 Side = Literal["cause", "effect"]
 
-# Values that need not be among a finding's own: its status, on which part of the hosts its check failed, and what its key or name
-# says when they look like "tcp/2181" or "10.0.0.1:2181".
+# Derived values: the status, the share of hosts on which the check failed, and the parts of a key or name like "tcp/2181" or
+# "10.0.0.1:2181".
 EVERYWHERE = frozenset({"status", "share", "port", "protocol"})
 
 
 @dataclass(frozen=True)
 class Test:
-    """One value of one finding against a constant."""
+    """Compares one value of a finding with a constant."""
 
     side: Side
     name: str
@@ -59,9 +58,9 @@ class AnyOf:
 
 @dataclass(frozen=True)
 class HostCondition:
-    """What another check says about the finding's host or about its peer.
+    """Tests another check's result on the finding's host or peer.
 
-    asks  failed: it failed there · member: it speaks about that host · unanimous: the finding's own check passed nowhere on it
+    asks  failed: it failed there · member: it has a finding there · unanimous: the finding's own check passed nowhere on it
     """
 
     side: Side
@@ -93,11 +92,11 @@ Condition = Test | AnyOf | HostCondition
 
 @dataclass(frozen=True)
 class ConfirmationRule:
-    """A check whose failure is a cause only when others confirm it (a host that does not answer may only be out of our reach).
+    """A check whose failure is only a cause if others confirm it. A silent host may be unreachable only from the controller.
 
     witnesses  check → values that its failing finding towards the host must have
     at_least   how many different observers
-    confirms   a check about the host that must not pass; when it was not judged, the cause is inferred
+    confirms   a check about the host that must not pass; if it is unknown, the cause is inferred
     """
 
     witnesses: Mapping[str, Mapping[str, tuple[Any, ...]]]
@@ -107,7 +106,7 @@ class ConfirmationRule:
 
 
 def observers(gate: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
-    """Who says that it cannot reach whom: host → the hosts that tried in vain, unless another one got through."""
+    """Map each host to the hosts that failed to reach it, unless another one succeeded."""
     found: dict[str, set[str]] = {}
     reached: set[str] = set()
     if not any(one.status in FAILED for check in gate.witnesses for one in fleet.of_check(check, quiet=False)):
@@ -125,12 +124,12 @@ def observers(gate: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
 
 
 def agrees(finding: Finding, wanted: Mapping[str, tuple[Any, ...]], fleet: Fleet) -> bool:
-    """Whether each of these values of the finding is one of those allowed."""
+    """Whether the finding has an allowed value for each of these names."""
     return all(_one_of(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
 
 
 def confirmation(gate: ConfirmationRule, host: str, fleet: Fleet, seen: Mapping[str, set[str]]) -> Certainty | None:
-    """How sure it is that the host is down; None when it is not known."""
+    """The certainty that the host is down; None if unconfirmed."""
     if len(seen.get(host, ())) < gate.at_least or fleet.passed(gate.confirms, host):
         return None
     return "direct evidence" if fleet.failed(gate.confirms, host) else "inferred"
@@ -158,7 +157,7 @@ def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
 
 
 def _service(finding: Finding) -> dict[str, Any]:
-    """Protocol and port as a finding's key or name tells them: tcp/2181, tcp/2181 out, gre, 10.0.0.1:2181."""
+    """Parse the protocol and port from a finding's key or name: tcp/2181, tcp/2181 out, gre, 10.0.0.1:2181."""
     for text in (finding.subject.key.removesuffix(" out"), finding.subject.name):
         protocol, slash, port = text.partition("/")
         if text == "gre":
@@ -172,5 +171,5 @@ def _service(finding: Finding) -> dict[str, Any]:
 
 
 def _one_of(value: Any, allowed: tuple[Any, ...]) -> bool:
-    """Membership that tells true from 1, which Python's own does not."""
+    """Like `in`, but distinguishes True from 1."""
     return any(value == other and isinstance(value, bool) == isinstance(other, bool) for other in allowed)

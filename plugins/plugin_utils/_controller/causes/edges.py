@@ -2,9 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The edges as data: which failed check explains which other one, read from edges.yml.
 
-edges.schema.json describes the file; every test run holds the shipped file against it. A controller has no jsonschema package,
-so a file is held against it at run time only where there is one; the reader below refuses words that it does not know in any case.
-PRIVATE to the collection.
+The tests validate the shipped file against edges.schema.json. At run time, that only happens if jsonschema is installed, but the loader
+always rejects unknown keys. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -37,10 +36,10 @@ class Edge:
 
     join           which two findings belong together (joins.py)
     because        the reason, one sentence
-    on_cause       what must hold for the cause's finding, and on_effect for the effect's (corroborate.py)
+    on_cause       what must hold for the cause's finding, and on_effect for the effect's (conditions.py)
     matches        values that the two must have in common
     always         whether none of the effects can pass while the cause lasts
-    from_warning   whether a cause that only warns explains a failure, too, of which no failure is the cause
+    from_warning   whether a warning can explain a failure that no other failure explains
     stands_in_for  checks between the two that are not built yet
     """
 
@@ -59,7 +58,7 @@ class Edge:
 
 @dataclass(frozen=True)
 class SetOf:
-    """The words for what one object that several servers make up lacks."""
+    """The wording for a failure of a group of servers, such as a lost quorum."""
 
     title: str
     members: str
@@ -120,7 +119,7 @@ def load_edges(path: Path | None = None) -> Edges:
 
 
 def validate(document: Any) -> list[str]:
-    """What is wrong with a document according to edges.schema.json, one line each; nothing when jsonschema is not installed."""
+    """Errors according to edges.schema.json, one line each. Empty if jsonschema is not installed."""
     try:
         from jsonschema import Draft202012Validator  # noqa: PLC0415 (optional, and slow to import)
     except ImportError:
@@ -149,7 +148,7 @@ def read(document: Any, where: str) -> Edges:
 
 
 def checks_named(edges: Edges) -> set[str]:
-    """Every check that an edge or a rule needs, without those that are said to be missing."""
+    """Every check that an edge or a rule refers to, except those marked as not yet implemented."""
     rules = edges.rules
     named = {edge.cause for edge in edges} | {edge.effect for edge in edges}
     for edge in edges:
@@ -167,9 +166,9 @@ def checks_named(edges: Edges) -> set[str]:
 
 
 def checks_to_know(edges: Edges, unjudged: Collection[str]) -> set[str]:
-    """The checks whose passing findings count, too, when nothing of them failed.
+    """The checks whose passing findings are needed even if they never failed.
 
-    They tell which hosts are voters, agents, …, and what cannot have failed of the checks that could not all be judged.
+    They identify voters and agents, and rule out failures of checks that could not be evaluated.
     """
     told = {
         one.check for edge in edges for one in (*edge.on_cause, *edge.on_effect) if isinstance(one, HostCondition) and one.asks == "member"
@@ -181,12 +180,12 @@ def checks_to_know(edges: Edges, unjudged: Collection[str]) -> set[str]:
 
 
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
-    """The values by which a finding counts that passed."""
+    """The values to keep from passing findings."""
     return frozenset((*JOINED_VALUES, edges.rules.hosts.get(check, ""), *edges.rules.shared_values.get(check, ())))
 
 
 def values_read(edges: Edges) -> set[tuple[str, str]]:
-    """(check, name) of every value of a finding that must be there for an edge or a gate to apply at all."""
+    """The (check, value name) pairs that edges and gates require."""
     wanted: set[tuple[str, str]] = set()
     for edge in edges:
         for check, conditions in ((edge.cause, edge.on_cause), (edge.effect, edge.on_effect)):
@@ -292,5 +291,5 @@ def _rules(entry: Mapping[str, Any]) -> Rules:
 
 
 def _allowed(entry: Mapping[str, Mapping[str, Any]]) -> dict[str, dict[str, tuple[Any, ...]]]:
-    """Check → name of a value → what it may be."""
+    """Allowed values, by check and value name."""
     return {check: {name: tuple(allowed) for name, allowed in values.items()} for check, values in entry.items()}

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What an edge needs to know about the rest of the fleet: who was judged, who failed, which hosts a finding is about.
+"""An index of findings for evaluating edges: which hosts were checked, which failed, and which a finding concerns.
 
-Built once from all findings, so that no question afterwards looks at more than one host. PRIVATE to the collection.
+It is built once, so that each lookup only touches one host. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ QuietOf = Callable[[str], Iterable[Finding]]
 
 
 def is_historic(finding: Finding) -> bool:
-    """Whether it rests on a lifetime counter or an old log line: true once, perhaps not now."""
+    """Whether a finding is based on a lifetime counter or an old log line, and may no longer be true."""
     return finding.values.get("historic") is True
 
 
 @dataclass(slots=True)
 class Tally:
-    """How one check ended on one host."""
+    """The results of one check on one host."""
 
     passed: int = 0
     warned: int = 0
@@ -36,13 +36,13 @@ class Tally:
 class Fleet:
     """An index of all findings of a run.
 
-    findings  all of them, in any order, also those that passed or could not be judged; a check that passed everywhere may be left
+    findings  all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
               out, unless edges ask who its hosts are
     quiet     check → more findings that passed or were skipped; they are read only when needed, because there are so many
-    known     hosts that there are, whether or not something is said about them
+    known     all hosts, with or without findings
     members   check of the whole fleet → the check whose hosts it is about (edges.yml, rules.members)
     lists     check → the value of its findings that lists several hosts (edges.yml, rules.hosts)
-    served_by  check of connections → the check by whose failure a server that answers is of no use (edges.yml, rules.served_by)
+    served_by  check of connections → the check that fails if a reachable server is not serving (edges.yml, rules.served_by)
     """
 
     def __init__(
@@ -92,7 +92,7 @@ class Fleet:
         return tally is not None and tally.failed > 0
 
     def unanimous(self, check: str, host: str) -> bool:
-        """Whether the check found on the host nothing that passes; what it could not judge, and what is of no use, does not count."""
+        """Whether the check has no passing finding on the host. Unknown findings and servers that are not serving are ignored."""
         tally = self._look(check, host)
         if tally is None or tally.failed + tally.warned == 0:
             return False
@@ -102,7 +102,7 @@ class Fleet:
         )
 
     def knows(self, check: str, host: str) -> bool:
-        """Whether the check speaks about the host at all, whatever it found."""
+        """Whether the check has any finding for the host."""
         return self._look(check, host) is not None
 
     def passed(self, check: str, host: str) -> bool:
@@ -110,11 +110,11 @@ class Fleet:
         return tally is not None and tally.passed > 0
 
     def judged(self, check: str) -> list[str]:
-        """The hosts for which the check came to a verdict, in order."""
+        """The hosts on which the check has a result, in order."""
         return sorted(host for host, tally in self._tally(check).items() if host and (tally.passed or tally.warned or tally.failed))
 
     def share(self, check: str) -> float:
-        """On which part of the hosts that it could judge the check failed, 0 to 1."""
+        """The fraction of checked hosts on which the check failed (0 to 1)."""
         if check not in self._shares:
             judged = self.judged(check)
             self._shares[check] = sum(self.failed(check, host) for host in judged) / len(judged) if judged else 0.0
@@ -155,7 +155,7 @@ class Fleet:
         return self.members(finding.check) if self.is_shared(finding) else ()
 
     def is_shared(self, finding: Finding) -> bool:
-        """Whether a finding is about the fleet, or a part of it, as a whole, and neither about a host nor about one object."""
+        """Whether a finding concerns a group of hosts rather than one host or object."""
         subject = finding.subject
         return not subject.host and finding.check not in self._lists and (finding.check in self._members or not subject.key)
 

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The edges applied to the findings of a run: who explains whom, who is a root, what follows from a root.
+"""Apply the edges to a run's findings to determine the roots and their symptoms.
 
-A cause is not tied to each of its effects but to a *knot*, which stands for "this edge, these subjects" and is tied to the effects.
-Three causes of a thousand effects are then a thousand and three ties and not three thousand. PRIVATE to the collection.
+Causes and effects are linked through a shared hub for each edge and key. Three causes of a thousand effects then need 1,003 links
+instead of 3,000. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -44,16 +44,16 @@ class Graph:
     nodes     the failed findings (fail and warn), in a fixed order; everywhere else they are numbers into this list
     explains  whether a finding may explain others (a historic or unconfirmed one may not)
 
-    A fail explains fails and warns. A warn explains warns, and over an edge that says so a fail of which no fail is the cause: then the
-    warning is what it all began with. Every step of a path is a failed finding, since there are no others.
+    A failure explains failures and warnings. A warning explains warnings and, over a from_warning edge, failures that no other failure
+    explains. Passing findings are not in the graph.
     """
 
     def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
         self.nodes = list(nodes)
         self.knots: list[Hub] = []
-        self.ties: list[list[int]] = [[] for _unused in nodes]  # node → its knots
+        self.ties: list[list[int]] = [[] for _unused in nodes]  # node → its hubs
         self.explained = [False] * len(nodes)
-        self.work = 0  # keys compared, for the test that this grows with the findings and not with their pairs
+        self.work = 0  # key comparisons, counted to test for linear growth
         self._keys: dict[tuple[object, str], dict[int, list[Key]]] = defaultdict(dict)
         by_check: dict[str, list[int]] = defaultdict(list)
         able: dict[str, list[int]] = defaultdict(list)
@@ -80,7 +80,7 @@ class Graph:
         return [number for number, explained in enumerate(self.explained) if not explained]
 
     def add_fault(self, shown_by: Sequence[int], effects: Sequence[int], because: str) -> None:
-        """One fault that several findings show only together: roots, unless something explains them that does not follow from it."""
+        """Add a fault that several findings show together. They become roots unless something other than their symptoms explains them."""
         for check in dict.fromkeys(self.nodes[number].check for number in effects):
             same = tuple(number for number in effects if self.nodes[number].check == check)
             self._add(Hub(Edge(self.nodes[shown_by[0]].check, check, "pair", because), same), shown_by)
@@ -105,7 +105,7 @@ class Graph:
         self.explained += [not self.ties[number] for number in added]
 
     def reach(self, sources: Iterable[int]) -> list[Step]:
-        """Everything that follows from these findings, nearest first, each with the edge over which it was reached first."""
+        """All symptoms of these findings, nearest first, each with the first edge that reached it."""
         seen = set(sources)
         seen_knots: set[int] = set()
         front, steps = sorted(seen), []
@@ -126,7 +126,7 @@ class Graph:
         return steps
 
     def _tie(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], fleet: Fleet, from_warning: bool = False) -> bool:
-        """Tie what belongs together under one edge; whether anything did."""
+        """Link the findings that an edge joins. Returns whether there were any."""
         if not effects:
             return False
         published = self._publish(edge, causes, fleet)
@@ -178,9 +178,9 @@ class Graph:
         self.work += len(knot.effects)
 
     def _break_circles(self, used: dict[str, set[str]]) -> None:
-        """Findings that explain each other in a circle, with no cause outside it, must not lose their root: one of them is made it.
+        """Choose a root for each cycle that has no outside cause.
 
-        Whether there can be a circle is a question about a few hundred checks; only if so are the findings themselves looked at.
+        Cycles are first sought among the checks, which is cheap. Findings are only examined if there is one.
         """
         try:
             graphlib.TopologicalSorter(used).prepare()
@@ -203,7 +203,7 @@ class Graph:
         return [[effect for knot in knots for effect in self.knots[knot].effects] for knots in self.ties]
 
     def _strength(self, node: int) -> tuple[int, int, int, int]:
-        """Which of several that explain each other is the root: a fail, the lowest layer, what explains most, the first."""
+        """Rank the findings in a cycle: failures first, then by lowest layer, most symptoms and position."""
         finding = self.nodes[node]
         explains = sum(len(self.knots[knot].effects) for knot in self.ties[node])
         return (finding.status != "fail", LAYERS.index(finding.layer), -explains, node)

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Folding: roots that are one fault seen several times become one card.
+"""Group root findings that describe the same fault.
 
-Only roots of the same check and status are folded, in this order; each step takes what the step before left alone:
+Only roots with the same check and status are grouped. The steps run in this order, each on the roots that are left:
 
   object     the same object seen on several hosts (a duplicate address, one BGP peer of two gateways)
   path       what passes between two groups of hosts, and only that, fails
@@ -12,9 +12,9 @@ Only roots of the same check and status are folded, in this order; each step tak
   value      exactly the hosts with the same configured value fail
   fleet      half of the fleet or more fails alike: something shared, or the check itself, is to be suspected
 
-At the very end, and whatever their checks: what one thing that was not judged would explain is one card (suspect).
+Finally, roots of any check are grouped if one unevaluated finding could explain them all (suspect).
 
-Whether a rule applies is judged on all findings of the check, those that pass included. PRIVATE to the collection.
+Rules consider all findings of a check, including those that pass. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ from .fleet import FAILED, PASSED, Fleet
 Labels = Mapping[str, Mapping[str, str]]
 Kind = TypeVar("Kind", bound=Hashable)
 
-# The part of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
+# The share of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
 MOST = 0.8
-# The part of all hosts that makes independent faults improbable, and the least number that is a part at all.
+# The share and the minimum number of hosts at which independent faults become unlikely.
 HALF, SEVERAL = 0.5, 3
 
 
@@ -58,7 +58,7 @@ class FindingGroup:
 
     @property
     def located(self) -> bool:
-        """Whether the findings themselves say where the fault is; else it was concluded from their pattern."""
+        """Whether the findings locate the fault directly, rather than through their pattern."""
         if self.rule in ("partition", "path", "server", "fleet"):
             return False
         return self.rule == "object" or not any(one.subject.kind == "pair" and self.hosts != (one.subject.host,) for one in self.findings)
@@ -77,7 +77,7 @@ def fold(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, s
 
 
 def fold_by_suspects(folds: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:
-    """One fold of those that the same thing would explain which was not judged, the thing that would explain most first."""
+    """Group roots that the same unevaluated finding could explain, starting with the one that explains the most."""
     rest = list(folds)
     found = {id(one): {id(suspect.finding): suspect.finding for suspect in suspects_of(one)} for one in folds}
     merged: list[FindingGroup] = []
@@ -114,7 +114,7 @@ def _fold_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: La
 
 
 def _single(root: Finding, fleet: Fleet) -> FindingGroup:
-    """A finding of the whole fleet is on no host in particular, unless it lists them."""
+    """A group of one. A fleet-wide finding has no hosts unless it lists them."""
     return FindingGroup((root,), hosts=() if fleet.is_shared(root) else fleet.hosts_of(root))
 
 
@@ -136,7 +136,7 @@ def _objects(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> tuple[list
 
 
 def _clients(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> tuple[list[FindingGroup], list[Finding]]:
-    """Clients that do not reach servers: is it a client, a server, or the path between a group and a server?"""
+    """Attribute failed connections to a client, a server, or the path between a group and a server."""
     check = roots[0].check
     judged = [finding for finding in fleet.of_check(check) if finding.status in FAILED | PASSED]
     passes = {finding.subject.host for finding in judged if finding.status in PASSED}
@@ -165,7 +165,7 @@ def _clients(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Label
 
 
 def _matrix(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> tuple[list[FindingGroup], list[Finding]]:
-    """Pairs of hosts: is it the path between two groups, one host, or one pair?"""
+    """Attribute failed host pairs to the path between two groups, one host or one pair."""
     check = roots[0].check
     judged: dict[frozenset[str], bool] = {}
     odd = [root for root in roots if not _is_pair(root)]
@@ -198,7 +198,7 @@ def _matrix(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels
 def _cuts(
     roots: Sequence[Finding], judged: Mapping[frozenset[str], bool], rules: Rules, labels: Labels
 ) -> tuple[list[FindingGroup], list[Finding]]:
-    """What crosses the border of a group of hosts fails, all of it, and something else passes."""
+    """Find groups of hosts where all traffic across the boundary fails while other traffic passes."""
     hosts = {host for ends in judged for host in ends}
     rest = list(roots)
     folds: list[FindingGroup] = []
@@ -291,7 +291,7 @@ def _values(folds: Sequence[FindingGroup], fleet: Fleet, rules: Rules) -> list[F
 
 
 def _fleet(folds: Sequence[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Half of all hosts or more fail alike, and nothing explains it."""
+    """Group an unexplained failure that affects at least half of all hosts."""
     alike = [one for one in folds if one.rule in ("", "host") and len(one.hosts) == 1]
     hosts = {one.hosts[0] for one in alike}
     if len(alike) < 2 or len(hosts) < SEVERAL or len(hosts) < HALF * len(fleet.hosts):
@@ -310,7 +310,7 @@ def _merge(folds: Sequence[FindingGroup], rule: str, group: str) -> FindingGroup
 
 
 def _label_of(some: set[str], of: set[str], rules: Rules, labels: Labels) -> str | None:
-    """The label value that exactly these of those hosts have."""
+    """The label value that these hosts have and the others don't."""
     for label in _label_order(labels, rules):
         values = {labels.get(host, {}).get(label, "") for host in some}
         if len(values) == 1:

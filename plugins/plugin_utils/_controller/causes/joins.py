@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Joins: which findings of the cause's check and of the effect's check belong together.
 
-Every join is turned into keys. A cause publishes under some keys, an effect looks under some keys, and they belong together
-when they have one in common. So the work grows with the number of findings, and not with the number of their pairs.
+Each join maps findings to keys, and a cause and an effect are linked if they share one. The work therefore grows with the number of
+findings, not the number of pairs.
 
-An attribute that only one of the two may carry (a link, an object's id) is made of two more keys: one under which those that
-carry it are found by those that do not, and one for the reverse. PRIVATE to the collection.
+An attribute that one side may lack, such as a link or an object ID, adds two keys: one for each side that may lack it. PRIVATE to the
+collection.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ JOINED_VALUES = ("link", "tunnel_link", "port_id", "namespace", "zone")
 def links_of(finding: Finding) -> tuple[str, ...]:
     """The links that a finding is about or is tied to; none when it names none.
 
-    A way to a peer is tied to two: the link by which it leaves, and the one by which it should (tunnel_link).
+    A route to a peer has two: the link it uses, and the one it should use (tunnel_link).
     """
     if finding.subject.kind == "link":
         return (finding.subject.name,) if finding.subject.name else ()
@@ -46,7 +46,7 @@ def ports_of(finding: Finding) -> set[Hashable]:
         ids.add(("port", values["port_id"]))
     namespace = subject.name if subject.kind == "namespace" else values.get("namespace")
     if isinstance(namespace, str) and namespace:
-        # Namespaces are numbered on every gateway alike, so the name alone says nothing.
+        # All gateways number their namespaces the same way, so the name is not unique.
         ids.add(("namespace", subject.host, namespace))
     return ids
 

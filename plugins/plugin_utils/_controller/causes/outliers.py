@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What sets a host apart from its peers: evidence to read beside a cause that is only an effect.
+"""Find how a host differs from its peers, as a hint when only an effect was detected.
 
-No value is right or wrong here, only rare: the fleet shows what is normal, so this works for faults that no check knows. kinds.yml says
-which facts are compared. PRIVATE to the collection.
+Values are scored by rarity. The fleet defines what is normal, so this works for faults that no check covers. kinds.yml selects the facts
+to compare. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _WORTH_TELLING = 0.45
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
-# Names and numbers that are a host's own.
+# Host-specific names and numbers.
 _OWN = re.compile(
     r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
 )
@@ -48,7 +48,7 @@ _NUMBER = re.compile(r"(?<![A-Za-z])\d[\d.,:]*")
 
 
 class Place(NamedTuple):
-    """Where a value stands: subsystem or list, the names of the row, the property. Without a property it is the row or the list itself."""
+    """A value's location: subsystem or list, row name and property. Without a property, it refers to the row or list itself."""
 
     path: str
     row: str = ""
@@ -56,7 +56,7 @@ class Place(NamedTuple):
 
     @property
     def around(self) -> Place:
-        """What a host must have to be compared here."""
+        """The parent, which a host must have to be compared."""
         return Place(self.path, self.row) if self.name else Place(self.path)
 
 
@@ -64,7 +64,7 @@ Features = dict[Place, Any]
 
 
 def suspected(cause: Cause, effects: Collection[str]) -> list[str]:
-    """The hosts that a cause is about most often; none where it is known, lies between groups, or is only a warning."""
+    """The hosts that a cause names most often. Empty for an identified cause, a partition or a warning."""
     is_clue = cause.certainty == "inferred" and all(one.status == "warn" for one in cause.findings)
     if not cause.fails or cause.folded == "partition" or not (is_clue or all(one.check in effects for one in cause.findings)):
         return []
@@ -74,7 +74,7 @@ def suspected(cause: Cause, effects: Collection[str]) -> list[str]:
 
 
 def peers(hosts: Collection[str], groups: Mapping[str, Collection[str]]) -> tuple[list[str], list[str]]:
-    """Hosts to compare with: those of the same groups, and others where they are few."""
+    """Hosts to compare with: those in the same groups, plus others if there are too few."""
     mine = {group for host in hosts for group in groups[host]}
     others = [host for host in groups if host not in hosts]
     alike = [host for host in others if set(groups[host]) == mine]
@@ -92,10 +92,10 @@ def differences(
     features_of: Callable[[str, bool], Features],
     once_of: Callable[[str], Features] = lambda _host: {},
 ) -> tuple[Difference, ...]:
-    """The few things that set these hosts apart from others and from themselves, the rarest first.
+    """The main differences from other hosts and from the last healthy run, rarest first.
 
     features_of  a host's features, with those of its raw evidence or without
-    once_of      a host's features when all was well; nothing when that is not known
+    once_of      a host's features in the last healthy run; empty if unknown
     """
     values: dict[Place, list[Any]] = defaultdict(list)
     known = {host: features_of(host, number < _FEW) for number, host in enumerate((*alike, *others))}
@@ -171,7 +171,7 @@ def _kind(place: Place) -> str:
 
 
 def _since(place: Place, mine: Features, once: Features, score: float, has_peers: bool) -> float:
-    """What was the same when all was well is hardly the cause; what has changed may be one where nobody can be compared."""
+    """Lower the score of a value that is unchanged since the last healthy run, and raise it for a changed setting."""
     if place.around not in once:
         return score
     if _same(place, once, mine):
@@ -181,7 +181,7 @@ def _since(place: Place, mine: Features, once: Features, score: float, has_peers
 
 
 def _rarity(place: Place, mine: Features, values: Mapping[Place, Sequence[Any]]) -> float:
-    """How surprising it would be in one of the peers, from 0 to 1; less for what few of them have at all."""
+    """How unusual a value is among the peers (0 to 1). It is lower for properties that few peers have."""
     own, theirs, count = mine.get(place), values.get(place, ()), len(values[place.around])
     lacking = count - len(theirs)
     same = lacking if own is None else theirs.count(own) if place.name else len(theirs)
@@ -221,7 +221,7 @@ def kind_of(path: str) -> str:
 
 
 def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
-    """Everything of a host that can be compared. evidence: id of a command → its output."""
+    """All comparable values of a host. `evidence` maps command IDs to their output."""
     found: Features = {}
     shared = _Shared(facts)
     idle = {one["name"] for one in facts["links"] or () if not one["carrier"]}
@@ -274,14 +274,14 @@ def _unparsed(evidence: Mapping[str, str], shared: _Shared, idle: Collection[str
             yield Place(path), True
             for section, name, value in settings(item, text):
                 if section not in idle:
-                    # Each gateway has other BGP neighbours.
+                    # Each gateway has different BGP neighbours.
                     own = _OWN.sub("…", name) if item == "bgp.config" else shared(name)
                     yield Place(path, shared(section)), True
                     yield Place(path, shared(section), own), value if isinstance(value, bool) else shared(value, identifiers=False)
 
 
 class _Shared:
-    """Puts words that all hosts share in place of a host's own names, numbers and addresses."""
+    """Replaces host-specific names, numbers and addresses with placeholders."""
 
     def __init__(self, facts: Mapping[str, Any]) -> None:
         host = facts["host"] or {}

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Network partitions: nothing passes between a group of hosts (a rack, say) and all others.
 
-No pair of hosts says so, all of them together do; a sample of the pairs is enough. What was tried in vain between the two sides is
-then one fault, and so is what servers on both sides say of each other. PRIVATE to the collection.
+A partition only shows in the pattern of failed pairs, and a sample of them is enough. All failures between the two sides, including
+those that servers report about each other, are then one fault. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from .conditions import agrees
 from .edges import Rules
 from .fleet import FAILED, PASSED, Fleet
 
-# The least number of hosts on a side: a single one is rather itself at fault.
+# The minimum number of hosts per side. A single host is more likely to be faulty itself.
 _SEVERAL = 2
 
 
@@ -25,7 +25,7 @@ _SEVERAL = 2
 class Partition:
     """A group that is cut off.
 
-    shown_by  the failures between the two sides that say it best, all of one check
+    shown_by  the clearest failures between the two sides, all from one check
     effects   the other ones
     """
 
@@ -46,7 +46,7 @@ def partitions(fleet: Fleet, rules: Rules, labels: Mapping[str, Mapping[str, str
     for host, peer in reached:
         neighbours.setdefault(host, []).append(peer)
         neighbours.setdefault(peer, []).append(host)
-    # Servers that only tell of each other belong to a side, too.
+    # Servers that only report on each other also belong to a side.
     everybody = frozenset(neighbours).union(*missed, *(fleet.judged(check) for check in rules.across))
     found: list[Partition] = []
     told: set[int] = set()
@@ -66,7 +66,7 @@ def partitions(fleet: Fleet, rules: Rules, labels: Mapping[str, Mapping[str, str
 
 
 def _groups(everybody: frozenset[str], rules: Rules, labels: Mapping[str, Mapping[str, str]]) -> Iterator[tuple[frozenset[str], str, str]]:
-    """Hosts of one place with its name and that of all others; from the most telling label on, the smaller groups first."""
+    """Hosts grouped by location, with names for both sides. The most significant labels and the smallest groups come first."""
     for label in rules.places:
         members: dict[str, set[str]] = {}
         for host in everybody:
@@ -77,7 +77,7 @@ def _groups(everybody: frozenset[str], rules: Rules, labels: Mapping[str, Mappin
 
 
 def _tried(fleet: Fleet, rules: Rules, quiet: bool = True) -> Iterator[Finding]:
-    """What one host tried to get to another, and came to an end."""
+    """Completed probes from one host to another."""
     for check in rules.across:
         for finding in fleet.of_check(check, quiet):
             if finding.subject.peer and finding.subject.peer != finding.subject.host and finding.status in FAILED | PASSED:
@@ -89,7 +89,7 @@ def _is_lost(finding: Finding, rules: Rules, fleet: Fleet) -> bool:
 
 
 def _between(hosts: frozenset[str], fleet: Fleet, rules: Rules) -> Iterator[Finding]:
-    """Failures between the two sides, in the order of edges.yml; a server's say on others counts where it has others on both sides."""
+    """Failures between the two sides, in edges.yml order. A server's report counts if its peers are on both sides."""
     for check in rules.across:
         spread = 0 < len(hosts.intersection(fleet.judged(check))) < len(fleet.judged(check))
         for finding in fleet.of_check(check, quiet=False):

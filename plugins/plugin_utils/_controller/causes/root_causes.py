@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Naming the causes of a run: from all findings to the few that an operator must act on.
+"""Reduce a run's findings to the few causes that an operator must act on.
 
   1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
                                  an unusual value (a clue) explains what is left
@@ -15,8 +15,8 @@
   7. ranking                     fails before warns, certain before possible, then what explains most, then the lower layer, then
                                  what is surer
 
-A waived finding keeps explaining its symptoms, but is not shown as a cause: what the operator decided not to act on must neither
-come back as a card nor make its symptoms look like causes. PRIVATE to the collection.
+A waived finding is not shown as a cause. It still explains its symptoms, so that they don't become causes either. PRIVATE to the
+collection.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class RootCauses:
 
     causes       to be shown, the most urgent first; those whose roots only warn come last
     waived       causes that an operator waived, with what they explain
-    unconfirmed  failed findings that are nobody's symptom and may not be a root: a host that merely did not answer, history
+    unconfirmed  failures that are neither symptoms nor eligible as roots: a host that merely did not answer, history
     """
 
     causes: tuple[Cause, ...]
@@ -56,7 +56,7 @@ class RootCauses:
 def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None) -> list[Cause]:
     """The causes to show, the most urgent first.
 
-    findings  all of a run, in any order: those that pass or were not judged count for folding and for certainty
+    findings  all of a run, in any order: passed and unknown ones affect grouping and certainty
     edges     load_edges()
     labels    host → label → value, for what several hosts share (rack, kernel, role, …)
     """
@@ -64,12 +64,12 @@ def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None
 
 
 def find(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None) -> RootCauses:
-    """Like name(), with what is not shown as a cause. quiet: see Fleet."""
+    """Like name(), but also returns waived and unconfirmed findings. For `quiet`, see Fleet."""
     return _Run(tuple(findings), edges, labels or {}, quiet).naming()
 
 
 class _Run:
-    """The state of one naming: what was found, and what every step needs to know of it."""
+    """State shared by the steps of one analysis."""
 
     def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None) -> None:
         self.edges, self.rules, self.labels = edges, edges.rules, labels
@@ -124,7 +124,7 @@ class _Run:
         return RootCauses(causes=self._ranked(shown, reached), waived=self._ranked(waived, reached), unconfirmed=unable)
 
     def _cut_off(self, roots: Sequence[Finding]) -> list[FindingGroup]:
-        """One group for each partition. No single thing that was not judged could explain what all of its findings show together."""
+        """One group per partition. No single unevaluated finding could explain a whole partition."""
         able = {id(root) for root in roots}
         groups = []
         for one in self.partitions:
@@ -135,9 +135,9 @@ class _Run:
         return groups
 
     def _suspects_of(self, one: FindingGroup) -> list[PossibleCause]:
-        """What could explain the fold and was not judged; nothing when one of its roots is certain.
+        """Unevaluated findings that could explain the group. Empty if any of its roots is certain.
 
-        What would explain most comes first, and what would explain nothing that another one would not explain with more is left out.
+        Those that explain the most come first. Any that only explains a subset of another's roots is omitted.
         """
         each = [self.suspects[id(root)] for root in one.findings]
         if not all(each):
@@ -156,7 +156,7 @@ class _Run:
         return not is_historic(finding) and not self._closed(finding)
 
     def _closed(self, finding: Finding) -> bool:
-        """Whether it is the failure of a gate that nobody else confirms."""
+        """Whether this is an unconfirmed failure of a gate check."""
         if finding.check not in self.rules.gates or finding.status not in ("fail", "warn"):
             return False
         return finding.status == "warn" or self._confirmed(finding) is None
@@ -167,7 +167,7 @@ class _Run:
     def _gather(
         self, check: str, folds: list[FindingGroup], reached: dict[int, list[Step]], numbers: Mapping[int, int]
     ) -> list[FindingGroup]:
-        """Make one cause of all that took the members of one object down (a quorum that is lost, not one that is only thinner)."""
+        """Merge the roots that together broke a server group into one cause. This applies to a lost quorum, not a degraded one."""
 
         def takes_down(one: FindingGroup) -> bool:
             return any(self._is_lost(check, step) for step in reached[id(one)])
@@ -212,7 +212,7 @@ class _Run:
         return id(root) in self.clues or self._unproven(root, symptoms)
 
     def _unproven(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
-        """Whether it is only a candidate: what could do harm, without any harm seen."""
+        """Whether the cause is potentially harmful but has no observed effect."""
         proof = self.rules.candidates.get(root.check)
         return proof is not None and not symptoms and root.values.get(proof) is not True
 

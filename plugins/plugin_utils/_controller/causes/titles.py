@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The words in which a cause is told. PRIVATE to the collection."""
+"""Titles and remedies of causes. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..texts import catalogue, t, translated
 from .edges import Rules
 from .grouping import FindingGroup
 
-# How many names a title lists before it counts.
+# The number of names in a title before the rest are counted.
 NAMES = 4
 
 
@@ -52,7 +52,7 @@ def title(one: FindingGroup, rules: Rules, seen: Mapping[str, Mapping[str, Itera
 
 
 def remedy(one: FindingGroup) -> str:
-    """What to do: each remedy once, as it is for the first of those that differ in names only, with its host when there are several."""
+    """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
     if one.rule == "partition":
         return t("title.fix_partition", where=one.group)
     if one.rule == "path":  # one pair is enough to find the fault
@@ -79,7 +79,7 @@ def _of_path(section: str, one: FindingGroup) -> str:
 
 
 def _remedy(same: Sequence[Finding], several: bool) -> str:
-    """One remedy of several findings: the first one's, and for whom else it holds."""
+    """The first finding's remedy, followed by the other hosts or names it applies to."""
     first = same[0]
     texts = {finding.remedy for finding in same}
     text = re.sub(r"(?<=[\w`)])$", ".", first.remedy.rstrip()) if several or len(same) > 1 else first.remedy.rstrip()
@@ -119,12 +119,12 @@ def listed(names: Sequence[str]) -> str:
 
 
 def mentions(text: str, word: str) -> bool:
-    """Whether a text has a name as a word of its own (compute1 is not in compute10)."""
+    """Whether `text` contains `word` as a whole word (compute10 does not contain compute1)."""
     return re.search(rf"(?<![\w.-]){re.escape(word)}(?![\w-]|\.\w)", text) is not None
 
 
 def placed(finding: Finding, host: str = "") -> str:
-    """A finding's message, with the place in front of it unless it names it itself."""
+    """A finding's message, prefixed with its host unless it already names it."""
     subject, message = finding.subject, finding.message.rstrip(".")
     where = host or subject.host
     if not where or mentions(message, where):

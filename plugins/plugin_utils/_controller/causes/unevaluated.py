@@ -1,13 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What was not judged and could explain a root: then the root may be a symptom, and must not be shown as a certain cause.
+"""Find unevaluated checks that could explain a root. Such a root is reported as a possible cause.
 
-A finding that was not judged is taken for failed, as favourably as what is known of it allows: a value that it lacks agrees with
-every condition. It is no suspect when what passed proves that it did not fail: the edge says that its effects cannot pass while it
-lasts (`always`), or another check on the same host would have failed with it (edges.yml, rules.refuted_by).
+An unevaluated finding is assumed to have failed, and its missing values to meet every condition. It is ruled out if something passed
+that would have failed with it: an effect of an `always` edge, or another check on the same host (rules.refuted_by in edges.yml).
 
-A finding that did fail is a suspect, too, when all that keeps it from explaining the root is a value of the root that could not be
-read. PRIVATE to the collection.
+A failed finding is also a suspect if only an unreadable value of the root prevents the link. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -25,9 +23,9 @@ from .joins import Key, cause_keys, effect_keys, links_of
 def suspects(
     roots: Sequence[Finding], edges: Edges, doubtful: Iterable[Finding], failed: Iterable[Finding], fleet: Fleet
 ) -> list[list[PossibleCause]]:
-    """For each root what could explain it and was not judged, in a fixed order; nothing for a root that is certain.
+    """The unevaluated findings that could explain each root, in a fixed order. Empty for a certain root.
 
-    doubtful  findings that were not judged, or that others must confirm first, in a fixed order
+    doubtful  unknown or unconfirmed findings, in a fixed order
     failed    findings that may explain others
     """
     unjudged: dict[str, list[Finding]] = defaultdict(list)
@@ -58,7 +56,7 @@ def _unjudged_causes(
     passing: _Passing,
     found: list[dict[int, PossibleCause]],
 ) -> None:
-    """Add what was not judged and would explain a root if it had failed."""
+    """Add unevaluated findings that would explain a root if they had failed."""
     fleet = passing.fleet
     published: dict[Key, list[Finding]] = defaultdict(list)
     for one in causes:
@@ -83,7 +81,7 @@ def _unread_effects(
     fleet: Fleet,
     found: list[dict[int, PossibleCause]],
 ) -> None:
-    """Add failed causes from which a root is kept apart by nothing but values of its own that nobody could read."""
+    """Add failures that would explain a root if its missing values matched."""
     tests = [test for condition in edge.on_effect for test in (condition.tests if isinstance(condition, AnyOf) else (condition,))]
     names = {match.name for match in edge.matches} | {test.name for test in tests if isinstance(test, Test)}
     unread = [place for place in mine if any(name in roots[place].values and roots[place].values[name] is None for name in names)]
@@ -106,7 +104,7 @@ def _is_unread(condition: Condition, finding: Finding) -> bool:
 
 
 class _Passing:
-    """What passed, asked for only where something was not judged."""
+    """Passing findings, loaded only when needed to rule out a suspect."""
 
     def __init__(self, edges: Edges, fleet: Fleet) -> None:
         self._refuted_by = edges.rules.refuted_by
@@ -123,7 +121,7 @@ class _Passing:
         )
 
     def effects_of(self, edge: Edge) -> set[Key]:
-        """Under which keys an effect of the edge passed."""
+        """The keys under which an effect of the edge passed."""
         known = self._effects.get((edge.effect, edge.join))
         if known is None:
             passed = (one for one in self.fleet.of_check(edge.effect) if one.status in PASSED)
@@ -146,7 +144,7 @@ def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
 
 
 def _may_match(edge: Edge, cause: Finding, effect: Finding, fleet: Fleet) -> bool:
-    """Whether what the two must have in common could be the same."""
+    """Whether the values that must match could be equal."""
     for match in edge.matches:
         one, other = elements(cause, match.name, fleet), elements(effect, match.name, fleet)
         if one and other and not {*one} & {*other}:

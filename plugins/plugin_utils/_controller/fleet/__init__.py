@@ -1,10 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts that exist only between hosts: tunnels, the ensemble, clocks, bindings. PRIVATE to the collection: may change without notice.
+"""Facts that combine several hosts: tunnels, the ensemble, clocks and bindings. PRIVATE to the collection: may change without notice.
 
-``build`` makes lists of subjects out of every host's facts; ``plan_whole`` says what a host is asked next. What could not be
-learnt stays in the lists with null leaves and a reason: a host that is silent must not look like a host without faults.
-FleetFacts describes the result: each file declares its own lists and their entries.
+``build`` turns host facts into lists of subjects, and ``plan_whole`` plans the second round. Entries without data stay in the lists,
+with null values and a reason, so that a silent host does not look healthy. FleetFacts describes the result, and each file declares its
+own lists.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ class FleetFacts(
 
 
 def build(hosts: Iterable[HostFacts]) -> dict[str, Any]:
-    """The facts of the fleet out of the facts of its hosts, which may be a stream: each is looked at once."""
+    """Build the fleet facts. The host facts are read once, so they can be streamed."""
     return of_hosts(map(read_host, hosts))
 
 

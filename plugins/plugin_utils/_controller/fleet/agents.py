@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts and agents as the fleet sees them: who answered, who is known to NSDB, who shares an identity or a configuration."""
+"""Hosts and agents across the fleet: collection status, NSDB registration, and shared IDs and settings."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class FleetHost(TypedDict):
 
 
 class FleetAgent(HostEntry):
-    host_id: Annotated[str | None, "Identity in NSDB, as the host or else NSDB says."]
+    host_id: Annotated[str | None, "The host ID, from the host or else from NSDB."]
     twins: Annotated[list[str] | None, "Other hosts with the same identity."]
     registered: Annotated[bool | None, "Whether NSDB knows the identity."]
     alive: Annotated[bool | None, "Whether NSDB says that the agent is alive; false when it is not registered."]
@@ -47,17 +47,17 @@ class AgentSettings(HostEntry):
     vtep_udp_port: Annotated[int | None, "UDP port that the agent uses for hardware VTEPs."]
     max_flow_count: Annotated[int | None, "Flows that the agent installs at most (count)."]
     flows: Annotated[int | None, "Flows that are installed (count)."]
-    taken_udp_ports: Annotated[list[str] | None, "Of the agent's UDP ports those that a program holds, with the program."]
+    taken_udp_ports: Annotated[list[str] | None, "The agent's UDP ports that another program holds, with its name."]
 
 
 class Binding(HostEntry):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
-    is_tap: Annotated[bool, "Whether the interface is that of a virtual machine."]
+    is_tap: Annotated[bool, "Whether the interface belongs to a VM."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."]
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
-    carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a machine is attached."]
+    carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."]
     taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."]
 
@@ -65,7 +65,7 @@ class Binding(HostEntry):
 class AgentFacts(TypedDict):
     hosts: Annotated[list[FleetHost], "Every host of the inventory."]
     agents: Annotated[list[FleetAgent], "Every host that should run an agent."]
-    agent_settings: Annotated[list[AgentSettings], "What each agent is told about tunnels and flows."]
+    agent_settings: Annotated[list[AgentSettings], "Each agent's tunnel and flow settings."]
     bindings: Annotated[
         list[Binding] | None,
         "Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing.",
@@ -93,7 +93,7 @@ def build(fleet: Fleet, lost: Counter[str]) -> Lists:
 
 
 def _hosts(fleet: Fleet, lost: Counter[str]) -> Iterator[Entry]:
-    """One entry a host: its answer, and how many others that could ping their peers could not ping it."""
+    """One entry per host: its collection status, and how many otherwise working peers could not ping it."""
     return (
         {
             "host": host.name,
@@ -129,7 +129,7 @@ def _agents(fleet: Fleet) -> Iterator[Entry]:
 def _settings(fleet: Fleet) -> Iterator[Entry]:
     ports = {host.name: _setting(host, "vxlan_overlay_udp_port") for host in fleet.agents}
     counted = Counter(port for port in ports.values() if port is not None)
-    # Of equally frequent ones it is the one that agents have when they are told nothing.
+    # In a tie, prefer the agents' default.
     common = max(counted, key=lambda port: (counted[port], port == _OVERLAY_UDP_PORT, port)) if counted else None
     return (
         {
@@ -147,18 +147,18 @@ def _settings(fleet: Fleet) -> Iterator[Entry]:
 
 
 def _taken_udp_ports(host: Host) -> list[str] | None:
-    """Ports that the kernel is to open for tunnels, and that a program holds instead."""
+    """Tunnel UDP ports that a program holds instead of the kernel."""
     owners = host.facts["udp_owners"]
     if owners is None or not host.is_complete("sockets"):
         return None
     wanted = (_setting(host, "vxlan_overlay_udp_port") or _OVERLAY_UDP_PORT, _setting(host, "vxlan_vtep_udp_port") or _VTEP_UDP_PORT)
     taken = [f"{port} ({', '.join(owners[port])})" for port in wanted if port in owners]
-    # Without root's rights nobody is told who holds a port.
+    # Only root can see who owns a port.
     return taken if taken or host.state("sockets") == "known" else None
 
 
 def tunnel_udp_port(host: Host) -> int:
-    """The UDP port of a host's VXLAN tunnels: as it is set, else the one that its kernel has open, else the usual one."""
+    """A host's VXLAN port: the configured one, else the one open in the kernel, else the default."""
     known = _setting(host, "vxlan_overlay_udp_port")
     others = host.facts["kernel_udp_ports"] - {_VTEP_UDP_PORT}
     return known or (next(iter(others)) if len(others) == 1 else _OVERLAY_UDP_PORT)
@@ -174,7 +174,7 @@ def _setting(host: Host, name: str) -> int | None:
 
 
 def _common_servers(fleet: Fleet, configs: Iterable[Entry], ensemble: set[str] | None) -> tuple[str, ...] | None:
-    """The list of servers that most agents have; of equally frequent ones that of which the most are in the ensemble."""
+    """The most common server list. In a tie, prefer the one with the most ensemble members."""
     counted = Counter(tuple(servers) for config in configs if (servers := config["servers"]))
     if not counted:
         return None
@@ -211,7 +211,7 @@ def _identity(fleet: Fleet, host: Host, known: dict[str, bool | None] | None) ->
 
 
 def _twins(fleet: Fleet, host: Host, own: str) -> list[str] | None:
-    """The other hosts that say that they have its identity. None when one to which NSDB gives it did not say what it has."""
+    """Other hosts that report the same ID. None if NSDB assigns it to a host that did not report its own."""
     others = [name for name in fleet.by_id.get(own, ()) if name != host.name]
     sure = [name for name in others if fleet.by_name[name].host_id == own]
     return sure if sure or not others else None
@@ -270,7 +270,7 @@ def _configured(fleet: Fleet, host: Host, config: Entry, common: Any, root: str 
     if servers is not None and ensemble is not None:
         owners = {server: fleet.whose(host_of(server), host.name) for server in servers}
         others = [server for server, owner in owners.items() if owner and not _is_of_ensemble(fleet, owner, ensemble)]
-        # An address of no host that most agents have, and that takes connections, is a load balancer's.
+        # Assume a load balancer if most agents use the address, no host owns it, and it accepts connections.
         foreign = [one for one in others if one not in (common or ()) or owners[one] in fleet.by_name or not _answers(host, one)]
         one_server = len(servers) == 1 and not others and None not in owners.values()
     return {
@@ -304,7 +304,7 @@ def _ensemble_addresses(fleet: Fleet) -> set[str] | None:
 
 
 def _is_of_ensemble(fleet: Fleet, address: str, ensemble: set[str]) -> bool:
-    """A client may use another name or address of a server than the servers do: what counts is whose it is."""
+    """Whether an address or name belongs to an ensemble member, which the servers may know by a different one."""
     owner = fleet.named(address)
     host = fleet.by_name.get(owner)
     return (
@@ -337,7 +337,7 @@ def router_bindings(fleet: Fleet) -> list[Entry]:
 
 def _binding(host: Host, interface: str, port: str) -> Entry:
     link = host.link(interface)
-    # What is not in a list that was cut is not missing.
+    # A truncated list proves nothing about missing entries.
     link_known = link is not None or (host.links is not None and host.is_complete("links"))
     port_known = host.port_names is not None and (interface in host.port_names or host.is_complete("datapath"))
     silent = "links" if not link_known else "datapath" if not port_known else ""
@@ -357,6 +357,6 @@ def _binding(host: Host, interface: str, port: str) -> Entry:
 
 
 def _taken_by(host: Host, link: Facts, interface: str) -> str:
-    """The bridge or datapath that an interface is a part of, when it is none of MidoNet's."""
+    """The non-MidoNet bridge or datapath that an interface belongs to."""
     master = str(link.get("master") or "")
     return "" if interface in (host.port_names or ()) or master == _DATAPATH else master

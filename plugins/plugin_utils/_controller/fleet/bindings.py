@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Bindings of virtual ports as one table of the whole cloud: what is bound twice, and which ports NSDB has for plugged."""
+"""Port bindings across the cloud: duplicates, and which ports NSDB shows as active."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class BoundPort(HostEntry):
         "Whether the host has the binding in its own list, which its agent goes by up to 2015.06; true from 5.0 on.",
     ]
     stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."]
-    active_told: Annotated[bool | None, "Whether it is told; false when this release of the API tells it of no such port."]
+    active_told: Annotated[bool | None, "Whether this API release reports it for such ports."]
 
 
 class BindingFacts(TypedDict):
@@ -48,7 +48,7 @@ class BindingFacts(TypedDict):
     ]
 
 
-# An id that lost a digit on its way through a document is no second port.
+# An ID that lost a digit when it was copied is not a second port.
 _ID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 # Devices that the agent's own services share.
 _SHARED = re.compile(r".*_MN_dp|veth.*")
@@ -86,7 +86,7 @@ def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
         told = True if active.get(port) is not None else False if tells is False or not _ID.fullmatch(port) else None
         up = _is_up(host, interface)
         told_to = (set() if two else {identity}) if sides is None else sides.get(port, set())
-        # Only the first thousand lists are read. An agent that has plugged the port in must have been told.
+        # Only the first thousand lists are read. If the agent has plugged the port in, it must have the binding.
         unread = sides is not None and identity not in listed
         plugged = unread and interface in (host.port_names or ())
         yield {
@@ -138,7 +138,7 @@ def _found(whole: bool, names: Iterable[str]) -> list[str] | None:
 
 
 def _is_up(host: Host, interface: str) -> bool | None:
-    """Whether the host has the interface, switched on and with a carrier, as the agent asks of what it plugs."""
+    """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
     link = host.link(interface)
     if link is None:
         return False if host.links is not None and host.is_complete("links") else None

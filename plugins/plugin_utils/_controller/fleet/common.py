@@ -1,7 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Addresses that several hosts hold, clocks and time zones that disagree, what access control refuses and kernels complain of, and disks
-in use."""
+"""Duplicate addresses, clock and time zone differences, access denials, kernel errors and disk usage."""
 
 from __future__ import annotations
 
@@ -22,10 +21,10 @@ from .unknown_cards import unknown_cards
 class Refusals(HostEntry):
     system: Annotated[str, "selinux or apparmor."]
     mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."]
-    refused: Annotated[list[str] | None, "What was refused: program, action, object."]
-    noted: Annotated[list[str] | None, "What was only noted, and would be refused if it were enforced."]
+    refused: Annotated[list[str] | None, "Enforced denials: program, action, object."]
+    noted: Annotated[list[str] | None, "Denials that were logged but not enforced."]
     programs: Annotated[list[str], "Whose programs were refused something: agent, bgp, vm, zookeeper, cassandra, api."]
-    log_read: Annotated[bool, "Where it would be told was read, or something was refused all the same."]
+    log_read: Annotated[bool, "The log was read, or a denial was found anyway."]
 
 
 class KernelTroubles(HostEntry):
@@ -75,7 +74,7 @@ class UsedFilesystem(HostEntry):
 class CommonFacts(TypedDict):
     access_control: Annotated[
         list[Refusals],
-        "SELinux and AppArmor of every host: what they refused within the last hour to programs that a cloud needs.",
+        "SELinux and AppArmor denials for the cloud's services in the last hour, per host.",
     ]
     kernel_troubles: Annotated[list[KernelTroubles], "What the kernel of every host reported within the last hour."]
     addresses: Annotated[
@@ -91,7 +90,7 @@ class CommonFacts(TypedDict):
     used_filesystems: Annotated[list[UsedFilesystem], "File systems that the host's services write to."]
 
 
-# Uptime and clock are read one after the other, with what a busy host does between.
+# Uptime and clock are not sampled at the same instant, so allow this much drift.
 _SAME_BOOT_S = 30
 _DAY_S = 86400
 _MOST_NAMESAKES = 20
@@ -113,7 +112,7 @@ def build(fleet: Fleet) -> Lists:
     }
 
 
-# Whose process it is, by its name (which the kernel cuts to 15 characters): java belongs to whatever Java program the host is for.
+# Services by process name, which the kernel limits to 15 characters. "java" is attributed by the host's roles.
 _PROGRAMS = {
     "bgp": ("bgpd", "zebra", "vtysh", "watchquagga", "watchfrr", "staticd", "bgpd_io", "bgpd_ka"),
     "vm": ("qemu-kvm", "qemu-system-x86", "qemu-system-x8", "libvirtd", "virtqemud"),
@@ -121,7 +120,7 @@ _PROGRAMS = {
 }
 _JAVA_OF_GROUP = {"compute": "agent", "gateway": "agent", "zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api"}
 _MACHINES = ("libvirt-", "svirt", "virt_")
-# Processes of containers, by AppArmor profile or SELinux type: what they are refused is no matter of the host's services.
+# AppArmor profiles and SELinux types of containers, whose denials don't affect the host's services.
 _CONTAINERS = re.compile(
     r"docker-default|containers-default|cri-containerd|crio-default|lxc-|lxd-|snap\.|container\w*_t$|spc_t$|svirt_lxc_net_t$"
 )
@@ -130,7 +129,7 @@ _RECENT_S = 3600  # of refusals
 
 
 def _access_control(fleet: Fleet) -> Iterator[Entry]:
-    """Two entries for each host, SELinux and AppArmor: what they lately refused to the programs that a cloud needs."""
+    """Recent denials for the cloud's services: one SELinux and one AppArmor entry per host."""
     return (_refusals(host, system) for host in fleet.hosts for system in ("selinux", "apparmor"))
 
 
@@ -138,7 +137,7 @@ def _refusals(host: Host, system: str) -> Entry:
     security = host.section("security")
     told: Facts | None = security.get(system)
     strict = told and (told.get("mode") == "enforcing" if system == "selinux" else told.get("enabled") is True)
-    # Without logs there is no telling, unless nothing is ever refused.
+    # Without logs the result is unknown, unless nothing is enforced.
     complete = host.state("security") == "known" or (told is not None and strict is False)
     ours = [(one, programs) for one in security.get("denials") or () if one.get("system") == system and (programs := _programs(one, host))]
     recent = [(one, programs) for one, programs in ours if one.get("age_s") is not None and one["age_s"] <= _RECENT_S]
@@ -164,7 +163,7 @@ def _named_programs(command: str, host: Host) -> list[str]:
     return found
 
 
-# Signatures of the kernel's log that mean that something is wrong now, and what they mean.
+# Kernel log signatures that indicate a current problem, with their descriptions.
 _TROUBLES = {
     "netdev_watchdog": "the network card {} stopped sending",
     "card_failed": "the network card {} overheated or had a PCIe failure",
@@ -178,7 +177,7 @@ _TROUBLES = {
     "tcp_memory_full": "TCP is out of memory",
     "file_table_full": "the open file limit (fs.file-max) was reached",
 }
-# Healthy hosts log these, too: they count only where something follows from them.
+# Healthy hosts also log these, so they only count if they explain a failure.
 _CLUES = {
     "segfault": "{} crashed (segfault)",
     "syn_flood": "the listen queue of port {} overflowed",
@@ -189,7 +188,7 @@ _MEANINGS = {**_TROUBLES, **_CLUES}
 
 
 def _kernel_troubles(fleet: Fleet) -> Iterator[Entry]:
-    """One entry a host: who was killed for lack of memory within the last hour, and other trouble of the kernel."""
+    """One entry per host: OOM kills and other kernel problems in the last hour."""
     return (_troubles_of(host) for host in fleet.hosts)
 
 
@@ -224,7 +223,7 @@ def _troubles_of(host: Host) -> Entry:
 
 
 def _killed_programs(event: Facts, host: Host) -> list[str]:
-    """Which of the cloud's programs a killed process may have been: none that has been running since before."""
+    """The services that a killed process may have been, excluding any that have been running since before the kill."""
     ages = {process["program"]: process["age_s"] or 0 for process in host.facts["processes"] or ()}
     return [
         program
@@ -238,7 +237,7 @@ def _ago(event: Facts) -> str:
 
 
 def _programs(denial: Facts, host: Host) -> list[str]:
-    """Which of the cloud's programs something was refused to; empty when it was none of them."""
+    """The cloud services affected by a denial; empty if none."""
     command, subject = str(denial.get("command") or ""), str(denial.get("subject") or "")
     if any(_CONTAINERS.match(part) for part in subject.split(":")):
         return []
@@ -340,14 +339,14 @@ def _cards(fleet: Fleet, machines: dict[str, str], holders: dict[str, list[str]]
 
 
 def _shared_network(address: str, prefix_length: Any) -> str:
-    """The network that others may be in, too; empty for an address of its own and for IPv6, whose networks have as many as one likes."""
+    """The address's network; empty for a host address and for IPv6."""
     return ip.subnet(address, prefix_length) if ip.ipv4(address) and prefix_length != 32 else ""
 
 
 def _machines(fleet: Fleet) -> dict[str, str]:
-    """By host the first one that is the same machine: an inventory may name one twice, and its addresses are no conflict.
+    """Map each host to the first inventory name of the same machine, so that aliases don't cause address conflicts.
 
-    The same machine has the same name, the same network cards and came up at the same time; a clone came up at another.
+    Aliases share a host name, NICs and boot time. A clone has a different boot time.
     """
     first: dict[tuple[str, frozenset[str]], list[tuple[float, str]]] = {}
     found: dict[str, str] = {}
@@ -380,7 +379,7 @@ def _clock(host: Host, middle: float | None, zone: int | None) -> Entry:
     skew, error = clock["skew_s"], clock["skew_error_s"]
     apart = None
     if skew is not None and middle is not None:
-        # What the round trip leaves open is not held against the host.
+        # Subtract the measurement's margin of error.
         apart = round(max(0.0, abs(skew - middle) - (error or 0.0)), 6)
     return {
         "host": host.name,
@@ -401,7 +400,7 @@ def _time_servers(fleet: Fleet) -> list[str]:
 
 
 def _is_by_itself(clock: Clock) -> bool:
-    """Whether a time daemon was given no source, or only the driver of the host's own clock."""
+    """Whether the time daemon has no source other than the local clock."""
     return clock["synced"] is False and clock["sources"] is not None and all(is_own_clock(source["name"]) for source in clock["sources"])
 
 
@@ -446,7 +445,7 @@ def _filesystem(row: Facts, used_for: list[str]) -> Entry:
 
 
 def _mount_of(path: str, mounts: dict[str, Facts]) -> str:
-    """The mount point that a directory lies on; empty when the table lacks it."""
+    """The mount point that contains a directory; empty if it is not listed."""
     while path not in mounts:
         if path in ("/", ""):
             return ""

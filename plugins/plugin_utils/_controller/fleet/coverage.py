@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Agents that the inventory promises and hosts lack, and agents that NSDB knows and the inventory lacks."""
+"""Agent hosts without an agent, and agents in NSDB that are missing from the inventory."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ class ExpectedAgent(HostEntry):
 
 class RegisteredHost(TypedDict):
     id: Annotated[str, "Its identity."]
-    name: Annotated[str, "What it calls itself."]
+    name: Annotated[str, "Its host name."]
     alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."]
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
 
 
 class CoverageFacts(TypedDict):
     expected_agents: Annotated[list[ExpectedAgent], "Hosts of the inventory groups compute and gateway, one entry for each group."]
-    registered_hosts: Annotated[list[RegisteredHost] | None, "Agent hosts that NSDB lists; null when no API host told them."]
+    registered_hosts: Annotated[list[RegisteredHost] | None, "Agent hosts in NSDB; null if no API host listed them."]
 
 
 def build(fleet: Fleet) -> Lists:
@@ -40,7 +40,7 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _expected_agents(fleet: Fleet) -> list[Entry]:
-    """Hosts of the groups compute and gateway: whether they show a trace of MidoNet, and how many others of the group do."""
+    """For each compute and gateway host: whether it has MidoNet, and how many others in its group do."""
     agents = Counter(group for host in fleet.agents for group in host.groups)
     return [
         {

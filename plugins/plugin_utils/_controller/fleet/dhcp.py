@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The MTU that DHCP gives VMs, compared with the room in their hosts' tunnels.
 
-What the subnet has, else what the agent is configured with less the tunnel's bytes. From 5.0 on the agent tells no more than its own tunnel
-interface has room for; up to 2015.06 it does not look at it.
+It is the subnet's MTU, or else the agent's setting minus the tunnel overhead. Since 5.0, the agent caps it to fit its tunnel interface.
 """
 
 from __future__ import annotations
@@ -17,8 +16,8 @@ from .tunnels import Endpoint
 
 
 class AnnouncedMtu(HostEntry):
-    told: Annotated[int | None, "The largest MTU that its machines are told, in bytes."]
-    room: Annotated[int | None, "The largest packet of a machine that a tunnel takes there, in bytes."]
+    told: Annotated[int | None, "The largest MTU given to its VMs, in bytes."]
+    room: Annotated[int | None, "The largest VM packet that fits its tunnels, in bytes."]
     link: Annotated[str | None, "The tunnel interface."]
     mtu: Annotated[int | None, "Its MTU, in bytes."]
 
@@ -26,7 +25,7 @@ class AnnouncedMtu(HostEntry):
 class DhcpFacts(TypedDict):
     announced_mtus: Annotated[
         list[AnnouncedMtu],
-        "The MTU that machines are told by DHCP on every host for machines, and what its tunnels have room for.",
+        "The DHCP MTU and the tunnel capacity of each compute host.",
     ]
 
 
@@ -43,7 +42,7 @@ def build(fleet: Fleet, endpoints: list[Endpoint]) -> Lists:
 
 
 def _announced(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:
-    """One entry for every host for machines."""
+    """One entry per compute host."""
     ends = {entry["host"]: entry for entry in endpoints}
     bridges = _bridges(fleet)
     of_subnets = _of_subnets(fleet)
@@ -91,7 +90,7 @@ def _default(host: Host, end: Endpoint) -> int | None:
 
 
 def _bridges(fleet: Fleet) -> dict[str, set[str]] | None:
-    """By host the bridges that have ports on it."""
+    """The bridges with ports on each host."""
     ports = fleet.topology["all_ports"]
     if ports is None:
         return None
@@ -121,7 +120,7 @@ def _all_asked(fleet: Fleet) -> bool:
 
 
 def _why(fleet: Fleet, host: Host, end: Endpoint, given: list[int | None] | None, default: int | None) -> str | None:
-    """Why something is not known: of the host, of its zone, of the virtual network."""
+    """Why data about the host, its zone or the virtual network is missing."""
     if end["mtu"] is None:
         return end["reason"] or "the host is not in a known tunnel zone"
     if host.info["generation"] is None:

@@ -19,9 +19,9 @@ class PairEntry(HostEntry):
 class Measured(TypedDict):
     outcome: Annotated[
         Literal["works", "live", "fails"] | None,
-        "works: new traffic gets through; live: only what was open before goes on; fails: new traffic fails just so; null: not measured.",
+        "works: new traffic passes; live: only existing connections work; fails: it fails as predicted; null: not measured.",
     ]
-    seen: Annotated[str | None, "What was seen, in words."]
+    seen: Annotated[str | None, "A description of the measurement."]
 
 
 UNMEASURED: Measured = {"outcome": None, "seen": None}

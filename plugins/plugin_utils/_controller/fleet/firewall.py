@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which packets a host's roles must receive and send, what its packet filter does with them, and what was measured of them."""
+"""The traffic that each host's roles need, the firewall's verdict on it, and the measured result."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from .packet_filter import Packet, Verdict, is_open, sender_class, source_networ
 
 
 class FirewallPort(HostEntry):
-    service: Annotated[str, "What listens: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra or api."]
-    key: Annotated[str, "Protocol and port; of what the agent sends to its servers, with the word out."]
+    service: Annotated[str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra or api."]
+    key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
     protocol: Annotated[str, "Protocol."]
     port: Annotated[int | None, "Destination port; null for a protocol without ports."]
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."]
-    verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "What becomes of the packet."]
+    verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."]
     rule: Annotated[str | None, "The rule or policy that decides."]
     packets: Annotated[int | None, "How many packets that rule or policy has decided about."]
-    measured: Annotated[Measured, "What was measured of the same kind of traffic; it decides over what configuration seems to say."]
+    measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
 
 
 class FirewallFacts(TypedDict):
@@ -46,8 +46,8 @@ class Service:
 
     packet      the packet of a typical client; without a source, from anywhere
     senders     address by client, where they are known
-    unnamed     nobody says who asks: the senders are hosts that might
-    doubt       why it may be that the host need not receive it
+    unnamed     no clients are configured, so the senders are only candidates
+    doubt       why the host may not need this traffic
     """
 
     name: str
@@ -75,7 +75,7 @@ def build(fleet: Fleet, endpoints: list[Entry], pairs: Mapping[str, list[str]], 
 
 
 def _rank(entry: Entry) -> int:
-    """The worst first: what was measured counts for more than what the rules say."""
+    """Sort key, worst first. Measurements outrank rules."""
     verdict = {"drop": "stops", "reject": "stops", "undecidable": "open"}.get(entry["verdict"])
     place = (verdict, entry["measured"]["outcome"])
     return _RANKS.index(place) if place in _RANKS else len(_RANKS) + (verdict is None)
@@ -142,7 +142,7 @@ def way_out(host: Host, address: str) -> tuple[str, str]:
 def _tunnels(fleet: Fleet, host: Host, ends: Mapping[str, Entry], pairs: Mapping[str, list[str]]) -> Iterator[Service]:
     """The tunnels of an agent: to its address in the zone, by the zone's protocol.
 
-    Without a zone, the port of the datapath that counts packets tells the protocol; where none or both do, either may be needed.
+    Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed.
     """
     own = ends.get(host.name)
     cut = "" if fleet.is_complete("overlay.tunnel_zones", "topology.rest", "topology.rest_details") else fleet.topology_reason
@@ -189,7 +189,7 @@ def _asked_at(fleet: Fleet, service: str) -> set[str]:
 def _way_in(fleet: Fleet, host: Host, asked_at: set[str], groups: tuple[str, ...]) -> Packet:
     """A client's packet, sent to the address in its configuration if that is known.
 
-    Without it any client on one of the host's networks will do, and the interface stays open.
+    Otherwise, assume any client on one of the host's networks and an unknown interface.
     """
     here = next((row for row in host.rows("addresses") if row.get("address") in asked_at), None)
     if here is None:
@@ -209,7 +209,7 @@ def _someone(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: Sequen
 
 
 def _far(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
-    """The address from which a client in another network comes: the one of its default route's interface."""
+    """A remote client's source address, taken from its default route's interface."""
     for other in fleet.hosts:
         if other is not host and other.is_in(*groups):
             address = way_out(other, "")[0]
@@ -230,7 +230,7 @@ def _networks(host: Host) -> Iterator[tuple[str, str]]:
 
 def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
     firewall = host.get("firewall")
-    # A rule that was cut off may let in, or not, what the others do not speak of.
+    # A truncated rule may decide what happens to packets that the others don't match.
     reason = host.why("firewall") if firewall is None or not host.is_complete("firewall") else None
     if firewall and firewall.get("loaded") is False and host.facts["has_nftables"] and firewall.get("nftables") is None:
         reason = "the host has nftables, whose rules are not read"
@@ -258,7 +258,7 @@ def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
     # By which address and interface a packet comes is not known of a host that told but some of them.
     doubt = service.doubt or ("" if host.is_complete("addresses") else host.why("addresses"))
     if entry["verdict"] == "undecidable" and host.get("addresses") is None:
-        # From where and at which of its addresses it is asked would decide it.
+        # The verdict depends on the source and destination addresses.
         doubt = doubt or host.why("addresses")
     return {**blank, "reason": doubt} if doubt and entry["verdict"] != "accept" else entry
 
@@ -289,8 +289,8 @@ def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> 
 def _for_anybody(firewall: Facts, service: Service, links: Sequence[str], judge: Callable[[Packet], Verdict]) -> tuple[Packet, Verdict]:
     """The verdict for a service with no known clients.
 
-    What stops a network that no host of the fleet is in does not matter. Where a rule lets a network or an interface in by name, the
-    operator has decided who may ask. Else the hosts of the fleet must agree.
+    Rules that block networks outside the fleet are ignored. A rule that allows a specific network or interface is treated as deliberate.
+    Otherwise the verdict must be the same for all hosts.
     """
     packets = [service.packet._replace(source=address) for address in service.senders.values()] or [service.packet]
     told = [judge(packet) for packet in packets]

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """BGP on the gateways, and the virtual routers and ports behind it.
 
-The agent of a MidoNet gateway runs each BGP daemon in a namespace of its own; another daemon of that host is not looked at. A host of the
-group without an agent speaks BGP with its own FRR or Quagga, whose VRFs take the place of the namespaces.
+A MidoNet gateway runs each BGP daemon in its own namespace, and other daemons on the host are ignored. On a gateway without an agent,
+the VRFs of its FRR or Quagga take the place of the namespaces.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ class Gateway(HostEntry):
     bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."]
     namespaces: Annotated[int | None, "Namespaces for BGP."]
     established: Annotated[int | None, "Established sessions."]
-    numbers_told: Annotated[bool | None, "Whether NSDB's listing of routers tells AS numbers at all; up to 2015.06 it does not."]
+    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
 
 
 class BgpSummary(TypedDict):
@@ -36,7 +36,7 @@ class BgpSummary(TypedDict):
     working_count: Annotated[int | None, "Their number; null when only silent gateways are left to have one."]
     without: Annotated[list[str] | None, "Gateways without an established session."]
     without_count: Annotated[int | None, "Their number; null when only silent gateways are left to lack one."]
-    silent: Annotated[list[str] | None, "Gateways of which that is not known."]
+    silent: Annotated[list[str] | None, "Gateways whose state is unknown."]
     silent_count: Annotated[int, "Their number."]
     uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
@@ -49,7 +49,7 @@ class VirtualRouter(TypedDict):
     asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
     hosts: Annotated[list[str] | None, "Hosts to which ports of it are bound."]
     is_edge: Annotated[bool, "Whether a port of it is bound to a host."]
-    has_default: Annotated[bool | None, "It has a default route, learnt or not; null where its routes were not asked for."]
+    has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
@@ -78,11 +78,11 @@ class BgpRouter(HostEntry):
     local_as: Annotated[int | None, "AS number that the daemon runs with."]
     configured_as: Annotated[int | None, "AS number in the daemon's configuration."]
     nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."]
-    unknown_peers: Annotated[list[str] | None, "Configured neighbours of which the daemon shows no session."]
-    other_as_peers: Annotated[list[str] | None, "Neighbours whose session has another AS number than the configuration."]
+    unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."]
+    other_as_peers: Annotated[list[str] | None, "Neighbours whose AS number differs from the configuration."]
     listed_as_peers: Annotated[
         list[str] | None,
-        "Neighbours whose session has another AS number than NSDB; null when the API did not tell the peers of routers.",
+        "Neighbours whose AS number differs from NSDB; null if the API did not list BGP peers.",
     ]
     as_mismatches: Annotated[list[str] | None, "Both AS numbers for each of listed_as_peers, as a phrase."]
     refused_as_peers: Annotated[
@@ -97,7 +97,7 @@ class BgpRouter(HostEntry):
     ]
     wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "Who says so."]
     missing_networks: Annotated[list[str] | None, "Those of them that the daemon does not announce; null when that is not known."]
-    numbers_told: Annotated[bool | None, "Whether NSDB's listing of routers tells AS numbers at all; up to 2015.06 it does not."]
+    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
     listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."]
     established: Annotated[int | None, "Its established sessions (count)."]
     has_default: Annotated[bool | None, "Its table has a default route that is in use."]
@@ -120,8 +120,8 @@ class BgpPeer(PairEntry):
     drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."]
     last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."]
     down_for: Annotated[str | None, "How long there has been no session, in words; null when there is one, or never was."]
-    down_reason: Annotated[str | None, "Why there is no session, as far as the daemon or its log says."]
-    down_remedy: Annotated[str | None, "What helps against that."]
+    down_reason: Annotated[str | None, "Why the session is down, according to the daemon or its log."]
+    down_remedy: Annotated[str | None, "The remedy for that reason."]
 
 
 class GatewayFacts(TypedDict):
@@ -179,7 +179,7 @@ def _place(daemon: Daemon) -> str | None:
 
 
 def _bgp_hosts(fleet: Fleet) -> list[Host]:
-    """The hosts that the inventory has in the group gateway, with and without an agent."""
+    """All hosts in the gateway group, with or without an agent."""
     return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router]
 
 
@@ -212,7 +212,7 @@ def _gateways(fleet: Fleet, bound: dict[str, Entry]) -> list[Entry]:
 def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Entry:
     daemons = _daemons(host)
     peers = [peer for daemon in daemons or () for peer in _sessions(daemon) or ()]
-    # Where no daemon runs there is no session, though nothing could be asked.
+    # A stopped daemon has no sessions, even though it could not be queried.
     silent = daemons is None or any(daemon["peers"] is None and daemon["daemon_pids"] != [] for daemon in daemons)
     silent = silent or not host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
     established = sum(1 for peer in peers if peer["state"] in _WORKING)
@@ -240,7 +240,7 @@ def _summary(gateways: list[Entry]) -> Entry | None:
     return {
         "gateways": len(gateways),
         "working": working,
-        # A silent gateway leaves open what nobody else shows.
+        # If a gateway did not answer, the result is unknown unless another one settles it.
         "working_count": None if silent and not working else len(working),
         "without": without,
         "without_count": None if silent and not without else len(without),
@@ -327,7 +327,7 @@ _BGP_PORT = 179
 
 
 def _listens(host: Host, namespace: str) -> bool | None:
-    """Whether BGP's port is open in a namespace; None when no port of it is known, as without the right to look into it."""
+    """Whether the BGP port is open in a namespace; None if its ports are unknown, for example without root."""
     ports = host.facts["namespace_ports"].get(namespace)
     if not ports:
         return None
@@ -377,7 +377,7 @@ def _announced(routes: Routes | None) -> set[str] | None:
 
 
 def _network(text: Any) -> str:
-    """A network in one spelling; what is none stays as it is."""
+    """Normalise a network. Invalid text is returned unchanged."""
     try:
         return str(ipaddress.ip_network(str(text), strict=False))
     except ValueError:
@@ -398,7 +398,7 @@ def _compare_announced(entries: list[Entry]) -> None:
                 entry.update(wanted_networks=sorted(set.intersection(*others)), wanted_from="gateways")
         if announced is not None and entry["wanted_networks"] is not None:
             missing = sorted(set(entry["wanted_networks"]) - announced)
-            # Of a table that was not seen to its end, the rest may hold them.
+            # They may be in the truncated part of the table.
             entry["missing_networks"] = None if missing and not all_seen else missing
 
 
@@ -435,7 +435,7 @@ def _numbers_of_peers(fleet: Fleet, host: Host, daemon: Daemon) -> dict[str, Any
 
 
 def _refused(host: Host, daemon: Daemon) -> list[str] | None:
-    """Peers with whom no session comes about because one of the two announces another AS number than the other expects."""
+    """Peers whose session is refused because of an AS number mismatch."""
     if daemon["sessions"] is None:
         return None
     ends = {row["address"]: _why_down(host, daemon, row) for row in _sessions(daemon) or ()}
@@ -485,7 +485,7 @@ def _peers(fleet: Fleet) -> list[Entry]:
 def _sessions(daemon: Daemon) -> list[Peer] | None:
     """The peers in a daemon's summary; None if there is no summary.
 
-    Summary and details are asked for one after the other: a session that one of them saw down is not one to rely on.
+    The summary and the details are collected in sequence. A session counts as down if either shows it as down.
     """
     up = (None, "established")
     rows = daemon["peers"]
@@ -516,7 +516,7 @@ def _merged(families: list[Peer]) -> Peer:
 
 
 def _received(row: Peer) -> int | None:
-    """Where a policy is missing, no prefix is taken, and the summary has no number."""
+    """Without a policy, no prefixes are accepted and the summary shows no count."""
     return 0 if row["policy_blocked"] else row["prefixes_received"]
 
 
@@ -560,7 +560,7 @@ def _session_key(host: Host, daemon: Daemon, row: Peer, peer: str) -> str:
 
 
 def _neighbour_state(host: Host, row: Peer) -> str | None:
-    """How the host's own neighbour table has a peer; None for one that is not in it, as behind another router."""
+    """A peer's state in the host's neighbour table; None if it has no entry, as with multihop peers."""
     return next((one["state"] for one in host.facts["neighbours"] or () if one["address"] == row["address"]), None)
 
 
@@ -596,7 +596,7 @@ def _virtual_routers(fleet: Fleet, bound: dict[str, Entry], speakers: list[Entry
     if routers is None:
         return None
     api = fleet.by_name.get(fleet.topology_host)
-    # What the API does not have leaves no gap.
+    # A list that the API does not support is not a gap.
     offered = fleet.topology["routes"] is not None or api is None or api.state("topology") != "known"
     hosts: dict[Any, set[str]] = {}
     for port in fleet.topology["ports"] or ():
@@ -648,13 +648,13 @@ _SHOWN = 3
 
 
 def _port_chains(fleet: Fleet) -> tuple[Entry | None, Entry]:
-    """Ports that are in use and refer to chains of rules that do not exist, which makes an agent drop or ignore what it cannot look up."""
+    """Ports in use that refer to missing rule chains, which agents cannot evaluate."""
     ports, chains = fleet.topology["all_ports"], fleet.topology["chains"]
     shared = fleet.shared("topology.rest")
     if ports is None:
         return None, about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
     known = {chain["id"] for chain in chains or ()}
-    # A machine that is being removed loses its binding first.
+    # A VM that is being deleted loses its binding first.
     used = (port for port in ports if port["host_id"] and port["active"] is not False and (port["in_filter"] or port["out_filter"]))
     count, dangling = 0, list[str]()
     for port in used:

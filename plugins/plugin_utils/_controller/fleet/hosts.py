@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the themes look at: every host's facts, cut down to what has to do with other hosts. PRIVATE to the collection.
+"""Host facts reduced to what cross-host checks need. PRIVATE to the collection.
 
-A compute host has hundreds of taps, whose counters nobody compares with another host's: they are not kept, so that a
-thousand hosts fit into memory.
+A compute host has hundreds of taps. Their counters are never compared across hosts, so they are dropped to save memory.
 """
 
 from __future__ import annotations
@@ -47,19 +46,19 @@ LOCAL_LINKS = ("lo", "virbr", "docker", "lxcbr", "lxdbr", "br-int", "metadata", 
 # RoutingHandler, with links named mbgpN… up to 5.0 and bgp-XXXXXXX… from 5.2.
 TERMINAL_LINKS = ("mbgp", "bgp-")
 TERMINALS = ipaddress.ip_network("172.23.0.0/16")
-# A smoke run makes one round only: then nothing is said about single pairs and servers.
+# A smoke run has only one round, so it has no results for individual pairs and servers.
 NO_SECOND_ROUND = "needs the second round, which did not run"
 _LONGEST_REASON = 240  # characters for each API host: the reason is repeated in findings about every host
 _ORDINARY = frozenset(range(1, 224)) - {127, 169}  # first bytes of IPv4 addresses that have no special meaning
 _REST = "topology.rest"
-# Kinds of interfaces that lead to machines and containers of the same host.
+# Interface types that lead to local VMs and containers.
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master")
 
 
-# Subsystems of which nothing is known.
+# Subsystems without data.
 _INFO, _AGENT, _AGENT_CONFIG = blank(HostInfo), blank(Agent), blank(AgentConfig)
 _CASSANDRA, _CLOCK, _NSDB = blank(Cassandra), blank(Clock), blank(Nsdb)
 _PROBES, _ZOOKEEPER = blank(Probes), blank(Zookeeper)
@@ -67,7 +66,7 @@ _CASSANDRA_CONFIG, _ZOOKEEPER_CONFIG = blank(CassandraConfig), blank(ZookeeperCo
 
 
 class Share(HostFacts):
-    """What is kept of a host's facts: the subsystems of _KEPT, those that checks ask for, and these summaries of the others."""
+    """The retained part of a host's facts: the subsystems in _KEPT, those that checks use, and these summaries of the rest."""
 
     agent_config: AgentConfig | None  # apart from "agent", because it is read often and is the same on most hosts
     agent_settings: AgentSettings | None
@@ -182,13 +181,13 @@ class Host:
         return value if isinstance(value, list) else []
 
     def link(self, name: str | None) -> Link | None:
-        """An interface; None when the host has none of this name, or did not tell its interfaces."""
+        """An interface by name; None if it does not exist or the interfaces are unknown."""
         if name and name.startswith("tap"):
             return self.facts["taps"].get(name)
         return (self.links or {}).get(name or "") or self.facts["taps"].get(name or "")
 
     def reason(self, subsystem: str) -> str:
-        """What there is to say about why a subsystem is not known, or not known in full; empty when nothing is."""
+        """Why a subsystem's data is missing or partial; empty if there is no reason."""
         about = self.about.get(subsystem)
         return about["reason"] if about else ""
 
@@ -202,7 +201,7 @@ class Host:
         return about["state"] if about else "unknown"
 
     def is_complete(self, subsystem: str, *items: str) -> bool:
-        """Whether what is not in a list of the subsystem does not exist: none of its items (of these, when they are given) was cut."""
+        """Whether the subsystem's lists are complete: none of its commands (or of the given ones) was truncated."""
         about = self.about.get(subsystem)
         if not about or not about["cut"]:
             return True
@@ -310,7 +309,7 @@ def _udp_owners(sockets: list[Socket] | None) -> dict[int, tuple[str, ...]] | No
 
 def _kernel_udp_ports(sockets: list[Socket] | None) -> frozenset[int]:
     rows = [row for row in sockets or () if row["protocol"] == "udp" and not row["namespace"]]
-    # Without root's rights nobody is told who holds a port.
+    # Only root can see who owns a port.
     told = any(row["owners"] for row in rows)
     return frozenset(row["port"] for row in rows if told and not row["owners"])
 
@@ -344,7 +343,7 @@ def is_local(address: str) -> bool:
 
 
 def lower(word: Any) -> str | None:
-    """A word of the kernel in one spelling; None stays None."""
+    """Convert to lower case, passing None through."""
     return None if word is None else str(word).lower()
 
 
@@ -357,7 +356,7 @@ def host_of(server: str) -> str:
 
 
 def most_common(values: Iterable[T]) -> T | None:
-    """The most frequent value; of equally frequent ones the greatest, so that the answer does not depend on the order."""
+    """The most frequent value. The greatest wins a tie, so that the result does not depend on order."""
     counted = Counter(values)
     if not counted:
         return None
@@ -367,8 +366,7 @@ def most_common(values: Iterable[T]) -> T | None:
 
 @lru_cache(maxsize=4096)
 def is_everywhere(address: str, link: str) -> bool:
-    """Whether an address is of the kind that every host may have: loopback, link-local, the bridges of libvirt and containers, the
-    cables to the terminals of MidoNet's BGP daemons."""
+    """Whether any host may have this address: loopback, link-local, libvirt and container bridges, or MidoNet's BGP vty links."""
     if link.startswith(LOCAL_LINKS):
         return True
     number = ip.ipv4(address)
@@ -383,10 +381,10 @@ def is_everywhere(address: str, link: str) -> bool:
 
 
 def is_shared(host: Host, row: Facts) -> bool:
-    """Whether other hosts may have this address of a host, too, because nobody outside can ask for it.
+    """Whether other hosts may also have this address, because it is not reachable from outside.
 
-    It is on an interface that answers no neighbour requests (service addresses on dummy interfaces), on a bridge without a way out
-    (containers), or on one that came and went while the host was asked.
+    That applies to interfaces without ARP (service addresses on dummies), bridges without an uplink (containers), and interfaces that
+    disappeared during collection.
     """
     name = str(row.get("link") or "")
     if is_everywhere(str(row.get("address") or ""), name):
@@ -406,13 +404,13 @@ def is_shared(host: Host, row: Facts) -> bool:
 
 @dataclass
 class Fleet:
-    """All hosts with the indexes by which they find each other. Built once, then only read."""
+    """All hosts and their lookup indexes. Read-only once built."""
 
     hosts: list[Host]
     by_name: dict[str, Host] = field(default_factory=dict)
     by_address: dict[str, list[str]] = field(default_factory=dict)
     by_id: dict[str, list[str]] = field(default_factory=dict)
-    topology: Topology = field(default_factory=lambda: blank(Topology))  # what the API told
+    topology: Topology = field(default_factory=lambda: blank(Topology))  # from the API
     topology_host: str = ""
     topology_reason: str = ""
     _inside: dict[int, dict[int, list[tuple[int, Host, str]]]] = field(default_factory=dict)
@@ -423,7 +421,7 @@ class Fleet:
 
     @cached_property
     def identities(self) -> dict[str, list[str]]:
-        """by_id the other way round: the NSDB identities of each host that has any."""
+        """The inverse of by_id: each host's IDs in NSDB."""
         found: dict[str, list[str]] = {}
         for identity, holders in self.by_id.items():
             for holder in holders:
@@ -441,17 +439,17 @@ class Fleet:
         return PackedList(entries, compress=bool(self.hosts) and not isinstance(self.hosts[-1].facts, dict))
 
     def rows(self, name: str) -> Iterable[Facts] | None:
-        """A list of the virtual topology; None when no API host told it."""
+        """A list from the virtual topology; None if no API host returned it."""
         value = self.topology.get(name)
         return value if isinstance(value, (list, PackedList)) else None
 
     def is_complete(self, *items: str) -> bool:
-        """Whether what is not in a list of the virtual topology does not exist: none of these items of the API host was cut."""
+        """Whether the topology lists from these commands are complete."""
         host = self.by_name.get(self.topology_host)
         return host is None or host.is_complete("topology", *items)
 
     def shared(self, item: str) -> list[Entry]:
-        """Evidence that the whole fleet shares: what the API host said. Its command line is asked only where the REST API cannot be."""
+        """The API host's evidence, which applies to the whole fleet. midonet-cli is only a fallback for the REST API."""
         host = self.by_name.get(self.topology_host)
         told = host.about.get("topology") if host is not None else None
         if told is not None and _REST in told["evidence"] and item not in told["evidence"]:
@@ -461,7 +459,7 @@ class Fleet:
     def inside(self, network: str) -> list[tuple[int, Host, str]]:
         """The IPv4 addresses in a network (address/length), with their hosts, numbered in the order of hosts and of their addresses.
 
-        An index is made for each prefix length that is asked for: a walk through the fleet for every host would grow with its square.
+        Each prefix length gets an index on first use, because scanning the fleet for every host would be quadratic.
         """
         asked = ip.network(network)
         if asked is None or asked.version != 4:
@@ -480,9 +478,9 @@ class Fleet:
         return holders[0] if len(holders) == 1 else ""
 
     def whose(self, address: str, says: str = "") -> str | None:
-        """Whose an address or name is: an inventory host, else the address itself; None for a name that no evidence resolves.
+        """The inventory host that owns an address or name, or else the address itself. None for an unresolved name.
 
-        says   the host that says it: by loopback and by every address it means itself
+        says   the host that uses the name; loopback and wildcard addresses refer to it
         """
         if says and (address == "localhost" or is_local(address)):
             return says
@@ -496,7 +494,7 @@ class Fleet:
 
 
 def index(hosts: list[Host]) -> Fleet:
-    """Find out who is who: addresses, names and NSDB identities to inventory names."""
+    """Map addresses, names and NSDB IDs to inventory names."""
     fleet = Fleet(hosts, {host.name: host for host in hosts})
     _read_topology(fleet)
     for host in hosts:
@@ -516,7 +514,7 @@ def index(hosts: list[Host]) -> Fleet:
 
 
 def _add_routed_addresses(fleet: Fleet) -> None:
-    """Addresses on lo and dummy interfaces belong to a host when no other has them: its own, announced by a routing protocol."""
+    """Assign addresses on lo and dummy interfaces to a host if they are unique. Routing protocols announce such addresses."""
     found: dict[str, list[str]] = {}
     for host in fleet.hosts:
         for address in host.facts["routed_addresses"]:
@@ -542,7 +540,7 @@ def _read_topology(fleet: Fleet) -> None:
 
 
 def _add_unreachable_hosts(fleet: Fleet) -> None:
-    """What NSDB says about hosts that did not answer themselves: their identity and addresses."""
+    """Fill in the IDs and addresses of unreachable hosts from NSDB."""
     for row in fleet.rows("hosts") or ():
         name, identity = str(row.get("name") or ""), row.get("id")
         found = fleet.named(name) or fleet.named(name.split(".", 1)[0])
@@ -550,7 +548,7 @@ def _add_unreachable_hosts(fleet: Fleet) -> None:
         if host is None or not identity or host.host_id:
             continue
         if identity in fleet.by_id:
-            # Another host says that it has this identity, which may be a clone: whose is what NSDB has under it?
+            # Another host, possibly a clone, claims this ID, so the NSDB entry is ambiguous.
             if found not in fleet.by_id[identity]:
                 fleet.by_id[identity].append(found)
             continue
@@ -579,7 +577,7 @@ def _zookeeper_addresses(fleet: Fleet) -> set[str]:
 
 
 def _know_the_last_server(fleet: Fleet, group: str, addresses: set[str]) -> None:
-    """When one server did not tell its addresses and one address of the servers has no owner, they belong together."""
+    """If exactly one server has no known address and one server address has no owner, match them up."""
     silent = [host.name for host in fleet.hosts if host.is_in(group) and host.get("addresses") is None]
     free = [address for address in addresses if address not in fleet.by_address]
     if len(silent) == 1 and len(free) == 1:
@@ -591,4 +589,4 @@ def about(state: str = "known", reason: str = "", evidence: Iterable[str] = (), 
     return {"state": state, "reason": reason or None, "evidence": list(evidence), "shared": list(shared)}
 
 
-Lists = dict[str, tuple[Any, Entry]]  # what a theme makes: by name the list, and what there is to say about it
+Lists = dict[str, tuple[Any, Entry]]  # a builder's result: each list and its status, by name

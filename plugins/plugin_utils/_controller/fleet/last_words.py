@@ -16,7 +16,7 @@ class LastWords(TypedDict):
     item: Annotated[str, "Where it was read."]
     age_s: Annotated[float | None, "How long ago, in seconds."]
     message: Annotated[str, "The error, its exception first."]
-    remedy: Annotated[str | None, "What helps against it, where that is known."]
+    remedy: Annotated[str | None, "The remedy, if one is known."]
 
 
 class LastWordsFacts(TypedDict):
@@ -35,13 +35,13 @@ _PROGRAMS = {
 }
 _EXCEPTION = re.compile(r"(?:Caused by: )?(?:[\w$]+\.)*([A-Z][\w$]*(?:Exception|Error|Throwable)\b.*)")
 _ERRORS = ("error", "fatal")
-# By this a service ends itself; and what it says while it ends, which is about nothing else.
+# Messages with which a service shuts itself down, and the noise that it logs during shutdown.
 _GAVE_UP = re.compile(r"shutting down|so exiting")
 _ENDING = ("Failed to stop minion", "Failed to shutdown executor")
 _ENDING_S = 60
 _LONGEST = 300
 
-# What helps against an error, by words that stand in it (regular expressions). The first that fits counts.
+# Remedies by error pattern. The first match wins.
 _REFILL = "Check that the other servers have a quorum. Move dataDir/version-2 away, and the server will resync from them"
 _SEGMENT = "Move the broken segment out of the commit log directory, and repair the node once it is up"
 _REMEDIES = (
@@ -102,26 +102,26 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _of(host: Host, service: str) -> Entry | None:
-    """The last error in a log; None when it has none of the last day."""
+    """The last error in a log; None if there was none in the last day."""
     log: Facts = host.section(service).get("log") or {}
     if not (log.get("newest") or log.get("signatures") or (service == "agent" and host.agent["jvm_error"])):
         return None
     up = max((one["age_s"] or 0 for one in host.facts["processes"] or () if one["program"] in _PROGRAMS[service]), default=None)
     newest = [one for one in log.get("newest") or () if not str(one.get("message")).startswith(_ENDING)]
     records = [one for one in newest if one.get("age_s") is None or _may_explain(one["age_s"], up)]
-    # Healthy servers warn of exceptions, too, above all when they start: an old warning explains nothing.
+    # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
     errors = [one for one in records if one.get("level") in _ERRORS or (_exception(one) and (one.get("age_s") or 0) <= _NOW_S)]
     end = next((one for one in log.get("signatures") or () if _ended_by(one, up)), None)
     if end is not None and (not errors or end["age_s"] - (errors[-1].get("age_s") or 0) <= _ENDING_S):
         errors = [{**end, "stack": []}]
     item = f"{service}.log"
-    # Java may end before it opens the log. What it prints then has no date, and is over once the agent stays up.
+    # Java may exit before it opens the log. That output has no timestamp, and is obsolete once the agent stays up.
     if not errors and service == "agent" and host.agent["jvm_error"] and (up or 0) <= _HOUR_S:
         errors, item = [{"message": host.agent["jvm_error"]}], "agent.watchdog_log"
     if not errors:
         return None
     last = errors[-1]
-    # Who gives up names the reason a moment before.
+    # A service logs the reason just before it shuts down.
     reason = next((one for one in reversed(errors) if _exception(one)), last)
     words = [_exception(reason), str(reason.get("message") or ""), *([str(last.get("message") or "")] if last is not reason else [])]
     message = "; ".join(dict.fromkeys(word.rstrip(".") for word in words if word))[:_LONGEST]
@@ -136,7 +136,7 @@ def _of(host: Host, service: str) -> Entry | None:
 
 
 def _ended_by(told: Any, up: float | None) -> bool:
-    """Whether the service has ended itself with these words, and not started since."""
+    """Whether the service shut down with this message and has not restarted since."""
     age = told.get("age_s")
     return age is not None and age <= _DAY_S and (up is None or up > age) and _GAVE_UP.search(str(told.get("message"))) is not None
 

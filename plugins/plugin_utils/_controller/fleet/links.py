@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ways out of a host: the interfaces that matter, routes and neighbours towards the hosts it must talk to."""
+"""The interfaces, routes and neighbours that a host uses to reach its peers and servers."""
 
 from __future__ import annotations
 
@@ -38,10 +38,10 @@ class Uplink(HostEntry):
     name: Annotated[str | None, "Name of the interface."]
     mtu: Annotated[int | None, "Its MTU, in bytes."]
     common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."]
-    uplinks: Annotated[int | None, "Uplinks of which the MTU is known (count)."]
+    uplinks: Annotated[int | None, "Uplinks with a known MTU (count)."]
     merging_links: Annotated[
         list[str] | None,
-        "Interfaces, of it and of those below it, that join received packets into larger ones (large receive offload).",
+        "The uplink and its lower interfaces, where LRO is enabled.",
     ]
 
 
@@ -57,7 +57,7 @@ class DefaultRoute(HostEntry):
 
 class RouteTo(PairEntry):
     address: Annotated[str, "Address to be reached."]
-    purpose: Annotated[str, "What for: tunnel, zookeeper or cassandra."]
+    purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
     found: Annotated[bool | None, "Whether a route matches."]
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"]
     link: Annotated[str | None, "Interface by which it leaves."]
@@ -70,7 +70,7 @@ class RouteTo(PairEntry):
 class NextHop(PairEntry):
     address: Annotated[str, "Address of the next hop."]
     link: Annotated[str | None, "Interface of the route."]
-    purpose: Annotated[str, "What it is: gateway, tunnel, zookeeper or cassandra."]
+    purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper or cassandra."]
     listed: Annotated[bool | None, "Whether the neighbour table has an entry."]
     state: Annotated[str | None, "State of the entry as ip prints it, in small letters; null when there is none."]
     actual_mac: Annotated[str | None, "The real hardware address, where a permanent entry has another; else null."]
@@ -163,7 +163,7 @@ def _further_peers(fleet: Fleet, host: Host, ends: dict[str, Entry], callers: di
 
 
 def _is_usual(way: Entry) -> bool:
-    """Whether there is nothing to say of the way: it is there, and leaves by the link of the tunnel address. There are very many."""
+    """Whether the route exists and uses the tunnel interface. This is by far the most common case."""
     usable = way["found"] and way["type"] in (None, "unicast") and not way["linkdown"] and way["tunnel_link"] in (None, way["link"])
     return usable or way["found"] is None
 
@@ -229,7 +229,7 @@ def _routing(host: Host) -> Entry:
             "host": host.name, "default_routes": None, "default_links": None, "default_conflict": None, "default_down": None,
             "reason": host.why("routes"),
         }  # fmt: skip
-    # A rule for whatever the host sends asks another table before the main one.
+    # A rule that matches all local traffic consults another table before the main one.
     first = [
         rule for rule in host.rows("routing_rules") if not rule.get("usual") and rule.get("table") != "main" and not rule.get("source")
     ]
@@ -298,7 +298,7 @@ def _neighbours(host: Host, ways: list[Entry], macs: Callable[[], dict[str, str]
 
 
 def _uplinks(fleet: Fleet) -> dict[str, list[str]]:
-    """Interfaces of hosts that are bound to virtual ports and are no taps: the way out of the cloud."""
+    """Bound interfaces other than taps, which connect the cloud to the outside."""
     if fleet.rows("bindings") is None:
         return {host.name: ports for host in fleet.hosts if (ports := _plugged(host))}
     found: dict[str, list[str]] = {}
@@ -332,7 +332,7 @@ _NO_WAY_OUT: Entry = dict.fromkeys(("name", "mtu", "common_mtu", "uplinks", "mer
 
 
 def _may_exist(host: Host, name: str) -> bool:
-    """Not what a whole list of interfaces lacks: that is no uplink with a wrong setting."""
+    """Exclude interfaces that are known not to exist, which is a different fault."""
     return host.links is None or host.link(name) is not None or not host.is_complete("links")
 
 
@@ -352,7 +352,7 @@ def _way_out(host: Host, name: str) -> Entry:
 
 
 def _below(host: Host, name: str) -> set[str]:
-    """A link with what it is made of: what a VLAN lies on, the members of a bond."""
+    """A link and its lower devices: a VLAN's parent or a bond's members."""
     found, pending = {name}, [name]
     while pending:
         upper = pending.pop()
@@ -389,7 +389,7 @@ def _used_links(host: Host, ways: list[Entry], own: Entry | None, uplinks: Itera
 
 
 def _served(host: Host) -> Iterator[tuple[str, set[str]]]:
-    """Addresses at which servers here are reached, as their configuration has them."""
+    """The configured addresses of this host's servers."""
     ensemble = (host.section("zookeeper").get("config") or {}).get("servers") or ()
     yield "zookeeper", {str(server.get("host")) for server in ensemble}
     config = host.section("cassandra").get("config") or {}

@@ -68,7 +68,7 @@ class Traffic:
         self._attempts[client][server] = result
 
     def _growth(self, name: str, key: str) -> Facts:
-        """How the counters grew of the host's tunnel port for a key ("udp/6677"); empty when it has none."""
+        """Counter deltas of the host's tunnel port for a key ("udp/6677"); empty if there is no such port."""
         host = self._fleet.by_name[name]
         ports = dict(zip(_tunnel_keys(host), tunnels.PORT_OF_TYPE.values(), strict=True))
         port = host.tunnel_ports.get(ports[key]) if key in ports else None
@@ -99,8 +99,8 @@ class Traffic:
     def tunnelled(self, host: str, peer: str) -> Measured:
         """Whether tunnel packets reach a peer that does not answer pings, which means that only pings are filtered.
 
-        Of a pair without tunnel packets, others tell: those whose pings the peer does not answer, and whose tunnel packets it receives;
-        or that no host answers any ping, and several receive tunnel packets.
+        For a pair without tunnel traffic, other pairs decide: either the peer ignores their pings but receives their tunnel packets, or
+        no host answers pings and several receive tunnel packets.
         """
         if self._tunnels_from(peer).get(host) == "open":
             return {"outcome": "works", "seen": "tunnel packets do arrive"}
@@ -126,7 +126,7 @@ class Traffic:
         return {server: result for server, result in self._attempts.get(host, {}).items() if server.endswith(port)}
 
     def clients(self, host: str, key: str) -> Collection[str]:
-        """Who tried to open a connection."""
+        """The hosts that tried to connect."""
         return self._tried.get((host, key), {})
 
     def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
@@ -137,7 +137,7 @@ class Traffic:
         mine = {client: result for client, result in tried.items() if clients is None or client in clients}
         failures = _FAILURES.get(stopped_by, ())
         if "open" not in tried.values() and stopped_by == "reject":
-            failures = ("unreachable", "lost")  # nobody gets in: the service itself may refuse
+            failures = ("unreachable", "lost")  # no client connects, so the service itself may be refusing
         failed = sorted(client for client, result in mine.items() if result in failures)
         worked = sorted(client for client, result in mine.items() if result == "open" and client != host)
         if failed:

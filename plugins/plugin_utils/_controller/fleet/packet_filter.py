@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Evaluate a host's firewall rules for one packet.
 
-The packet goes through all chains on its way as in the kernel. Where it is open whether a rule matches (an ipset, a limit), it goes
-both ways; only when all ways end alike is the verdict certain.
+The packet traverses the chains as in the kernel. If a match is undecidable (an ipset, a limit), both branches are followed, and the
+verdict is only certain if all branches agree.
 """
 
 from __future__ import annotations
@@ -22,13 +22,13 @@ from .hosts import Facts, Host
 Stopped = Literal["none", "some", "all"]
 _LIMITS = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
 _STOPS = {"DROP": "drop", "REJECT": "reject"}
-# What else ends a chain; the packet goes on to the next one.
+# Other targets that end a chain. The packet continues with the next one.
 _PASSES = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
 _HOOKS = {False: ("ingress", "prerouting", "input", "forward"), True: ("output", "postrouting")}  # incoming, outgoing
 _DEEPEST = 32  # jumps; the kernel refuses loops, evidence may not
 _MOST_MARKS = 16
 _EPHEMERAL = (32768, 60999)
-# Ports of a bridge behind which virtual machines and containers are.
+# Bridge ports that lead to VMs and containers.
 _GUESTS = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
 
 
@@ -42,9 +42,9 @@ class Packet(NamedTuple):
     port: int | None = None
     source: str = ""
     destination: str = ""
-    link: str = ""  # by which it comes; of an outgoing one, by which it leaves
+    link: str = ""  # ingress interface, or egress for an outgoing packet
     outgoing: bool = False
-    mark: int | None = 0  # None: something that is not known has set it
+    mark: int | None = 0  # None if set to an unknown value
     state: str = "NEW"
     forwarded_by: str | None = None  # the interface by which it leaves again after DNAT
 
@@ -54,12 +54,12 @@ class Packet(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """accept, drop, reject or undecidable, with the rule that decides (the chain's policy when it is none) and how many packets it had."""
+    """accept, drop, reject or undecidable, with the deciding rule or chain policy and its packet count."""
 
     outcome: str
     rule: str
     packets: int | None = None
-    stops: str = ""  # drop or reject: what the rule does, also when it is undecidable whether it does
+    stops: str = ""  # drop or reject, even if the match is undecidable
 
 
 class _End(NamedTuple):
@@ -92,10 +92,10 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
             packets = {end.packet for end in ends if end.outcome == "accept"}
             passed = next((Verdict(*end[:3]) for end in ends if end.outcome == "accept"), passed)
     if not packets:
-        # All ways end here. The last to stop it is the one that no open match guards.
+        # Every branch stops the packet. The last rule is the one that does so unconditionally.
         last = next((end for end in reversed(stops) if end.packets != 0), stops[-1])
         return Verdict(*last[:3], last.outcome)
-    # What may concern the packet, and has never concerned any, does not.
+    # Assume that an undecidable rule does not match if it has never matched a packet.
     possible = next((end for end in stops if end.packets != 0), None)
     return Verdict("undecidable", possible.rule, possible.packets, possible.outcome) if possible else passed
 
@@ -108,7 +108,7 @@ def is_open(firewall: Facts, outgoing: bool) -> bool:
 
 
 def stopped_pings(host: Host | None, source: str, address: str, state: str = "NEW") -> Stopped:
-    """Which pings to an address of the host its packet filter drops; with the state ESTABLISHED, which answers to its own."""
+    """Which pings to the host its firewall drops. With the state ESTABLISHED, which replies to its own pings."""
     firewall = host and host.facts["firewall"]
     if host is None or not firewall:
         return "none"
@@ -116,7 +116,7 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     ping = Packet("icmp", source=source, destination=address, link=link or "", state=state)
     outcome = verdict_of(firewall, ping).outcome
     if outcome == "undecidable":
-        # What a list of addresses decides holds for all packets from one host.
+        # An address list treats all packets from one host the same way.
         return "some" if any(_limits(rule, ping) for rule in _rules(firewall)) else "none"
     return "none" if outcome == "accept" else "all"
 
@@ -132,7 +132,7 @@ def _rules(firewall: Facts) -> Iterator[Facts]:
 
 
 class _Walk:
-    """Packets on their way through chains."""
+    """Traverses the chains."""
 
     def __init__(self, chains: dict[str, list[Facts]], networks: Sequence[tuple[str, str]]) -> None:
         self._chains, self._networks = chains, networks
@@ -250,7 +250,7 @@ def _in(address: str, value: str) -> bool | None:
 
 @lru_cache(maxsize=20000)
 def _span(value: str) -> tuple[int, int] | None:
-    """First and last address of a network or range; nothing lies in one of IPv6."""
+    """The first and last address of a network or range. IPv6 gives an empty range."""
     first, _dash, last = value.partition("-")
     try:
         if ":" in value:
@@ -271,7 +271,7 @@ def _of_link(value: str, link: str | None) -> bool | None:
     return link.startswith(value[:-1]) if value.endswith("+") else link == value
 
 
-# How /etc/services calls ports of the cloud; releases of nft before 0.9.1 print names.
+# Names of the cloud's ports in /etc/services, which nft prints before 0.9.1.
 _SERVICES = {"eforward": 2181, "spcsdlobby": 2888, "ciphire-serv": 3888, "http-alt": 8080, "webcache": 8080, "intermapper": 8181}
 
 
@@ -367,5 +367,5 @@ def source_networks(firewall: Facts) -> Iterator[str]:
 
 
 def sender_class(address: str, networks: Iterable[str]) -> tuple[bool | None, ...]:
-    """Two addresses of one class are alike to every rule."""
+    """A key that is equal for addresses that no rule distinguishes."""
     return tuple(_in(address, network) for network in networks)

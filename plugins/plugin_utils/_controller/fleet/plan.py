@@ -54,7 +54,7 @@ def build(fleet: Fleet, endpoints: list[Entry], sliced: bool = False) -> dict[st
 
 
 def _usable(params: Mapping[str, Any]) -> dict[str, Any]:
-    """Without what hosts have written in place of addresses: one host's mistake must not end the run."""
+    """Drop invalid addresses, so that one misconfigured host cannot end the run."""
     lists = {name: [word for word in value if is_word(word)] if isinstance(value, list) else value for name, value in params.items()}
     return {name: value for name, value in lists.items() if value and (isinstance(value, list) or is_word(value))}
 
@@ -74,7 +74,7 @@ def _usual(fleet: Fleet, service: str) -> list[str]:
 
 
 def _own_addresses(fleet: Fleet, group: str) -> list[str]:
-    """Where the servers themselves say that they are."""
+    """The addresses that the servers report for themselves."""
     found = []
     for host in fleet.hosts:
         if not host.is_in(group):
@@ -105,6 +105,6 @@ def _servers_of(host: Host, fallback: Mapping[str, list[str]]) -> dict[str, Any]
 
 
 def _voters(fleet: Fleet, host: Host) -> dict[str, Any]:
-    """Where the other voters of a ZooKeeper server's own list take connections for elections."""
+    """The election addresses of the other voters in a server's list."""
     lines = servers.others(fleet, host)
     return {"zookeeper_peers": [servers.election_address(line) for line in lines]} if lines else {}

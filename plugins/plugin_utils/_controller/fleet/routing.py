@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which way a host's routing table sends a packet, and in which networks addresses lie."""
+"""Route lookups and network membership tests."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .hosts import Facts, Host
 
 
 class RouteTable:
-    """The way of what a host sends: its routing rules, and longest prefix match over the table that they lead to."""
+    """Routes a host's outgoing packets: policy rules, then longest prefix match in the selected table."""
 
     def __init__(self, routes: Iterable[Facts], rules: Iterable[Facts] = ()) -> None:
         self._main = _Table(routes)
@@ -51,7 +51,7 @@ class RouteTable:
 
 
 def _fits(rule: Facts, address: str, source: str) -> bool | None:
-    """Whether a routing rule is for an unmarked packet of the host's own; None when that is open."""
+    """Whether a rule matches an unmarked local packet; None if undecidable."""
     others = [one for one in rule.get("other") or () if not one.startswith(("suppress_prefixlength", "protocol", "proto"))]
     mark = str(rule.get("mark") or "0").partition("/")[0]
     parts = [
@@ -94,10 +94,10 @@ class _Table:
 
 
 class Networks:
-    """A set of networks, to be asked whether an address lies in one of them: as fast for a thousand as for one."""
+    """A set of networks whose lookup time does not depend on their number."""
 
     def __init__(self, networks: Iterable[str]) -> None:
-        """networks: address/length each; what is none is left out."""
+        """`networks` are in CIDR notation. Invalid ones are ignored."""
         self._starts: dict[tuple[int, int], dict[int, str]] = {}
         for network in sorted({found for text in networks if (found := ip.network(text))}, key=lambda one: -one.prefixlen):
             self._starts.setdefault((network.version, network.prefixlen), {})[int(network.network_address)] = str(network)

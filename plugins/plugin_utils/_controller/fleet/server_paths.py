@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Packets between hosts and the servers that they depend on: which are sent, and what became of them."""
+"""Plan and evaluate pings from hosts to the servers they depend on."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def plan(fleet: Fleet, asked: Mapping[str, Mapping[str, Any]], apis: Sequence[st
     for place, address in enumerate(sorted(users)):
         clients = users[address]
         step = max(1, len(clients) // CLIENTS)
-        # Another server begins with another client, so that not the same few hosts send to all of them.
+        # Start with a different client for each server, to spread the load.
         for name in [clients[(place + number * step) % len(clients)] for number in range(min(CLIENTS, len(clients)))]:
             if len(chosen.setdefault(name, [])) < _SERVERS:
                 chosen[name].append(address)
@@ -79,7 +79,7 @@ def _used(fleet: Fleet, host: Host, asked: Mapping[str, Any], apis: Sequence[str
 
 
 def _payload(fleet: Fleet, name: str, addresses: list[str]) -> str:
-    """Bytes of an echo request that fills a packet which all ends take."""
+    """The ping payload, in bytes, that fills the smallest MTU of the endpoints."""
     ends = [name, *(fleet.named(address) for address in addresses)]
     mtus = [mtu for end in ends if (host := fleet.by_name.get(end)) for mtu in _mtus(host)]
     return str(max(_SMALLEST, min([_USUAL_MTU, *mtus])) - PING_HEADERS)
@@ -128,7 +128,7 @@ def _entry(fleet: Fleet, host: Host, row: ServerPing) -> ServerPath:
 
 
 def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerPath] | None, traffic: Traffic) -> Iterator[Entry]:
-    """The tunnel pairs, where those without an answer to their pings also show what other traffic does.
+    """Add evidence from other traffic to the tunnel pairs whose pings went unanswered.
 
     Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
     any ping at all while servers accept connections, that holds for every pair.
@@ -136,7 +136,7 @@ def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerP
     known = Networks({ip.subnet(source[0], source[3]) for host in fleet.hosts for source in host.sources})
 
     def networks(row: Mapping[str, Any]) -> frozenset[str]:
-        """Those of the two ends; one or none when both are in one, or not known."""
+        """The networks of both ends; fewer than two if they are equal or unknown."""
         address = row.get("to_address") or row["address"]
         own = row.get("from_address") or way_out(fleet.by_name[row["host"]], address)[0]
         return frozenset({known.of(own), known.of(address)} - {""})

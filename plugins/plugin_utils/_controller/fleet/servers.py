@@ -17,9 +17,9 @@ from .hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, hos
 class Voter(HostEntry):
     running: Annotated[bool | None, "Whether the server runs."]
     witnesses: Annotated[int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."]
-    closed_for: Annotated[list[str] | None, "Those of them that do not reach this one."]
+    closed_for: Annotated[list[str] | None, "The voters that cannot reach this one."]
     closed_count: Annotated[int | None, "Their number."]
-    results: Annotated[list[str], "What became of their attempts: refused, timeout or unreachable."]
+    results: Annotated[list[str], "Their results: refused, timeout or unreachable."]
 
 
 class EnsembleClient(HostEntry):
@@ -31,10 +31,10 @@ class EnsembleClient(HostEntry):
 class ServerMessage(HostEntry):
     service: Annotated[str, "Whose log it is: zookeeper, cassandra or api."]
     peer: Annotated[str, "Inventory name of the server that the message is about; empty when it names none."]
-    signature: Annotated[str | None, "What kind of message it is; error for one that is of no known kind."]
-    message: Annotated[str, "What the log says."]
+    signature: Annotated[str | None, "The message's signature; error if it is not recognised."]
+    message: Annotated[str, "The log message."]
     count: Annotated[int, "How often, in the part that was read."]
-    age_s: Annotated[float | None, "How long ago it was last said, in seconds."]
+    age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
     kept: Annotated[bool | None, "Whether the server keeps a log where it is looked for."]
 
 
@@ -63,12 +63,12 @@ class ServerFacts(TypedDict):
         list[ServerMessage],
         "Known messages in the logs of servers, the latest of each; one entry with an empty signature for a log that has none.",
     ]
-    cassandra_configs: Annotated[list[CassandraConfig], "What the cassandra.yaml of each server says, beside the others."]
+    cassandra_configs: Annotated[list[CassandraConfig], "Each server's cassandra.yaml settings, compared with the others."]
 
 
 _PEERS = "zookeeper.peers"
 _CLIENTS = "zookeeper.cons"
-# What is worth a word in each server's log; what a check of its own judges is not here.
+# Log signatures to report for each server, except those that have their own check.
 _WORTH = {
     "zookeeper": (
         "zookeeper_shutdown", "zookeeper_peer_unreachable", "zookeeper_frame_too_long", "disk_full", "zookeeper_slow_disk",
@@ -83,9 +83,9 @@ _WORTH = {
         "out_of_memory",
     ),
 }  # fmt: skip
-# Where every error counts. ZooKeeper and the API call many things an error that are none.
+# Services for which every error counts. ZooKeeper and the API log many harmless errors.
 _EVERY_ERROR = ("cassandra",)
-_RECENT_S = 300  # a log that reaches back less far may have lost what was said within the minutes that are judged
+_RECENT_S = 300  # a shorter log may not cover the period being checked
 _NONE_THERE = ".log: no log:"
 _ELECTION = re.compile(r"Cannot open channel to (\d{1,9}) at election address \S*?/?\[?([0-9a-fA-F.:]+?)\]?:\d+(?!\S)")
 
@@ -109,7 +109,7 @@ def build(fleet: Fleet) -> Lists:
 
 
 def others(fleet: Fleet, host: Host) -> list[Server]:
-    """The lines of the other voters in a server's own list, as far as they name a port for elections."""
+    """The other voters in a server's list that have an election port."""
     config = host.zookeeper_config
     own = config["my_id"]
     return [
@@ -124,14 +124,14 @@ def others(fleet: Fleet, host: Host) -> list[Server]:
 
 
 def election_address(line: Server) -> str:
-    """Where a voter takes connections for elections, as address:port."""
+    """A voter's election endpoint, as address:port."""
     name = line["host"]
     return f"[{name}]:{line['election_port']}" if ":" in name else f"{name}:{line['election_port']}"
 
 
 def _voters(fleet: Fleet, servers: list[Host], asked: list[Host]) -> list[Entry]:
     """One entry per voter, with the voters that reach it. A voter that reaches no other is itself cut off, and does not count."""
-    reached: dict[str, dict[str, str]] = {}  # voter → by witness what became of its attempt
+    reached: dict[str, dict[str, str]] = {}  # connection results by voter and witness
     for host in asked:
         attempts = {str(one["server"]): str(one["result"]) for one in host.zookeeper["peers"] or ()}
         found = {
@@ -205,7 +205,7 @@ def _lines(host: Host) -> list[Server]:
 
 
 def _clients(host: Host) -> list[str] | None:
-    """The addresses of a server's clients; of one that does not serve, none."""
+    """The addresses of a server's clients; empty if it is not serving."""
     told = host.zookeeper
     if told["serving"] is False:
         return []
@@ -261,13 +261,13 @@ def _of_log(fleet: Fleet, host: Host, service: str) -> list[Entry]:
 
 
 def _is_over(fleet: Fleet, host: Host, message: Facts) -> bool:
-    """Whether a voter missed another one, as at every start, and both are in the ensemble now."""
+    """Whether a connection error between voters, which is normal at startup, is resolved because both are in the ensemble."""
     peer = fleet.by_name.get(_peer(fleet, message))
     return peer is not None and all(one.zookeeper["mode"] in ("leader", "follower", "observer") for one in (host, peer))
 
 
 def _why_not_whole(log: Log) -> str:
-    """Why a known message may be missing of the last minutes; empty when none can be."""
+    """Why recent messages may be missing from the log; empty if it is complete."""
     back = log["reaches_back_s"]
     if back is not None and back < _RECENT_S:
         return f"the log covers only the last {back:.0f} s"
@@ -301,7 +301,7 @@ def _why_no_log(host: Host, service: str) -> str:
 def _configs(fleet: Fleet) -> list[Entry]:
     nodes = [host for host in fleet.hosts if host.is_in("cassandra")]
     counted = Counter(name for host in nodes if (name := host.cassandra_config["cluster_name"]))
-    # Of equally frequent names it is the one that agents look for when they are told nothing.
+    # In a tie, prefer the agents' default name.
     common = max(counted, key=lambda name: (counted[name], name == "midonet", name), default=None)
     return [_config(fleet, host, nodes, common) for host in nodes]
 

@@ -20,11 +20,11 @@ class Ensemble(TypedDict):
     serving_count: Annotated[int, "Their number."]
     down: Annotated[list[str] | None, "Voting servers that do not serve."]
     down_count: Annotated[int, "Their number."]
-    unknown: Annotated[list[str] | None, "Servers of which that is not known."]
+    unknown: Annotated[list[str] | None, "Servers whose state is unknown."]
     unknown_count: Annotated[int, "Their number."]
-    alone: Annotated[list[str] | None, "Servers that say that they stand alone."]
-    alone_count: Annotated[int | None, "Their number; null when no server told its mode."]
-    leaders: Annotated[list[str] | None, "Servers that say that they lead."]
+    alone: Annotated[list[str] | None, "Servers in standalone mode."]
+    alone_count: Annotated[int | None, "Their number; null if no server reported its mode."]
+    leaders: Annotated[list[str] | None, "Servers in leader mode."]
     leader_count: Annotated[int | None, "Their number; null when the leader may be one of the unknown."]
     short_by: Annotated[int, "How many more voters would have to serve for a majority; 0 when there is one."]
     has_quorum: Annotated[bool | None, "Whether enough voters serve."]
@@ -58,7 +58,7 @@ class ServerConnection(PairEntry):
     key: Annotated[str, "The server as configured."]
     service: Annotated[str, "zookeeper or cassandra."]
     server: Annotated[str | None, "The server as configured; null when the client's servers are not known."]
-    result: Annotated[Literal["open", "refused", "timeout", "unreachable", "unresolved"] | None, "What came of a connection."]
+    result: Annotated[Literal["open", "refused", "timeout", "unreachable", "unresolved"] | None, "The result of connecting."]
     servers: Annotated[int | None, "Servers that the client tried."]
     open: Annotated[int | None, "Servers that it reached."]
     accepts_others: Annotated[bool, "Another client reached the server."]
@@ -69,9 +69,9 @@ class ServerConnection(PairEntry):
 class ZookeeperSessions(TypedDict):
     clients: Annotated[int | None, "Agents that run and can connect to a server (count)."]
     without: Annotated[int | None, "Those of them that have no session (count)."]
-    refusing: Annotated[list[str] | None, "Servers that say that they refuse sessions."]
+    refusing: Annotated[list[str] | None, "Servers that log refused sessions."]
     refusal: Annotated[str | None, "What they say."]
-    remedy: Annotated[str | None, "What helps against it, where that is known."]
+    remedy: Annotated[str | None, "The remedy, if one is known."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
@@ -82,13 +82,13 @@ class ZookeeperLoad(HostEntry):
     connections: Annotated[int | None, "Its connections (count)."]
     limit: Annotated[int | None, "Connections that the server takes from one address (count); 0: any number."]
     used_ratio: Annotated[float | None, "Part of the limit that the client uses, 0 to 1; 0 when there is no limit."]
-    refused_age_s: Annotated[float | None, "Since the server's log last told of too many connections, in seconds; null when it did not."]
+    refused_age_s: Annotated[float | None, "Seconds since the server last logged too many connections; null if it never did."]
 
 
 class RingNode(HostEntry):
     address: Annotated[str | None, "Address of the node."]
     key: Annotated[str, "The same, as key."]
-    viewers: Annotated[int | None, "Nodes that told their view."]
+    viewers: Annotated[int | None, "Nodes that reported their view."]
     up_views: Annotated[int | None, "Views in which it is up."]
     down_views: Annotated[int | None, "Views in which it is down."]
     down_for: Annotated[list[str] | None, "Hosts that see it down."]
@@ -97,14 +97,14 @@ class RingNode(HostEntry):
     normal: Annotated[bool | None, "Whether all views say normal."]
     down_nodes: Annotated[int | None, "Nodes of the ring that some view has down."]
     rejects_tables: Annotated[bool, "Whether its schema differs and it recently rejected requests for tables that it does not know."]
-    other_schema: Annotated[bool | None, "Whether its schema is another than that of most nodes; null when nobody tells."]
+    other_schema: Annotated[bool | None, "Whether its schema differs from most nodes; null if not reported."]
 
 
 class ServiceFacts(TypedDict):
     ensemble: Annotated[Ensemble | None, "The ZooKeeper ensemble; null when the inventory has no server."]
     ensemble_states: Annotated[
         list[EnsembleState],
-        "Each ZooKeeper server's part in the ensemble, as it says itself and as clients and the other servers know better.",
+        "Each ZooKeeper server's state, corrected by evidence from clients and other servers.",
     ]
     zookeeper_sessions: Annotated[
         ZookeeperSessions | None,
@@ -158,7 +158,7 @@ ServerList = tuple[tuple[str, ...], ...]
 def _server_list(fleet: Fleet, host: Host) -> ServerList | None:
     """The server lines of one configuration in a form that can be compared; None when it was not read.
 
-    A server is the inventory host that has its address or name, so that it does not matter which of them a line has.
+    Servers are resolved to inventory hosts, so that names and addresses compare equal.
     """
     config = host.section("zookeeper").get("config")
     if config is None or config.get("servers") is None:
@@ -173,7 +173,7 @@ def _common_list(fleet: Fleet, servers: list[Host]) -> ServerList | None:
 
 
 def _is_same(fleet: Fleet, own: ServerList | None, common: ServerList | None) -> bool | None:
-    """Whether two lists name the same servers; None when they differ in nothing but names that no evidence resolves."""
+    """Whether two lists name the same servers; None if they differ only in unresolved names."""
     if own is None or common is None:
         return None
     if own == common:
@@ -205,7 +205,7 @@ def _states(fleet: Fleet, servers: list[Host], common: ServerList | None) -> dic
         states[host.name] = {
             "host": host.name,
             "mode": told.get("mode"),
-            # Nobody keeps a session with a server that does not serve.
+            # Clients cannot hold sessions on a server that is not serving.
             "serving": True if told and serving is None and host.name in used else serving,
             "read_only": told.get("read_only"),
             "reason": host.why("zookeeper") if serving is None else None,
@@ -235,15 +235,15 @@ def _ensemble(fleet: Fleet, servers: list[Host], common: ServerList | None, told
     states = {name: one["serving"] for name, one in told.items()}
     alone = sorted(name for name, mode in modes.items() if mode == "standalone")
     if voters > 1:
-        # Whoever stands alone beside an ensemble serves something else than its data.
+        # A standalone server does not serve the ensemble's data.
         states.update({name: False for name, mode in modes.items() if mode == "standalone"})
     voting = [host.name for host in servers if modes[host.name] != "observer"]
     serving = [name for name in voting if states[name] is True]
     down = [name for name in voting if states[name] is False]
     unknown = [name for name in voting if states[name] is None]
-    # A leader that refused another word still leads: that it does not serve is told by its own check.
+    # A leader that refused another command is still the leader. A separate check reports that it is not serving.
     leaders = [name for name in voting if modes[name] == "leader" or (modes[name] == "standalone" and states[name])]
-    # It may be among the servers that could not be asked, or that did not tell their mode.
+    # It may be one of the servers that did not answer or report their mode.
     may_lead = [*unknown, *(name for name in serving if modes[name] is None)]
     needed = voters // 2 + 1
     return {
@@ -327,7 +327,7 @@ def _servers(fleet: Fleet, servers: list[Host], common: ServerList | None) -> li
                 "my_id": my_id,
                 "my_id_listed": True if alone else None if my_id is None or listed is None else str(my_id) in listed,
                 "my_id_count": None if my_id is None else ids[my_id],
-                # Of two with one number, the one whose own line it is has done nothing wrong.
+                # If two servers share an ID, the one listed under it is correct.
                 "my_id_taken": False if alone else None if my_id is None else ids[my_id] > 1 and _owner_of_number(fleet, host) != host.name,
                 "listed": listed,
                 "voters": 1 if alone else voters,
@@ -359,7 +359,7 @@ def _load(fleet: Fleet, host: Host) -> Entry:
         "client": most.get("address"),
         "connections": connections,
         "limit": limit,
-        # A limit of 0 is none.
+        # 0 means unlimited.
         "used_ratio": (connections or 0) / limit if known and limit else 0.0 if known else None,
         "refused_age_s": _age(log, "zookeeper_too_many_connections"),
         "reason": None if known else host.why("zookeeper") if not told else "the server did not report its connections and limits",
@@ -391,7 +391,7 @@ def _clients(fleet: Fleet, service: str, groups: tuple[str, ...]) -> Iterable[En
         rows = host.section("nsdb").get(service)
         wanted = host.servers(service)
         results = {str(row.get("server")): row.get("result") for row in rows or ()}
-        # Without an agent's own list there is no telling whom a host without answers should have reached.
+        # Without the agent's server list, we don't know which servers it should have reached.
         if service == "cassandra" and not wanted and not results:
             continue
         mine = _client(fleet, host, service, dict.fromkeys([*wanted, *results]), None if rows is None else results)
@@ -450,13 +450,13 @@ def _viewers(fleet: Fleet) -> list[Entry]:
 
 
 def _ring(fleet: Fleet) -> list[Entry]:
-    """One entry a node, as all nodes that answered see it."""
+    """One entry per node, combining the views of all nodes that answered."""
     views = {name: view for name, view in _views(fleet).items() if view is not None}
     seen: dict[str, list[tuple[str, Facts]]] = {}
     for viewer, view in views.items():
         for node in view:
             seen.setdefault(str(node.get("address")), []).append((viewer, node))
-    # Who told but a part of its view does not miss the rest.
+    # A node that is absent from a partial view may still be in the ring.
     whole = {viewer for viewer in views if fleet.by_name[viewer].is_complete("cassandra", "cassandra.nodetool_status")}
     entries = [_node(fleet, address, rows, len(views), whole) for address, rows in sorted(seen.items())]
     # A node that is cut off sees all others as down, which says nothing about them.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a BGP session is down, as the daemon shows it or wrote it into its log, and what helps against that."""
+"""Why a BGP session is down, according to the daemon or its log, and how to fix it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ....module_utils._host.facts.kernel_log import KernelLog
 
 
 class End(NamedTuple):
-    """A reason, found by words and by who ended the session: "received" for the peer, "sent" for this host, "" for anyone."""
+    """A reason, matched by text and by direction: "received" if the peer closed the session, "sent" if this host did, "" for either."""
 
     by: str
     words: str
@@ -26,8 +26,8 @@ TOO_MANY = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
 _ASK = "Ask the peer's operator"
 _LOSSY = "Check for packet loss on the uplink and high load at both ends"
 
-# The first that fits any of the daemon's messages counts: what was done on purpose comes before what followed from it.
-# The words are those of RFC 4271 and RFC 4486 as FRR and Quagga print them.
+# The first match wins, so deliberate actions come before their consequences. The patterns are RFC 4271 and RFC 4486 terms as FRR and Quagga
+# print them.
 _ENDS = (
     End("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK} when it will be back"),
     End("received", "Peer (?:De-|Un)configured", "the peer no longer has this host as a neighbor", f"{_ASK} to configure it again"),
@@ -78,7 +78,7 @@ _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 def why_down(address: str, down_s: float | None, shown: str | None, log: Log | None, kernel: KernelLog | None = None) -> End | None:
     """Why the session with a peer is down; None if no reason was reported.
 
-    down_s  how long it has been down: what was logged before ended another session
+    down_s  how long it has been down: earlier log entries belong to another session
     shown   what the daemon shows as the reason of the last reset
     kernel  its log: packets with a wrong password never reach the daemon
     """

@@ -14,7 +14,7 @@ from .hosts import Entry, Fleet, Host, Lists, about, most_common
 
 class AgentVersion(HostEntry):
     installed: Annotated[bool | None, "Whether the agent's package is installed."]
-    version: Annotated[str | None, "Its version, without what the distribution adds."]
+    version: Annotated[str | None, "Its version, without the distribution's additions."]
     common_version: Annotated[str | None, "The version that most agents have."]
     server_version: Annotated[str | None, "The oldest version of the API's servers."]
     server: Annotated[str, "The host that has it; empty when none is known."]
@@ -26,8 +26,8 @@ class AgentVersion(HostEntry):
 class LogLevel(HostEntry):
     program: Annotated[str, "The program: agent or API server."]
     level: Annotated[str | None, "Level of its root logger, in capitals."]
-    source: Annotated[str, "Who says so: mn-conf or logback.xml."]
-    told: Annotated[bool | None, "Whether a level was told; false when what was read names none."]
+    source: Annotated[str, "The source: mn-conf or logback.xml."]
+    told: Annotated[bool | None, "Whether a level is configured."]
 
 
 class Tracer(TypedDict):
@@ -46,8 +46,8 @@ class SoftwareFacts(TypedDict):
         list[AgentVersion],
         "The release of each agent host's MidoNet, beside that of the others and of the API's servers.",
     ]
-    log_levels: Annotated[list[LogLevel], "How much each agent, and each server of the API, is told to log."]
-    traces: Annotated[list[Tracer] | None, "Tracers of the API (5.x); null when it told none."]
+    log_levels: Annotated[list[LogLevel], "The log level of each agent and API server."]
+    traces: Annotated[list[Tracer] | None, "Trace requests in the API (5.x); null if none were reported."]
 
 
 # 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
@@ -101,7 +101,7 @@ def _version(host: Host, names: tuple[str, ...]) -> Version | None:
 
 
 def _order(version: Version) -> tuple[int, Version]:
-    """Releases were numbered 1.x, then by the year, and from 5.0 on as before."""
+    """Sort key. Releases were numbered 1.x, then by year, then 5.x."""
     return (1 if version[0] > 2000 else 2 if version[0] >= 5 else 0, version)
 
 
@@ -187,7 +187,7 @@ def _about_traces(fleet: Fleet) -> Entry:
 
 
 def _has_no_traces(fleet: Fleet) -> bool:
-    """Whether the API, which lists its ports when it is asked for both, has no such list."""
+    """Whether the API lacks a trace list: it returned the ports, which are requested together with traces."""
     return fleet.topology["traces"] is None and fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest")
 
 

@@ -15,11 +15,11 @@ from .hosts import Entry, Fleet, Host, Lists, about
 class Tap(HostEntry):
     interface: Annotated[str | None, "Name of the tap."]
     key: Annotated[str | None, "UUID of its virtual port."]
-    carrier: Annotated[bool | None, "A machine is attached to it here."]
+    carrier: Annotated[bool | None, "A VM is attached to it here."]
     bound: Annotated[bool | None, "NSDB has the port bound to some host."]
     bound_here: Annotated[bool | None, "NSDB has the port bound to this host."]
     bound_host: Annotated[str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."]
-    works_there: Annotated[bool | None, "That host has the tap, too, and a machine is attached to it there."]
+    works_there: Annotated[bool | None, "That host also has the tap, with a VM attached."]
 
 
 class TapFacts(TypedDict):
@@ -47,7 +47,7 @@ def _taps(fleet: Fleet) -> Iterator[Entry]:
         # A tap of any other name may exist on several hosts.
         if name == _tap_of(port):
             bound.setdefault(name, []).append((port, identity))
-    # What a list that was cut lacks may be bound after all.
+    # The binding may be in the truncated part of the list.
     free = _free(fleet, bound) if fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details") else {}
     for host in fleet.agents:
         if not host.facts["taps"] and host.links is None:
@@ -63,7 +63,7 @@ _EMPTY: Entry = dict.fromkeys(("interface", "key", "carrier", "bound", "bound_he
 
 
 def _free(fleet: Fleet, bound: Mapping[str, object]) -> dict[str, str]:
-    """By the tap that it should have, every port of a bridge that belongs to a port of Neutron and is bound to no host."""
+    """Unbound bridge ports that belong to a Neutron port, by expected tap name."""
     ports = (port for port in fleet.topology["all_ports"] or () if port["kind"] == "bridge" and port["vif"] and not port["host_id"])
     return {name: str(port["id"]) for port in ports if (name := _tap_of(port["vif"])) not in bound}
 
@@ -95,7 +95,7 @@ def _bound_tap(fleet: Fleet, host: Host, link: Link, rows: list[tuple[str, str]]
 
 
 def _works(host: Host, name: str) -> bool | None:
-    """Whether a host has a tap to which a machine is attached."""
+    """Whether the host has the tap, with a VM attached."""
     link = host.link(name)
     if link is None:
         return False if host.links is not None and host.is_complete("links") else None

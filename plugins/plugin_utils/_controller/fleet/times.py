@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""When the hosts were asked: what is compared between hosts should be of one time."""
+"""When each host was queried. Comparisons between hosts need data from about the same time."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel packets that one host sends and another receives, as the flows of both count them.
+"""Compare the tunnel packets that one host sent with those that the other received, using their flow counters.
 
-Pings tell nothing about tunnels: a router may pass ICMP and drop UDP. What a host sent to a peer between the two samples, and the peer
-never saw, was lost on the way.
+Pings don't test tunnels, because a router may pass ICMP and drop UDP. Packets sent between the two samples that the peer never saw were
+lost in transit.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class TunnelTraffic(TypedDict):
 class TunnelCoverage(TypedDict):
     host: Annotated[str, "Always empty: it is about the fleet."]
     pairs: Annotated[int | None, "Pairs of hosts that are in one tunnel zone (count)."]
-    tested: Annotated[int, "Pairs of which one host sent something to the other (count)."]
+    tested: Annotated[int, "Pairs with traffic in at least one direction (count)."]
     untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."]
     example: Annotated[list[str], "Two hosts of a pair that was not tested."]
     unread: Annotated[list[str], "The first hosts whose flows are not known."]
@@ -59,12 +59,11 @@ class TunnelTrafficFacts(TypedDict):
 
 
 _ITEM = "overlay.datapath"
-# Entries of one host that are kept beside those with its sampled peers (tunnels.plan_probes): findings must not grow with the square of
-# the number of hosts.
+# Entries to keep per host in addition to its sampled peers (tunnels.plan_probes), so that findings don't grow quadratically.
 _MOST = 32
-# A flow that was used so lately is still in use.
+# A flow that was used this recently is still active.
 _STILL_S = 3.0
-_SLACK_S = 30  # by which the clocks of hosts, and the moments of their samples, may differ
+_SLACK_S = 30  # tolerance for clock skew and sampling times
 
 
 def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
@@ -109,7 +108,7 @@ _NOTHING = _Received()
 
 @dataclass(frozen=True)
 class _Ends:
-    """Who has which tunnel address, and what each host received from whom."""
+    """The owners of tunnel addresses, and the traffic that each host received by sender."""
 
     owners: Mapping[str, str]
     addresses: Mapping[str, str]
@@ -159,7 +158,7 @@ def _rows(host: Host, direction: str) -> list[Peer]:
 
 
 def _grown(row: Peer, name: Literal["packets", "large_packets", "dropped_packets"]) -> int:
-    """Packets between the samples, at least."""
+    """A lower bound for the packets between the samples."""
     return row["delta"][name] if row["delta"] else 0
 
 
@@ -206,15 +205,14 @@ def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _En
     if not _overlap(host, there, ends):
         return None
     if there.name not in ends.received:
-        # Too many flows to sum them; but ports that received nothing received nothing from this host either. Counters that began anew in
-        # between have no difference, and tell nothing.
+        # There are too many flows to sum, but a port that received nothing got nothing from this host. Reset counters prove nothing.
         deltas = [port["delta"] for port in there.tunnel_ports.values()]
         return False if deltas and all(delta and delta["rx_packets"] == 0 for delta in deltas) else None
     if ends.samples[there.name][1] is None:
         return None
     if received.active:
         return True
-    # Its flows ended between the samples. What is still sent would have made new ones.
+    # Its flows expired between the samples. Continuing traffic would have created new ones.
     idle = sent["idle_s"]
     return None if received.active is None and (idle is None or idle > _STILL_S) else False
 
@@ -241,7 +239,7 @@ def _bounded(entries: list[TunnelTraffic], plan: Mapping[str, list[str]]) -> lis
 
 
 def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list[str]]) -> TunnelCoverage:
-    """How many pairs of hosts in one zone exchanged packets, so that the way between them was tested."""
+    """The number of host pairs in a zone whose tunnel was tested by real traffic."""
     zones: dict[str, set[str]] = {}
     for endpoint in endpoints:
         if endpoint["address"] and endpoint["zone"]:

@@ -34,7 +34,7 @@ class Endpoint(HostEntry):
     zone: Annotated[str | None, "Id of the tunnel zone."]
     zone_name: Annotated[str | None, "Name of the tunnel zone."]
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."]
-    address: Annotated[str | None, "Address of the host in the zone, as NSDB says."]
+    address: Annotated[str | None, "The host's zone address in NSDB."]
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."]
     link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."]
     link_up: Annotated[bool | None, "Whether that interface is administratively up."]
@@ -65,7 +65,7 @@ class TunnelPort(HostEntry):
     tx_errors: Annotated[int | None, "Send errors since the port was made."]
     tx_dropped: Annotated[int | None, "Packets to be sent that were dropped since the port was made."]
     delta: Annotated[LinkGrowth | None, "Growth of the counters between the two samples; null without a second sample or after a reset."]
-    has_machines: Annotated[bool, "It is a host for machines."]
+    has_machines: Annotated[bool, "It is a compute host."]
 
 
 class TunnelPair(PairEntry):
@@ -90,7 +90,7 @@ class TunnelPair(PairEntry):
     full_size_loss_ratio: Annotated[float | None, "Share of full-size packets without answer, 0 to 1."]
     full_size_error: Annotated[
         str | None,
-        "What was said of a full-size packet: message_too_long by the host's own interface, frag_needed by a router.",
+        "The error for a full-size ping: message_too_long (local) or frag_needed (from a router).",
     ]
     path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."]
     filtered: Annotated[Stopped, "Which pings between the two a packet filter drops, where any were lost."]
@@ -119,7 +119,7 @@ class TunnelFacts(TypedDict):
 # Bytes that a tunnel adds to a packet of a virtual machine: outer IP, and UDP+VXLAN+Ethernet or GRE with key+Ethernet.
 OVERHEAD = {"vxlan": 50, "gre": 46}
 PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
-FULL_MESH = 30  # up to so many hosts, each probes all others
+FULL_MESH = 30  # up to this size, every host probes all others
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
@@ -181,8 +181,8 @@ def _no_endpoint(host: Host, reason: str) -> Entry:
 def _without_zones(fleet: Fleet) -> list[Entry]:
     """Fallback without tunnel zones: find interfaces towards NSDB whose MTU is below the majority's in their network.
 
-    Hosts on one network must agree on its MTU whatever travels in it: nothing between them could say that a packet is too long.
-    That an interface agrees says nothing of tunnels, so that all others stay without values.
+    Hosts on one network must agree on the MTU, because no router can report an oversized packet. A matching MTU says nothing about
+    tunnels, so all other hosts stay unknown.
     """
     mtus: dict[str, list[int]] = {}
     for host in fleet.hosts:
@@ -199,7 +199,7 @@ def _without_zones(fleet: Fleet) -> list[Entry]:
 
 
 def _most_agree(mtus: list[int]) -> tuple[int, int] | None:
-    """The MTU of more than half of the interfaces, and of how many interfaces; None when there is none."""
+    """The majority MTU and the number of interfaces; None if there is no majority."""
     common = most_common(mtus)
     return None if common is None or 2 * mtus.count(common) <= len(mtus) else (common, len(mtus))
 
@@ -216,7 +216,7 @@ def _below_its_network(host: Host, most: Mapping[str, tuple[int, int] | None]) -
 
 
 def _towards_zookeeper(host: Host) -> str | None:
-    """The interface by which the agent's ZooKeeper servers are reached; of several the first."""
+    """The first interface that leads to the agent's ZooKeeper servers."""
     table = RouteTable.of(host)
     servers = host.agent_config.get("zookeeper_servers") or ()
     ways = (table.lookup(address) for server in servers if is_ipv4(address := host_of(server)))
@@ -263,7 +263,7 @@ def _endpoint(fleet: Fleet, host: Host, zone: Facts, member: Facts) -> Entry:
 
 
 def _carrier(host: Host, row: Facts) -> str | None:
-    """The interface that carries the tunnels of an address. One on lo or a dummy is routed to the host, by whatever way there is."""
+    """The interface that carries an address's tunnels. An address on lo or a dummy can be reached over any route."""
     name: str | None = row.get("link")
     link = host.link(name)
     return _towards_zookeeper(host) or name if name == "lo" or (link and link["kind"] == "dummy") else name
@@ -291,8 +291,8 @@ def _compare_within_zones(entries: list[Entry]) -> None:
 def _in_company(address: str | None, others: Sequence[str], shared: Networks) -> bool | None:
     """Whether the address lies in a subnet of several members (`shared`), or the host has none that does.
 
-    A zone may span racks, and a rack may hold one agent; suspicious is the address of another network than the one that the host
-    shares with other members.
+    A zone may span racks, and a rack may have only one agent. An address is only suspicious if the host shares a different network with
+    other members.
     """
     if not address:
         return None
@@ -334,7 +334,7 @@ def _port(host: Host, kind: str) -> Entry:
 
 
 def offsets(count: int) -> list[int]:
-    """Steps by which each of count hosts in a ring finds the peers that it probes.
+    """The offsets of the peers that each host probes, in a ring of `count` hosts.
 
     Up to FULL_MESH hosts all others; beyond that 1, 2, 4, …, max(3, log2 count) of them: every host is probed as often as
     it probes, and any two hosts are within that many steps of each other.
@@ -378,7 +378,7 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def payload(entry: Entry) -> int | None:
-    """Bytes of an echo request that fills a packet of the zone's usual MTU."""
+    """The ping payload, in bytes, that fills the zone's most common MTU."""
     mtu = entry["common_mtu"] or entry["mtu"]
     return mtu - PING_HEADERS if isinstance(mtu, int) and mtu > PING_HEADERS else None
 
@@ -415,7 +415,7 @@ def _pairs(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> 
 
 
 def _filtered(host: Host, peer: Host | None, entry: Entry) -> Stopped:
-    """Which pings the peer's packet filter drops, or which answers that of the host."""
+    """Which pings the peer's firewall drops, or which replies the host's firewall drops."""
     if (entry["sent"] or 0) <= (entry["received"] or 0) and (entry["full_size_sent"] or 0) <= (entry["full_size_received"] or 0):
         return "none"
     own, other = str(entry["from_address"]), entry["to_address"]
@@ -426,8 +426,8 @@ def _filtered(host: Host, peer: Host | None, entry: Entry) -> Stopped:
 class _WithBothWays:
     """The pairs, with the packet loss between their two hosts added up over the directions that got any reply.
 
-    Each packet and its answer cross the way in both directions, so that it does not matter who asked; together they tell a small loss
-    from a single packet. A probe of which nothing was answered tells of another fault, and one that was filtered tells nothing.
+    Every ping crosses the path in both directions, so both hosts' results can be pooled to detect low loss rates. Total loss is a
+    different fault, and filtered pings are ignored.
     """
 
     def __init__(self, fleet: Fleet, entries: Iterable[Entry]) -> None:

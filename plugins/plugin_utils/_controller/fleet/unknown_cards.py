@@ -10,8 +10,8 @@ from .hosts import Fleet, is_shared
 def unknown_cards(fleet: Fleet) -> dict[str, str]:
     """Hardware addresses that no host has, by the IPv4 address they answer for.
 
-    Counted only behind interfaces that also lead to a host: elsewhere the same address may be used again.
-    One that answers for several addresses is a router that does so on purpose (proxy ARP).
+    Only interfaces that also lead to a fleet host count, because addresses may be reused elsewhere. A device that answers for several
+    addresses is assumed to use proxy ARP.
     """
     known = {"00:00:00:00:00:00"}.union(mac for host in fleet.hosts for mac in host.facts["macs"])
     answered: dict[str, set[str]] = {}

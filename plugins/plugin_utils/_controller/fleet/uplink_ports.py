@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which ports of virtual routers each gateway has for its uplinks, and whether their agent has plugged them."""
+"""Each gateway's uplink router ports, and whether they are active."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class UplinkPort(HostEntry):
     address: Annotated[str | None, "Its address."]
     namespace: Annotated[str | None, "Namespace of the BGP daemon that speaks from this address; null when there is none."]
     bound: Annotated[bool | None, "An interface of the gateway is bound to it."]
-    plugged: Annotated[bool | None, "The gateway's agent has it in its datapath, as NSDB says."]
+    plugged: Annotated[bool | None, "NSDB shows it as plugged into the datapath."]
     alive: Annotated[bool | None, "NSDB has the gateway's agent for alive."]
     free_ports: Annotated[
         list[str] | None,
@@ -72,7 +72,7 @@ def _uplink_ports(fleet: Fleet, bindings: list[Entry] | None) -> list[Entry]:
                     "reason": None if port["plugged"] is not None else "the listing does not show which ports are active",
                 }
             )
-        # Its own daemon speaks from the address of a port, or it has no uplink at all and there are ports for one.
+        # Either its daemon uses an unbound port's address, or it has no uplink although ports are available.
         lost = [port for port in free if _namespace(host, port)]
         known = fleet.is_complete(*_LISTS) and _is_identified(fleet, host)
         if known and (lost or not mine):
@@ -83,7 +83,7 @@ def _uplink_ports(fleet: Fleet, bindings: list[Entry] | None) -> list[Entry]:
 
 
 def _unbound(host: Host, ports: list[RouterPort], names: dict[str, str | None], alive: bool | None) -> Entry:
-    """A gateway with an uplink that no interface is bound to; ports: which it may be."""
+    """The entry for a gateway with an unbound uplink. `ports` are the candidates."""
     only = ports[0] if len(ports) == 1 else None
     return {
         **(_of_port(host, only, names) if only else {**_EMPTY, "host": host.name, "key": ""}),
@@ -107,7 +107,7 @@ def _of_port(host: Host, port: RouterPort, names: dict[str, str | None]) -> Entr
 
 
 def _namespace(host: Host, port: RouterPort) -> str | None:
-    """The namespace of the gateway's daemon that speaks from a port's address."""
+    """The namespace of the BGP daemon that uses a port's address."""
     address, bgp = (port["address"] or "").split("/", 1)[0], host.facts["bgp"]
     for daemon in bgp["routers"] if bgp else ():
         if address and address in {one.split("/", 1)[0] for one in daemon["addresses"] or ()}:
@@ -116,7 +116,7 @@ def _namespace(host: Host, port: RouterPort) -> str | None:
 
 
 def _free_ports(fleet: Fleet, bound: set[str]) -> list[RouterPort]:
-    """Ports of edge routers that lead nowhere: switched on, bound to no host and linked to no other port.
+    """Edge router ports that are enabled but neither bound nor linked.
 
     An edge router has an AS number, BGP peers, or a port on a gateway.
     """
@@ -148,5 +148,5 @@ def _why_unknown(fleet: Fleet, host: Host) -> str:
 
 
 def _alive(fleet: Fleet) -> dict[str, bool | None]:
-    """By inventory name whether NSDB has the agent for alive."""
+    """Whether NSDB shows each agent as alive, by inventory name."""
     return {name: row["alive"] for row in fleet.topology["hosts"] or () if (name := fleet.member(row["id"]))}

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Whether hosts that must reach each other are in one tunnel zone.
 
-An agent sends a packet to another host by that host's address in a zone that both are in; without one it throws the packet away.
-Hosts must reach each other when the same virtual bridge has ports on both; a gateway must reach the hosts that have machines.
+An agent drops packets for a host that shares no zone with it. Hosts must reach each other if they have ports on the same virtual bridge,
+and gateways must reach hosts with VMs.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _zone_reachability(fleet: Fleet) -> list[Entry]:
-    """One entry for each agent host: which hosts that it must reach share no zone with it."""
+    """One entry per agent host, with the required peers that share no zone with it."""
     zones = _zones_of(fleet)
     if zones is None:
         return [_entry(host, None, None, None, fleet.topology_reason) for host in fleet.agents]
@@ -111,7 +111,7 @@ def _by_bridge(fleet: Fleet, zones: dict[str, _Zones], sizes: Counter[_Zones]) -
 
 
 def _without_machines(fleet: Fleet, gateway: Host, zones: dict[str, _Zones]) -> set[str]:
-    """All hosts for machines, when a gateway shares no zone with any of them."""
+    """All compute hosts, if a gateway shares a zone with none of them."""
     computes = [host.name for host in fleet.agents if host.is_in("compute") and zones.get(host.name)]
     mine = zones.get(gateway.name)
     if not mine or any(zones[name] & mine for name in computes):

@@ -1,14 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Aliases for what identifies a cloud in the texts of a record, the same in each of them, so that its diagnosis stays the same.
+"""Replace identifying values in a record with consistent aliases, without changing its diagnosis.
 
     names        of hosts, VMs, tenants, users, domains: host07, name12. A word that our parsers know is no name.
     IPv4         two addresses share as many leading bits as before; the last number stays, and so do networks and the class.
                  No alias begins like an address of the record.
     IPv6, UUID, MAC   the same by hexadecimal digits; of a MAC the maker stays, of an IPv6 address the first group.
 
-Addresses with a meaning of their own (loopback, link-local, multicast, netmasks) stay.
-PRIVATE to the collection: may change without notice.
+Special addresses (loopback, link-local, multicast, netmasks) are kept. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ from functools import lru_cache
 
 from .. import COLLECTION
 
-# Where a word begins: also behind the line feed of a JSON text.
+# The start of a word, including after an escaped newline in JSON.
 _BEGIN = r"(?:(?<![^\W_])|(?<=\\[nrt]))"
 _END = r"(?![^\W_])"
 _HEX = "[0-9a-fA-F]"
@@ -39,7 +38,7 @@ _ADDRESS = (
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
 
-# Where names stand, of whatever it is.
+# Contexts in which names appear.
 _NAMED = re.compile(
     r'"(?:[Nn]ame|[Hh]ost|host[Nn]ame|user(?:[Nn]ame)?|login|[Dd]escription|(?:tenant|project)_?[Ii]d|[Pp]roject|lastShutdownDescription)"'
     r' *: *"((?:[^"\\]|\\.)*)"'
@@ -63,7 +62,7 @@ _ESCAPED = re.compile(r"\\u(00[a-f][0-9a-f]|0[1-9a-f][0-9a-f]{2}|[1-9a-c][0-9a-f
 
 # Not replaced: "this network", loopback, link-local, multicast and netmasks; and where the agent reaches its BGP daemons.
 _MEANT = [ipaddress.ip_network(one) for one in ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.23.0.0/16", "224.0.0.0/3")]
-# First numbers of addresses by class, by which old routing daemons leave out the length of a network.
+# First octets by address class. Old routing daemons omit classful prefix lengths.
 _CLASSES = (range(1, 127), range(128, 192), range(192, 224))
 _WELL_KNOWN = {10, 169, 172, 192}
 
@@ -85,7 +84,7 @@ class Aliases:
         self._by_piece: dict[str, list[str]] = {}
 
     def look(self, text: str) -> None:
-        """Learn which names and networks a text holds."""
+        """Collect the names and networks in a text."""
         text = _unescaped(text)
         self._links.update(link for match in _LINK.findall(text) for link in match if link)
         for match in _NAMED.finditer(text):
@@ -94,7 +93,7 @@ class Aliases:
             self._see_network(address, length)
 
     def rewrite(self, text: str) -> str:
-        """The text with aliases. Columns that are apart by several blanks keep their places."""
+        """Apply the aliases, keeping columns aligned."""
         if not self._aliases:
             self._name_all()
         text = _unescaped(text)
@@ -106,7 +105,7 @@ class Aliases:
     def _see_network(self, address: str, length: str) -> None:
         first, second, third, last = map(int, address.split("."))
         self._first[first] = first
-        # Without a length: as many numbers as are zero at the end belong to the hosts.
+        # Without a prefix length, trailing zero octets are the host part.
         bits = int(length) if length else 24 if last or third else 16 if second else 8
         if not 8 <= bits < 24:
             return
@@ -116,7 +115,7 @@ class Aliases:
             self._steady.update((first, depth, end >> (16 - depth)) for depth in range(bits - 8, 16))
 
     def _name_all(self) -> None:
-        """Hosts are numbered in the order of their names: which of two equal ones comes first must not change."""
+        """Number hosts in name order, so that ties are still broken the same way."""
         taken = {_folded(name) for name in self._hosts | self._names}
         ordinary = _ordinary_words() | {_folded(link) for link in self._links}
         for word, names in (("host", self._hosts), ("name", self._names - self._hosts)):
@@ -178,7 +177,7 @@ class Aliases:
         return str(ipaddress.IPv6Address(int(digits[:4] + self._turned(digits[4:], zeros=True), 16)))
 
     def _turned(self, digits: str, zeros: bool = False) -> str:
-        """Hexadecimal digits, each moved by a number that those before it decide; with `zeros`, zero stays and no other becomes it."""
+        """Shift each hex digit by an amount derived from the preceding ones. With `zeros`, only zero maps to zero."""
         made = ""
         for place, digit in enumerate(digits):
             number, by = int(digit, 16), self._chance(digits[:place])
@@ -190,25 +189,25 @@ class Aliases:
 
 
 def _units(text: str) -> Iterator[str]:
-    """The words of a name that may identify: no addresses, numbers, and ends of domains."""
+    """The identifying words in a name, excluding addresses, numbers and domain suffixes."""
     for unit in _UNIT.findall(_LAST_OF_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
         if not unit.isdigit():
             yield unit.rstrip("-_")
 
 
 def _folded(text: str) -> str:
-    """One spelling for all that a pattern takes as equal when it ignores case; lower() is not enough for Turkish and Greek."""
+    """Fold case as regular expressions do. lower() is not enough for Turkish and Greek."""
     return text.lower() if text.isascii() else "".join((char.upper() if len(char.upper()) == 1 else char).lower()[0] for char in text)
 
 
 def _unescaped(text: str) -> str:
-    """Letters that JSON wrote as numbers."""
+    """Decode JSON's Unicode escapes."""
     return _ESCAPED.sub(lambda match: chr(int(match[1], 16)), text)
 
 
 @lru_cache(maxsize=1)
 def _ordinary_words() -> frozenset[str]:
-    """What the code knows that reads evidence: replaced, a text would not be understood any more."""
+    """Words that the parsers depend on, which must not be replaced."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
     texts = (file.read_text("utf-8").lower() for file in files if file.suffix in (".py", ".sh", ".yml"))
     return frozenset(word for text in texts for word in re.findall(r"(?<![a-z0-9])[a-z][a-z_-]*(?![a-z0-9])", text))

@@ -2,9 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The files of a record, read and written without ever leaving its directory.
 
-A record may come from somebody else: a symbolic link, a device or a huge file in it must not lead out of it, hang us or
-fill the memory. Each step of a path is therefore opened relative to the one before, links refused.
-PRIVATE to the collection: may change without notice.
+Records are untrusted: a symlink, device or huge file must not escape the directory, hang the run or exhaust memory. Each path component
+is therefore opened relative to its parent, without following links. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ from typing import IO, Protocol
 
 
 class Files(Protocol):
-    """What a reader of records needs. A path is given as its components; OSError where something cannot be read."""
+    """The interface for reading a record. Paths are given as components, and failures raise OSError."""
 
     def names(self, *directory: str) -> list[str]:
         """The names in a directory, sorted; [] when there is no such directory."""
@@ -30,7 +29,7 @@ class Files(Protocol):
 
 
 class Directory:
-    """The files below one directory of this machine."""
+    """The files in a local directory."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
@@ -72,9 +71,9 @@ class Directory:
             yield
 
     def stamps(self, *directory: str) -> dict[str, str]:
-        """Size and time of the files in a directory by their names: by these a change can be told without reading.
+        """The size and time of each file in a directory, for detecting changes without reading them.
 
-        The time is the inode's, which no archive or copy can set: findings that came with a record are never taken for ours.
+        This uses ctime, which archives and copies cannot set, so findings shipped with a record are never trusted.
         """
         try:
             with self._opened(directory) as handle:
@@ -88,7 +87,7 @@ class Directory:
             return {}
 
     def write(self, *path: str, data: bytes) -> None:
-        """Write a file of mode 0600 in one step: readers see the old one or the new one, whole."""
+        """Atomically write a file with mode 0600."""
         with self.writing(*path) as stream:
             stream.write(data)
 

@@ -126,7 +126,7 @@ class Collector:
 
 
 def write(record: Record, results: CheckResults, stamp: str) -> None:
-    """Keep results in the record. stamp: identifies everything that they were made from. Raises RecordError."""
+    """Save results in the record. `stamp` identifies their inputs. Raises RecordError."""
     lines = ",\n".join(json.dumps(one, sort_keys=True) for one in results.findings)
     rest = {name: value for name, value in vars(results).items() if name != "findings"}
 
@@ -164,7 +164,7 @@ def _unpacked(texts: Iterable[str]) -> Iterator[Any]:
 
 
 def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
-    """A finding as the record keeps it: what is empty is left out, and so is a message that only says what the check asserts."""
+    """Serialise a finding, omitting empty fields and a message that equals the check's assertion."""
     subject = finding.subject
     names = {"kind": subject.kind, "host": subject.host, "name": subject.name, "peer": subject.peer, "key": subject.key}
     full = {

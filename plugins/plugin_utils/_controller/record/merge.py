@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One record out of several: of the slices of a run that several controllers shared, or of hosts that were asked again.
+"""Merge records from the slices of a run, or from hosts that were queried again.
 
-Records come as directories or as tar archives of them, from whoever collected them: of an archive nothing is taken but what a
-record is made of, and nothing of it is written elsewhere. PRIVATE to the collection: may change without notice.
+Records are untrusted directories or tar archives. Only record files are extracted, and only into the target directory. PRIVATE to the
+collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -24,21 +24,21 @@ from .names import is_safe, safe_name
 from .numbers import Numbers
 from .record import ANSWER_STATES, EVIDENCE_CAP, JSON_CAP, HostEntry, Record, RecordError
 
-# An honest archive unpacks to less: so many times its size, or so many bytes where it is small.
+# Extraction limits: a multiple of the archive's size, or a fixed number of bytes for small archives.
 _RATIO, _SMALL = 200, 64 * 1024 * 1024
 _PER_FILE = 4096
-# Where our own code's failures are kept; see actions/errors.py.
+# The internal error log; see actions/errors.py.
 _ERRORS = "errors.log"
-# What has to be the same for the hosts of all slices to be judged by one measure.
+# Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "checks", "roles", "threshold", "accept_incomplete")
 
-# Names paths of whoever made the record.
+# Contains the author's local paths.
 _OF_THIS_MACHINE = ("given", "last_healthy", "recheck")
 
 
 @contextmanager
 def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
-    """The records at these paths, directories or tar archives, by the path. RecordError for one that is neither."""
+    """Open directories or tar archives as records, keyed by path. Raises RecordError for anything else."""
     with ExitStack() as stack:
         records: dict[str, Record] = {}
         for path in map(Path, paths):
@@ -53,7 +53,7 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
 
 
 def _unpack(archive: Path, directory: Path) -> None:
-    """Write the files of the one record in an archive, which may lie below other directories in it."""
+    """Extract the single record in an archive, which may be in a subdirectory."""
     files = Directory(directory)
     most = max(_SMALL, _RATIO * archive.stat().st_size)
     room = min(most, shutil.disk_usage(directory).free // 2)
@@ -95,7 +95,7 @@ def _unpack(archive: Path, directory: Path) -> None:
 
 
 def _place(name: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Where in an archive the record lies that a file belongs to, and where the file lies in it; nothing for any other file."""
+    """Split an archive path into the record's location and the file's path within it. Other files give nothing."""
     parts = tuple(part for part in PurePosixPath(name).parts if part not in ("/", "."))
     if ".." in parts or not parts:
         return (), ()
@@ -111,12 +111,12 @@ def _place(name: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
 def merge(
     named: Mapping[str, Record], target: Path, rewrite: Callable[[str], str] = str, without: Collection[str] = ()
 ) -> tuple[Record, list[str]]:
-    """Make a new record at `target` out of all hosts of the others, which have the names that the user knows; tell what was not clear.
+    """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
 
-    Of a host that is in several, the best answer counts, of equally good ones the latest. The rules of judging are those of the first
-    record. RecordError when the new one cannot be made.
+    If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
+    if the new record cannot be created.
 
-    rewrite  what each text becomes, the names of hosts among them
+    rewrite  transforms each text, including host names
     without  hosts whose answers are left out
     """
     records = list(named.values())
@@ -144,7 +144,7 @@ def merge(
         if errors:
             merged.write_text(_ERRORS, rewrite(errors))
     except BaseException:
-        # Half a record would look like one of which hosts did not answer.
+        # A partial record would look as if hosts had not answered.
         shutil.rmtree(target, ignore_errors=True)
         raise
     notes += [f"{name}: {problem}" for name, record in named.items() for problem in record.problems]
@@ -152,7 +152,7 @@ def merge(
 
 
 def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
-    """A copy of a record at `target` in which nothing names its cloud, and what stands for what. RecordError when it cannot be made."""
+    """Write an anonymised copy to `target`, and return it with its aliases. Raises RecordError on failure."""
     hosts = [record.host(name) for name in record.hosts()]
     aliases = Aliases((host.name for host in hosts), (place for host in hosts for place in (host.address, *host.labels.values())))
     aliases.look(json.dumps(record.manifest))
@@ -180,7 +180,7 @@ def _manifest(records: Sequence[Record], chosen: Mapping[str, tuple[Record, Host
     return {
         **{name: first[name] for name in ("tool", "options", "given", *_RULES) if name in first},
         "started": min(started) if started else None,
-        # A slice that was broken off makes the whole one that was.
+        # If any slice was interrupted, so is the merged run.
         "finished": max(map(str, finished)) if all(finished) else None,
         "hosts": hosts,
     }
@@ -204,7 +204,7 @@ def _copy(record: Record, entry: HostEntry, merged: Record, name: str, rewrite: 
             try:
                 data, _more = record.files.read("hosts", entry.directory, file, cap=cap)
             except OSError:
-                continue  # a link, a directory: the record's own reader has told it, or tells it now
+                continue  # a link or directory, which the record's reader reports
             text = rewrite(data.decode("utf-8", "surrogateescape"))
             try:
                 merged.files.write("hosts", safe_name(name), file, data=text.encode("utf-8", "surrogateescape"))

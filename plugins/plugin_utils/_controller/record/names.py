@@ -19,8 +19,8 @@ _SAFE = re.compile(r"[a-z0-9_%-][a-z0-9_%.~-]*\Z")
 def safe_name(name: str) -> str:
     """A directory name for `name`: one path component of lower-case ASCII, different for each name on any file system.
 
-    What is not a lower-case letter, a digit, "_", "-" or an inner "." becomes %xx per byte; so do upper-case letters, because
-    some file systems take "A" and "a" for the same. A name that gets too long is cut and ends in "~" and a hash of the whole.
+    Each byte other than a lower-case letter, a digit, "_", "-" or an inner "." becomes %xx. That includes upper case, because some file
+    systems ignore case. Long names are truncated and end in "~" and a hash.
     """
     raw = name.encode("utf-8", "surrogatepass")
     last = len(raw) - 1
@@ -34,12 +34,12 @@ def safe_name(name: str) -> str:
 
 
 def is_safe(directory: str) -> bool:
-    """Whether `directory` can be the outcome of safe_name: one component that leads nowhere else."""
+    """Whether safe_name() could have returned `directory`: a single component that cannot escape its parent."""
     return bool(_SAFE.match(directory)) and len(directory) <= LONGEST
 
 
 def name_of(directory: str) -> str:
-    """The name that a directory name stands for; of one that was cut, as much as is left of it."""
+    """The inverse of safe_name(). A truncated name gives its remaining prefix."""
     cut = directory.partition("~")[0]
     raw = re.sub(rb"%([0-9a-f]{2})", lambda match: bytes([int(match.group(1), 16)]), cut.encode("ascii", "replace"))
     return "" if directory == "%" else raw.decode("utf-8", "replace")

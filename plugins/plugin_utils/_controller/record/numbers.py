@@ -1,7 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Equal secrets get equal numbers: ***REDACTED(7)***. While a record is collected they have keyed hashes, because many processes and hosts
-make them; but who knows the key of one host could try values until a hash fits. PRIVATE to the collection: may change without notice.
+"""Number secrets consistently: ***REDACTED(7)***. Collection uses keyed hashes because it runs in many processes, but anyone with the
+key could brute-force those. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ class Numbers:
         self._known: dict[tuple[str, str], int] = {}
 
     def put(self, text: str, source: str = "") -> str:
-        """The text with numbers. source: the record that it comes from, whose own numbers mean nothing in others."""
+        """Replace hashes with numbers. `source` identifies the original record, because numbers are only valid within one."""
 
         def number(match: re.Match[str]) -> str:
             key = (match[1], "" if "sha8=" in match[0] else source)
@@ -34,7 +34,7 @@ class Numbers:
 
 
 def number_secrets(record: Record) -> None:
-    """Do it in the evidence of a record, once; slices are left for whoever merges them, and so is what cannot be written."""
+    """Number the secrets in a record's evidence, once. Slices are left for merge, and unwritable files are skipped."""
     if record.manifest.get("kind") == _SLICE or record.manifest.get("secrets") == "numbered":
         return
     numbers = Numbers()

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The record: one directory per run, with what the hosts answered and everything that was concluded from it.
+"""The record: a directory with the hosts' output and the results of one run.
 
     manifest.json                    what run this is: schemas/manifest.schema.json
     plan/                            the scripts that were run on the hosts
@@ -8,10 +8,9 @@
     hosts/<safe name>/<role>.evidence    what it said: see text.py
     hosts.json findings/ diagnosis.json report.html report.md junit.xml screen.txt    derived
 
-Reading is tolerant: a record may be cut off half-way, edited by hand, or made by somebody who means harm. What can be
-read is read, `problems` tells the rest, and nothing outside the directory is touched (files.py). Directories get mode
-0700 and files 0600: evidence says more about a cloud than its operator wants to share.
-PRIVATE to the collection: may change without notice.
+Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
+nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600. PRIVATE to the
+collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -53,7 +52,7 @@ class RecordError(FileError):
 class HostEntry:
     """How one host answered over all rounds of a run.
 
-    state    complete: all rounds; partial: something is missing, see reason; not_reached, failed: it told us nothing
+    state    complete: all rounds; partial: something is missing, see reason; not_reached, failed: no data
     rounds   the rounds in which it answered at least something, each with why something is missing there (empty: nothing is)
     clock    {"skew_s": host minus controller, "skew_error_s": how wrong that may be}, empty when not measured
     labels   what the inventory says about its place: rack, role, …
@@ -108,7 +107,7 @@ class Record:
 
     @classmethod
     def open(cls, path: str | Path) -> Record:
-        """An existing record, whatever state it is in; RecordError when `path` is none at all or from a newer version."""
+        """Open an existing record in any state. Raises RecordError if `path` is not a record or has a newer format."""
         path = Path(path)
         if not path.exists():
             raise RecordError(f"{path} does not exist")
@@ -126,8 +125,7 @@ class Record:
     def for_writing(cls, path: str | Path) -> Record:
         """A record that is known to exist, for a worker that adds the answers of one host.
 
-        It knows hosts by their directories alone and never reads the manifest, which is long for a large fleet. What
-        it says of a host that has answered is the same, but for address and labels.
+        It finds hosts by directory and never reads the manifest, which can be large. Host entries therefore lack addresses and labels.
         """
         record = cls(Path(path))
         record._single = True
@@ -148,7 +146,7 @@ class Record:
 
     @property
     def rules(self) -> dict[str, Any]:
-        """The manifest, with what the record is judged by now instead of what its own run judged by."""
+        """The manifest, with the current rules in place of the original run's."""
         now = self.manifest.get("judged_by")
         return {**self.manifest, **now} if isinstance(now, dict) else self.manifest
 
@@ -162,11 +160,11 @@ class Record:
 
     @property
     def problems(self) -> list[str]:
-        """What could not be read so far, one line each."""
+        """Read errors so far, one line each."""
         return list(self._problems)
 
     def note(self, problems: Iterable[str]) -> None:
-        """Add what another process could not read."""
+        """Add read errors from another process."""
         for problem in problems:
             self._problem(problem)
 
@@ -203,23 +201,23 @@ class Record:
         )
 
     def labels(self, name: str) -> dict[str, str]:
-        """What the inventory says about a host's place: rack, role, …"""
+        """A host's inventory labels, such as its rack and role."""
         labels = self._planned(name).get("labels")
         return {key: str(value) for key, value in labels.items()} if isinstance(labels, dict) else {}
 
     def planned_groups(self, name: str) -> list[Any]:
-        """The groups that the manifest has a host in. Unlike host(), this reads no file."""
+        """A host's groups in the manifest. Unlike host(), this reads no file."""
         groups = self._planned(name).get("groups")
         return groups if isinstance(groups, list) else []
 
     def _planned(self, name: str) -> dict[str, Any]:
-        """What the manifest says of a host; {} when it says nothing."""
+        """A host's manifest entry, or {}."""
         hosts = self.manifest.get("hosts")
         entry = hosts.get(name) if isinstance(hosts, dict) else None
         return entry if isinstance(entry, dict) else {}
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
-        """What `name` said, by item and round; of several sections for the same, the last."""
+        """A host's outputs by command and round. The last of any duplicates wins."""
         found: dict[tuple[str, int], Output] = {}
         directory = self.directory(name)
         with self.files.holding("hosts", directory):
@@ -277,14 +275,14 @@ class Record:
         return f"{found.get('manifest.json')} {found.get('hosts')}"
 
     def stamp(self, name: str) -> str:
-        """What the facts of `name` are made of, by size and time of the files: cheap, but it differs between copies of a record."""
+        """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
         found = self.files.stamps("hosts", self.directory(name))
         return " ".join(f"{file}:{stamp}" for file, stamp in found.items() if file == "host.json" or file.endswith(_SUFFIX))
 
     # ---- files
 
     def read_json(self, name: str, derived: bool = False) -> Any:
-        """The content of a JSON file, or None: with an entry in problems, unless it just is not there or is derived anyway."""
+        """Read a JSON file, or return None. Errors are added to `problems`, unless the file is missing or derived."""
         try:
             return _DECODER.decode(self._read(name, JSON_CAP).decode("utf-8", "surrogateescape"))
         except FileNotFoundError:
@@ -295,9 +293,9 @@ class Record:
             return None
 
     def write_json(self, name: str, data: Any, *, derived: bool = False) -> None:
-        """Write a JSON file: sorted keys, trailing newline, in one step.
+        """Atomically write a JSON file, with sorted keys and a trailing newline.
 
-        derived: what only programs read again; on one line, which Python writes several times as fast.
+        derived: the file is only read by programs, so it is written on one line, which is several times faster.
         """
         self._write(name, json.dumps(data, sort_keys=True, indent=None if derived else 1, allow_nan=False) + "\n")
 
@@ -310,11 +308,11 @@ class Record:
             return ""
 
     def write_text(self, name: str, content: str) -> None:
-        """Write a text file in one step."""
+        """Atomically write a text file."""
         self._write(name, content)
 
     def write_stream(self, name: str, parts: Iterable[str]) -> None:
-        """Write a text file in one step out of parts that come one after the other; nothing when their making breaks."""
+        """Atomically write a text file from an iterable. Nothing is written if the iterable raises."""
         try:
             with self.files.writing(*name.split("/")) as stream:
                 for part in parts:
@@ -341,7 +339,7 @@ class Record:
         return safe_name(name) if self._single else self._index()[name]
 
     def _index(self) -> dict[str, str]:
-        """Directory by host name: as the manifest says, then what else lies in hosts/."""
+        """Map host names to directories, from the manifest and then from hosts/."""
         if self._directories is None:
             planned = _dict_of_dicts(self.manifest.get("hosts"))
             found: dict[str, str] = {}
@@ -442,7 +440,7 @@ def _generation(value: Any) -> str | None:
     return name if name in EARLIER_GENERATIONS.values() else None
 
 
-# The group that a role's evidence is only taken from; for a record that lost every file that tells the groups.
+# The group implied by a role's evidence, for records that have lost their group information.
 _GROUP_OF_ROLE = {"zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api", "bgp": "gateway", "overlay": "compute"}
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The evidence file: what one host answered to the items of one role, as text that people can grep and edit.
+"""The evidence file: one host's output for one role's commands, as text that you can grep and edit.
 
     # midonet.diagnostics evidence 1
     # host "compute1"
@@ -78,7 +78,7 @@ def append(existing: str, outputs: Iterable[Output], host: str) -> str:
 
 
 def load(text: str) -> EvidenceText:
-    """Read an evidence file. Never raises: what cannot be understood is told in `problems`, the rest is read."""
+    """Parse an evidence file. Never raises: errors are listed in `problems`."""
     return _load_as_written(text) or _load_any(text)
 
 
@@ -205,7 +205,7 @@ class _Reader:
         self._leave_section()
         cut = self.by_program and not self.ended
         if cut:
-            # Half of a text would tell that what stood in its other half is not there: no port, no process.
+            # Truncated output would make the lost ports or processes appear to be missing.
             lost = self.outputs.pop().item if self.outputs else "nothing"
             self.problems.append(f"the end line is missing: the file was cut off; left out: {lost}")
         return EvidenceText(tuple(self.outputs), self.host, tuple(self.problems))

@@ -57,7 +57,7 @@ class _Case:
 def junit(
     diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet] = ()
 ) -> Iterator[str]:
-    """JUnit XML of `findings` and `quiet`, with what the diagnosis says about their causes. `roles` has that of each host."""
+    """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
     causes, doubts = _explained(diagnosis), _doubts(diagnosis)
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in LAYERS}
     for some in quiet:

@@ -1,7 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a VM is, and where packets between two of them end, for a terminal. PRIVATE to the collection: may change without
-notice."""
+"""Terminal output for locate and trace. PRIVATE to the collection: may change without notice."""
 
 from __future__ import annotations
 
@@ -23,7 +22,7 @@ Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 def machine_screen(
     end: Mapping[str, Any], findings: Sequence[Mapping[str, Any]], has_host: bool, notes: Notes = (), width: int = 100, colour: bool = False
 ) -> str:
-    """A VM with all that is known of it, and what was found about its port, as text for a terminal of `width` columns.
+    """A VM's details and the findings about its port, for a terminal of `width` columns.
 
     has_host  whether its host has answered
     """
@@ -82,14 +81,14 @@ def _notes(page: Page, notes: Notes) -> None:
 
 
 def _machine(page: Page, end: Mapping[str, Any]) -> None:
-    """Everything that is known of a VM, a line for each kind of thing."""
+    """Add a VM's details, one line per attribute."""
     page.line("", plain(end["asked"] or end["port"]), "bold")
     for name, text in described(end).items():
         page.put(f"    {name:<8} ", plain(text))
 
 
 def described(end: Mapping[str, Any]) -> dict[str, str]:
-    """What is known of a VM, as labels and texts."""
+    """A VM's details, by label."""
     state = [t("trace.disabled")] if end["admin_up"] is False else [t("trace.inactive")] if end["active"] is False else []
     host = end["host"] or end["host_id"]
     agent = [t("trace.dead")] if end["alive"] is False else []

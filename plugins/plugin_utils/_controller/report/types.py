@@ -27,7 +27,7 @@ class Waiver(TypedDict):
 
 
 class StoredSubject(TypedDict, total=False):
-    """The subject of the finding. What is empty is left out."""
+    """The subject of the finding. Empty fields are omitted."""
 
     kind: Annotated[str, "The type of subject: host, link, pair, port, peer, ensemble, …"]
     host: Annotated[str, "Inventory name of the host on which it was observed; empty for the whole fleet."]
@@ -37,7 +37,7 @@ class StoredSubject(TypedDict, total=False):
 
 
 class StoredFinding(TypedDict, total=False):
-    """The outcome of one check on one subject. What is empty is left out."""
+    """The outcome of one check on one subject. Empty fields are omitted."""
 
     check: Annotated[str, "ID of the check."]
     status: Annotated[Status, "fail: broken; warn: will break or is suspicious; unknown: evidence is missing; error: the check crashed."]
@@ -130,7 +130,7 @@ class Counts(TypedDict):
 
 
 class PossibleCause(TypedDict):
-    """One check that could not be judged, for one reason."""
+    """A check that could not be evaluated, with the reason."""
 
     check: Annotated[str, "ID of the check."]
     hosts: Annotated[list[str], "Where it could not be checked."]
@@ -185,14 +185,14 @@ class SymptomGroup(TypedDict):
 
 
 class DifferenceEntry(TypedDict):
-    """Something that sets a suspected host apart from its peers: evidence to read, neither a finding nor a cause."""
+    """A way in which a suspected host differs from its peers. It is a hint, not a finding or a cause."""
 
     host: Annotated[str, "The suspected host."]
     text: Annotated[str, "The host's value, with its peers' value in brackets."]
 
 
 class CauseEntry(TypedDict):
-    """One thing that is broken, with what follows from it."""
+    """A root cause and its symptoms."""
 
     title: Annotated[str, "A one-line description of the fault."]
     certainty: Annotated[
@@ -232,7 +232,7 @@ class WarningGroup(TypedDict):
 
 
 class UnknownGroup(TypedDict):
-    """Checks that could not be judged on some hosts for one reason."""
+    """Checks that could not be evaluated on some hosts for the same reason."""
 
     reason: Annotated[str, "The reason."]
     checks: Annotated[list[str], "IDs of the checks."]
@@ -396,7 +396,7 @@ class ComparisonVerdict(TypedDict):
 
 
 class Comparison(TypedDict):
-    """What is different between two records, as the later one's run sees it."""
+    """The differences between two records."""
 
     format: Annotated[int, "Version of this format."]
     before: Annotated[RecordSummary, "The earlier record."]
