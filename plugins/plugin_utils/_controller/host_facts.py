@@ -47,7 +47,8 @@ def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.Hos
 
 
 def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any, dict[str, Any]]:
-    entry = record.host(host)
+    with record.files.holding("hosts", record.directory(host)):
+        entry, outputs = record.host(host), record.outputs(host)
     about = {
         "name": host,
         "groups": list(entry.groups),
@@ -59,7 +60,7 @@ def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any,
         "skip": () if topology else ("topology",),
         "pack": PackedList if pack else list,
     }
-    return record.outputs(host), about
+    return outputs, about
 
 
 def batches(record: Record, parts: Collection[str] = (), prepared: Path | None = None) -> Iterator[Batch]:
@@ -93,7 +94,8 @@ def _prepared(record: Record, parts: Collection[str], paths: Iterable[Path], lef
             kept, stamps, batch = pickle.loads(path.read_bytes())
             path.unlink()
             if set(kept) >= set(parts):
-                valid = [one for one in batch.hosts if one.name in left and record.stamp(one.name) == stamps[one.name]]
+                with record.files.holding("hosts"):
+                    valid = [one for one in batch.hosts if one.name in left and record.stamp(one.name) == stamps[one.name]]
                 for host in valid:
                     del left[host.name]
                 yield Batch(valid, [], batch.problems)
@@ -132,7 +134,8 @@ def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: b
     for start in range(0, len(names), together):
         try:
             some = names[start : start + together]
-            made = host_facts.build_each([_answer(record, name, topology, pack and not for_checks) for name in some])
+            with record.files.holding("hosts"):
+                made = host_facts.build_each([_answer(record, name, topology, pack and not for_checks) for name in some])
             hosts += [fleet.read_host(facts, parts, packer) for facts in made]
         except RecordError:
             raise

@@ -66,7 +66,7 @@ class Subject(NamedTuple):
 
     def __str__(self) -> str:
         where = f"{self.host} to {self.peer}" if self.host and self.peer else self.host
-        return ":".join(part for part in (where, self.name) if part) or "the fleet"
+        return f"{where}:{self.name}" if where and self.name else where or self.name or "the fleet"
 
 
 class Evidence(NamedTuple):
@@ -119,8 +119,7 @@ class Quiet(NamedTuple):
     rows: Iterable[QuietRow]
 
 
-@dataclass(frozen=True)
-class Symptom:
+class Symptom(NamedTuple):
     """A finding that another finding explains."""
 
     finding: Finding

@@ -35,8 +35,7 @@ from typing import Any, NamedTuple
 from . import COLLECTION, causes, fleet, host_facts, texts
 from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_waivers
 from .host_facts import facts_of
-from .model import QUIET, Cause, Finding, Quiet, Subject, crash_text
-from .packed import chunks
+from .model import QUIET, STATUSES, Cause, Finding, Quiet, Subject, crash_text
 from .record import findings as stored
 from .record.findings import CheckResults
 from .record.names import safe_name
@@ -159,8 +158,9 @@ def _stamp_of_facts(record: Record, same_run: bool) -> str:
         return str(known)
     total = hashlib.sha256(_version_of_code(*_ROOMS_OF_FACTS).encode())
     total.update(json.dumps(record.manifest.get("hosts")).encode())
-    for host in record.hosts():
-        total.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
+    with record.files.holding("hosts"):
+        for host in record.hosts():
+            total.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
     with contextlib.suppress(RecordError):
         record.write_json(_STAMP, {run: total.hexdigest()})
     return total.hexdigest()
@@ -207,7 +207,14 @@ class _Rules:
         written = [path.read_text("utf-8") for path in _check_files()] + [str(texts.catalogue())]
         facts = _stamp_of_facts(record, same_run)
         given = (manifest.get("checks"), manifest.get("waivers"))
-        used = (facts, _version_of_code("plugin_utils/_controller/checks"), written, given, limits, str(today))
+        used = (
+            facts,
+            _version_of_code("plugin_utils/_controller/checks", "plugin_utils/_controller/record"),
+            written,
+            given,
+            limits,
+            str(today),
+        )
         return cls(
             checks=checks_for(record),
             limits=limits,
@@ -410,6 +417,7 @@ def _certain(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> list[str]
 # ---- diagnosis
 
 
+@_without_collector()
 def diagnose(record: Record) -> dict[str, Any]:
     """Name the causes of everything that was found, and keep the diagnosis in the record.
 
@@ -417,9 +425,10 @@ def diagnose(record: Record) -> dict[str, Any]:
     """
     result = _diagnosed(record)
     with contextlib.suppress(RecordError):
-        layout: dict[str, Any] = {"indent": 1} if len(record.hosts()) <= _INDENTED_HOSTS else {"separators": (",", ":")}
-        encoder = json.JSONEncoder(sort_keys=True, allow_nan=False, check_circular=False, **layout)
-        record.write_stream("diagnosis.json", map("".join, chunks(chain(encoder.iterencode(result), "\n"))))
+        if len(record.hosts()) <= _INDENTED_HOSTS:
+            record.write_json("diagnosis.json", result)
+        else:
+            record.write_stream("diagnosis.json", chain(stored.json_pieces(result), "\n"))
     return result
 
 
@@ -465,7 +474,7 @@ def _material(record: Record) -> Material:
         for judgement in judgements if check in telling else ():
             yield from judgement.quiet_of(check)
 
-    findings = [finding for judgement in judgements for finding in judgement.not_quiet()]
+    findings = [finding for judgement in judgements for finding in judgement.not_quiet(with_evidence={*STATUSES} - {"unknown"})]
     told = _hosts_of(record, rules)
     hosts = [
         HostSummary(name, tuple(one["groups"]), one["state"], one["reason"], tuple(one.get("missing", ())))
@@ -600,7 +609,7 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
         return [html(result, quote, hosts.labels, chain.from_iterable(probes))]
 
     def cases() -> Iterable[str]:
-        findings = (finding for judgement in judgements for finding in judgement.not_quiet())
+        findings = (finding for judgement in judgements for finding in judgement.not_quiet(with_evidence=()))
         return junit(result, findings, hosts.roles, (some for judgement in judgements for some in judgement.quiet_counts()))
 
     makers: dict[str, Callable[[], Iterable[str]]] = {

@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     _json,
     ip_addr,
     ip_link,
+    logs,
     mm_dpctl,
     nstat,
     ping,
@@ -42,14 +43,16 @@ def with_damage(texts: list[str]) -> Iterator[str]:
         (ip_addr, "_USUAL", ip_addr.parse, "underlay.ip_addr"),
         (ip_link, "_USUAL", ip_link.parse, "underlay.ip_link"),
         (nstat, "_USUAL", nstat.parse, "underlay.activity:/proc/net/snmp"),
-        (proc_stat, "_PROCESSOR", proc_stat.parse, "underlay.activity:/proc/stat"),
-        (mm_dpctl, "_USUAL_PORT", mm_dpctl.parse_show, "overlay.datapath"),
+        (proc_stat, "_USUAL", proc_stat.parse, "underlay.activity:/proc/stat"),
+        (mm_dpctl, "_USUAL", mm_dpctl.parse_show, "overlay.datapath"),
+        (logs, "_USUAL", logs.parse, "zookeeper.log"),
     ],
 )
 def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, item: str) -> None:
     item, _colon, path = item.partition(":")
     recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.item.startswith(item)] if item else EVIDENCE
     recorded = [files(one)[path] for one in recorded] if path else recorded
+    recorded = [one.partition("### tunnels")[0] for one in recorded] if item else recorded
     assert any(map(getattr(module, "_parse_usual", getattr(module, pattern).search), recorded)), "real hosts never print the usual form"
     fixtures = sorted((ROOT / "tests/fixtures" / module.__name__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))

@@ -182,8 +182,8 @@ def _shared_about(state: str, reason: str, items: Tuple[str, ...], cut: Tuple[st
 
 def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:
     """Whether the subsystem was skipped because the host is in none of its groups."""
-    has_a_group = evidence.groups or evidence.host.get("without_agent")
-    if not has_a_group or set(module.GROUPS).intersection(evidence.groups):
+    groups = evidence.groups
+    if not (groups or evidence.host.get("without_agent")) or not set(groups).isdisjoint(module.GROUPS):
         return False
     return outputs.keys().isdisjoint(_KEYS[module])
 

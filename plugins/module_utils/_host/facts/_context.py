@@ -9,6 +9,7 @@ from datetime import datetime
 from functools import lru_cache
 from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Tuple, TypeVar
 
+from ..parsers._memo import memoised
 from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
 
 T = TypeVar("T")
@@ -127,7 +128,8 @@ class Evidence:
         empty_is_known: bool = True,
     ) -> T:
         """text() and take() in one: the usual way to learn something."""
-        return self.take(item, parse(self.text(item, number, accept)), empty_is_known)
+        parsed = parse(self.text(item, number, accept))
+        return parsed.data if parsed.state == OK and not parsed.unread else self.take(item, parsed, empty_is_known)
 
     def read_optional(
         self,
@@ -167,10 +169,7 @@ class Evidence:
         first, second = self._outputs.get((item, 1)), self._outputs.get((item, 2))
         if first is None or second is None:
             return None
-        start, end = instant(getattr(first, "started", None)), instant(getattr(second, "started", None))
-        if start is None or end is None or end <= start:
-            return None
-        return round(end - start, 6)
+        return _interval(getattr(first, "started", None), getattr(second, "started", None))
 
     def ended_early(self, item: str) -> bool:
         """Whether the command's first output is incomplete."""
@@ -206,6 +205,12 @@ class Evidence:
 def not_collected(item: str) -> str:
     """The reason to give when a command was not run."""
     return f"{item} was not collected"
+
+
+@lru_cache(maxsize=64)
+def _interval(first: Optional[str], second: Optional[str]) -> Optional[float]:
+    start, end = instant(first), instant(second)
+    return None if start is None or end is None or end <= start else round(end - start, 6)
 
 
 @lru_cache(maxsize=64)
@@ -290,7 +295,12 @@ def _not_obtained(output: Output) -> bool:
 
 def first_line(text: Optional[str]) -> str:
     """The first non-blank line, shortened, without control characters or shell noise."""
-    for line in (text or "").splitlines():
+    return _first_line(text) if text else ""
+
+
+@memoised
+def _first_line(text: str) -> str:
+    for line in text.splitlines():
         printable = line if line.isprintable() else "".join(char if char.isprintable() else "?" for char in line)
         clean = printable.strip()
         if clean:

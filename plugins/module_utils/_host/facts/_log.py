@@ -125,49 +125,41 @@ def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bo
         return None
     now = log["now_s"]
     counted = now is not None and not is_cut
-    records = [one for one in _once(log["records"]) if not one["benign"] and not any(word in (one["file"] or "") for word in leave_out)]
-    recent = [one for one in records if now is not None and one["time_s"] is not None and now - one["time_s"] <= HOUR_S]
+    left_out = {file for file in log["files"] for word in leave_out if word in file}
+    records = [one for one in _once(log["records"]) if not one["benign"] and one["file"] not in left_out]
+    levels = [one["level"] for one in records]
+    recent = [one["level"] for one in records if now is not None and one["time_s"] is not None and now - one["time_s"] <= HOUR_S]
     return {
         "files": log["files"],
         "reaches_back_s": reaches_back_s(log),
-        "errors": _errors(records),
-        "warnings": _warnings(records),
-        "errors_last_hour": _errors(recent) if counted else None,
-        "warnings_last_hour": _warnings(recent) if counted else None,
+        "errors": sum(map(levels.count, _ERRORS)),
+        "warnings": levels.count("warn"),
+        "errors_last_hour": sum(map(recent.count, _ERRORS)) if counted else None,
+        "warnings_last_hour": recent.count("warn") if counted else None,
         "signatures": signatures(records, now),
         "loggers": _loggers(records),
-        "newest": [_record(one, now) for one in records if _is_bad(one)][-_NEWEST:],
+        "newest": [_record(one, now) for one in list(filter(_is_bad, records))[-_NEWEST:]],
     }
 
 
 def signatures(records: List[logs.Record], now: Optional[int]) -> List[Dict[str, Any]]:
     """Known messages by ID, with how often and how long ago."""
-    found: Dict[str, Dict[str, Any]] = {}
+    found: Dict[str, List[logs.Record]] = {}
     for record in records:
-        name = record["signature"]
-        if name is None:
-            continue
-        entry = found.setdefault(name, {"signature": name, "count": 0, "last": None, "age_s": None, "message": ""})
-        entry["count"] += 1
-        entry["message"] = first_line(record["message"])
-        if record["time_s"] is not None:
-            entry["last"] = record["time_s"]
-            entry["age_s"] = _age(record, now)
-    return [found[name] for name in sorted(found)]
+        if record["signature"] is not None:
+            found.setdefault(record["signature"], []).append(record)
+    entries = []
+    for name, same in sorted(found.items()):
+        last = ([one for one in same if one["time_s"] is not None] or same)[-1]
+        message = first_line(same[-1]["message"])
+        entries.append({"signature": name, "count": len(same), "last": last["time_s"], "age_s": _age(last, now), "message": message})
+    return entries
 
 
 def _once(records: List[logs.Record]) -> List[logs.Record]:
     """Drop records that another file already has: Tomcat's catalina.out repeats the API's log."""
     told: Dict[Any, Optional[str]] = {}
     return [one for one in records if told.setdefault((one["time_s"], one["level"], one["message"]), one["file"]) == one["file"]]
-
-
-def _errors(records: List[logs.Record]) -> int:
-    return sum(record["level"] in _ERRORS for record in records)
-
-
-def _warnings(records: List[logs.Record]) -> int:
-    return sum(record["level"] == "warn" for record in records)
 
 
 def _is_bad(record: logs.Record) -> bool:

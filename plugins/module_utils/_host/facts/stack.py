@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
@@ -98,18 +99,26 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     after = _parts.activity_again(evidence)
     seconds = evidence.seconds_between("underlay.activity")
     counters, later = _counters(evidence, before), _counters(evidence, after or {})
+    return {
+        **_settings(tuple([one for one in settings.items() if one[0].startswith(("/proc/sys/net/ipv4/", "/proc/sys/net/core/"))])),
+        "counters": counters,
+        "delta": delta(counters, later, seconds, tuple(_COUNTERS)),
+        "carrier_changes": _carrier(before, after),
+    }
+
+
+@lru_cache(maxsize=16)  # the same on most hosts
+def _settings(files: Tuple[Tuple[str, str], ...]) -> Dict[str, Any]:
+    settings = dict(files)
     forward = maybe_integer(settings.get("/proc/sys/net/ipv4/ip_forward", "").strip())
     return {
         "ip_forward": None if forward is None else forward > 0,
         "reverse_path_filter": _filters(settings),
         "sysctls": [
             {"name": path[len("/proc/sys/") :].replace("/", "."), "value": " ".join(text.split())}
-            for path, text in settings.items()
-            if path.startswith(("/proc/sys/net/ipv4/", "/proc/sys/net/core/")) and not path.endswith(("/rp_filter", "/ip_forward"))
+            for path, text in files
+            if not path.endswith(("/rp_filter", "/ip_forward"))
         ],
-        "counters": counters,
-        "delta": delta(counters, later, seconds, tuple(_COUNTERS)),
-        "carrier_changes": _carrier(before, after),
     }
 
 

@@ -80,6 +80,8 @@ def build(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _losses(evidence: Evidence, first: tunnel_flows.TunnelFlows, second: tunnel_flows.TunnelFlows, kind: str) -> Dict[str, Any]:
+    if not second["losses"]:
+        return {"ports": [], "packets": 0}
     before, after = ({one["port"]: one["packets"] for one in sample["losses"] if one["kind"] == kind} for sample in (first, second))
     grown = {port: packets - before[port] for port, packets in after.items() if packets > before.get(port, packets)}
     ports = mm_dpctl.parse_show(evidence.text(_ITEM).partition("### ")[0]).data["ports"] if grown else []
@@ -91,7 +93,7 @@ def _losses(evidence: Evidence, first: tunnel_flows.TunnelFlows, second: tunnel_
 def _sample(evidence: Evidence, number: int) -> tunnel_flows.TunnelFlows:
     """One complete sample. Raises Missing, or NotApplicable for a record without flow totals."""
     text = evidence.text(_ITEM, number)
-    part = next((part for part in sections(text) if part.name == _PART), None)
+    part = {part.name: part for part in reversed(sections(text))}.get(_PART)
     if part is None:
         raise Missing("; ".join(evidence.gaps)) if evidence.gaps else NotApplicable("there is no datapath, or its flows were not summed")
     found = _parts.read(evidence, _ITEM, part, tunnel_flows.parse)
@@ -112,15 +114,10 @@ def _peers(first: tunnel_flows.TunnelFlows, second: Optional[tunnel_flows.Tunnel
     for key in sorted({**before, **after}):
         newest, sample = (after[key], second) if key in after else (before[key], first)
         used = newest["last_used_ms"]
-        rows.append(
-            {
-                "address": key[0],
-                "direction": key[1],
-                **{name: newest[name] for name in _SUMS},  # type: ignore[literal-required]
-                "idle_s": round(max(0, sample["at_ms"] - used) / 1000, 3) if used and sample else None,
-                "delta": _grown(before.get(key), after.get(key)) if second else None,
-            }
-        )
+        idle = max(0, sample["at_ms"] - used) / 1000 if used and sample else None
+        row = {**newest, "idle_s": idle, "delta": _grown(before.get(key), after.get(key)) if second else None}
+        del row["last_used_ms"]
+        rows.append(row)
     return rows
 
 

@@ -29,6 +29,7 @@ class Now(NamedTuple):
     utc_offset_s: int
 
 
+@lru_cache(maxsize=64)
 def now(line: str) -> Optional[Now]:
     """Read the line that `date '+%s %Y-%m-%d %H:%M:%S %z'` printed; None for any other line."""
     match = _NOW.fullmatch(line.strip())
@@ -43,13 +44,12 @@ def local(text: str, clock: Optional[Now]) -> Optional[float]:
     """Seconds since the epoch of a local time without a zone, at the start of a text; None without a clock or a time."""
     if clock is None:
         return None
-    numeric, spelled = _NUMERIC.match(text), _SPELLED.match(text)
+    numeric = _NUMERIC.match(text)
     try:
         if numeric is not None:
-            year, month, day, hour, minute, second = (int(numeric.group(part)) for part in range(1, 7))
-            moment = datetime(year, month, day, hour, minute, second)
+            moment = datetime.fromisoformat(f"{text[:4]}-{text[5:7]}-{text[8:19]}")
             fraction = float("0." + (numeric.group(7) or "0"))
-        elif spelled is not None and spelled.group(1) in _MONTHS:
+        elif (spelled := _SPELLED.match(text)) and spelled.group(1) in _MONTHS:
             day, hour, minute, second, year = (int(spelled.group(part)) for part in range(2, 7))
             moment = datetime(year, _MONTHS.index(spelled.group(1)) + 1, day, hour, minute, second)
             fraction = 0.0

@@ -16,6 +16,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Tuple, TypedDict
 
 from ..annotated import Annotated
@@ -131,22 +132,16 @@ def parse(text: str) -> Parsed[List[Link]]:
 
 def _parse_usual(text: str) -> Optional[Parsed[List[Link]]]:
     """Read the usual output of `ip -s link` three times as fast as _parse_plain(); None for anything else."""
-    links, at = [], 0
+    links: List[Any] = []
+    at = 0
     while at < len(text):
         block = _USUAL.match(text, at)
         if block is None or "\x1b" in block[1]:
             return None
-        at, rows = block.end(), block[2].split("\n")
-        link, columns, values = _described(block[1]), _counted("\n".join(rows[::2])), " | ".join(rows[1::2]).split()
-        if link is None or columns is None or len(values) != columns.width or values[columns.first_end] != "|":
+        at, link, counters = block.end(), _described(block[1]), _counters(block[2])
+        if link is None or counters is None:
             return None
-        link = link.copy()
-        for place, name in columns.names:
-            value = values[place]
-            if len(value) > 20 or value == "|":
-                return None
-            link[name] = int(value)  # type: ignore[literal-required]
-        links.append(link)
+        links.append({**link, **counters})
     return Parsed(OK, links) if links else None
 
 
@@ -156,6 +151,24 @@ def _described(text: str) -> Optional[Link]:
     first, *details = text[:-1].split("\n")
     link = _start(first)
     return link if link and all(_detail(link, line) for line in details) else None
+
+
+@lru_cache(maxsize=32)  # idle interfaces all have the same
+def _counters(tables: str) -> Optional[Dict[str, int]]:
+    rows = tables.split("\n")
+    columns, values = _counted("\n".join(rows[::2])), " | ".join(rows[1::2]).split()
+    if columns is None or len(values) != columns.width or values[columns.first_end] != "|":
+        return None
+    found = {}
+    for place, name in columns.names:
+        value = values[place]
+        if value == "0":
+            found[name] = 0
+        elif len(value) > 20 or value == "|":
+            return None
+        else:
+            found[name] = int(value)
+    return found
 
 
 class _Columns(NamedTuple):
@@ -178,25 +191,31 @@ def _counted(headings: str) -> Optional[_Columns]:
 
 def header(line: str) -> Optional[Header]:
     """Read "2: eth0@if348: <UP> mtu 1500 …"; None for any other line."""
-    start, found, rest = line.partition(": <")
-    flags, closed, tail = rest.partition(">")
-    index, colon, name = start.partition(": ")
+    start, _bracket, rest = line.partition(": <")
+    named, attributes = _named(start), _attributes(rest)
+    return Header(*named, *attributes) if named and attributes else None
+
+
+@lru_cache(maxsize=512)
+def _named(text: str) -> Optional[Tuple[int, str, Optional[str]]]:
+    """Index, name and parent from "2: eth0@if348"."""
+    index, _colon, name = text.partition(": ")
     number = maybe_integer(index)
-    if not (found and closed and colon) or number is None or number < 0 or not name or " " in name:
+    if number is None or number < 0 or not name or " " in name:
         return None
     name, _at, parent = name.partition("@")
-    # Words and values take turns: a bridge may be called "state".
-    attributes = tail.split()
-    if attributes[2:3] and attributes[2].startswith("xdp"):  # follows the MTU, and has no value
-        del attributes[2]
-    known = dict(zip(attributes[::2], attributes[1::2]))
-    elsewhere = not parent or _ELSEWHERE.fullmatch(parent)
-    return Header(number, name, None if elsewhere else parent, _flags(flags), known)
+    return number, name, None if not parent or _ELSEWHERE.fullmatch(parent) else parent
 
 
 @memoised
-def _flags(text: str) -> List[str]:
-    return [flag for flag in text.split(",") if flag]
+def _attributes(text: str) -> Optional[Tuple[List[str], Dict[str, str]]]:
+    """Flags and attributes from "UP> mtu 1500 …", which many interfaces have in common."""
+    flags, closed, tail = text.partition(">")
+    # Words and values take turns: a bridge may be called "state".
+    words = tail.split()
+    if words[2:3] and words[2].startswith("xdp"):  # follows the MTU, and has no value
+        del words[2]
+    return ([flag for flag in flags.split(",") if flag], dict(zip(words[::2], words[1::2]))) if closed else None
 
 
 def is_broken_off(line: str) -> bool:
@@ -258,16 +277,23 @@ def _parse_plain(text: str) -> Parsed[List[Link]]:
 
 
 def _start(line: str) -> Optional[Link]:
-    head = header(line)
-    if head is None:
+    start, _bracket, rest = line.partition(": <")
+    named, settings = _named(start), _settings(rest)
+    return {**settings, "index": named[0], "name": named[1], "parent": named[2]} if named and settings else None
+
+
+@memoised
+def _settings(text: str) -> Optional[Link]:
+    """An interface without a name, from "UP> mtu 1500 …"."""
+    found = _attributes(text)
+    if found is None:
         return None
-    link = _link(head.name, head.number, head.flags)
-    link["parent"] = head.parent
-    link["mtu"] = maybe_integer(head.words.get("mtu", ""))
-    link["qdisc"] = head.words.get("qdisc")
-    link["master"] = head.words.get("master")
-    state = head.words.get("state")
-    link["oper_state"] = state if state in _OPER_STATES else None
+    flags, words = found
+    link = _link("", None, flags)
+    link["mtu"] = maybe_integer(words.get("mtu", ""))
+    link["qdisc"] = words.get("qdisc")
+    link["master"] = words.get("master")
+    link["oper_state"] = words["state"] if words.get("state") in _OPER_STATES else None
     return link
 
 
@@ -285,18 +311,19 @@ def _columns(line: str) -> Optional[List[str]]:
 
 def _detail(link: Link, line: str) -> bool:
     """Read a detail line; False when it is none."""
-    found = line.split()
+    found = line.split(None, 2)
     first = found[0]
     if first.startswith("link/"):
         if link["mac"] is None and link["kind"] is None:
-            _hardware(link, first[len("link/") :], found)
+            _hardware(link, first[len("link/") :], found, " promiscuity " in line)
         return True
     if first in _DETAIL or first.startswith("prog/"):
         return True
     # A kind that is not in the list is told by what iproute2 prints after every kind, or by standing alone (3.x).
-    if first in _KINDS or (_WORD.fullmatch(first) and (len(found) == 1 or "addrgenmode" in found or "numtxqueues" in found)):
+    if first in _KINDS or (_WORD.fullmatch(first) and (len(found) == 1 or " addrgenmode " in line or " numtxqueues " in line)):
         link["kind"] = first
         if first in _OVER_UDP:
+            found = line.split()
             link["udp_port"] = maybe_integer(dict(zip(found, found[1:])).get("dstport", ""))
         return True
     return False
@@ -307,11 +334,11 @@ def is_detail(line: str) -> bool:
     return bool(line.split()) and _detail(_link("", None, []), line)
 
 
-def _hardware(link: Link, kind: str, found: List[str]) -> None:
+def _hardware(link: Link, kind: str, found: List[str], detailed: bool) -> None:
     if len(found) > 1 and kind in ("ether", "loopback", "infiniband"):
         link["mac"] = found[1].lower()
     # "promiscuity" is printed with -d: only then would another kind be told on a line of its own.
-    if kind != "ether" or "promiscuity" in found:
+    if kind != "ether" or detailed:
         link["kind"] = kind
 
 

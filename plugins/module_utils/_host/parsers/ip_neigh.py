@@ -38,6 +38,8 @@ def parse(text: str) -> Parsed[List[Neighbour]]:
 def _neighbour(words: List[str]) -> Optional[Neighbour]:
     if not _ADDRESS.fullmatch(words[0]):
         return None
+    if len(words) == 6 and words[1:4:2] == ["dev", "lladdr"] and words[5] in _STATES:  # most entries
+        return {"address": words[0], "link": words[2], "mac": words[4].lower(), "state": words[5]}
     after = dict(zip(words[1:-1], words[2:]))
     states = [word for word in words[1:] if word in _STATES]
     if "dev" not in after and not states:

@@ -86,11 +86,11 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
 )
 _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
 # One of these must be in a message for a signature to be; most messages have none.
-_HINT = re.compile(
-    r"(?i)out of memory|MEMCG|traps:|watchdog|blocked for|lockup|stall|BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC|table full"
-    r"|overflow|flooding|link|read-only|error|XFS|unstable|openvswitch|apparmor=|avc:|MD5"
-    r"|Unit Hang|tx.timeout|unsupported|allocation failure|file-max|heated"
-)
+_HINTS = (
+    "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
+    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
+).split("|")
+
 _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
 _UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")
 _DATE = re.compile(r"\[([A-Z][a-z]{2} [A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9:]{8} [0-9]{4})\] ?")
@@ -121,10 +121,10 @@ def parse(text: str) -> Parsed[Log]:
     for line, stripped in nonblank(text):
         now, uptime = (_logtime.now(stripped), _NOW_UPTIME.fullmatch(stripped)) if not data["lines"] else (None, None)
         if now is not None and line.terminated:
-            clock = clock._replace(now=now)
+            clock = _Clock(now, clock.uptime_s)
             data["now_s"] = float(now.epoch_s)
         elif uptime is not None and line.terminated:
-            clock = clock._replace(uptime_s=float(uptime.group(1)))
+            clock = _Clock(clock.now, float(uptime.group(1)))
         elif _FRAME.fullmatch(stripped):
             frame = True
         elif not _message(data, clock, line.text, line.terminated) or not line.terminated:
@@ -205,7 +205,7 @@ def _classify(data: Log, message: str, uptime_s: Optional[float], epoch_s: Optio
 @memoised
 def _signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
     """Return a message's signature and subject."""
-    for name, pattern in _SIGNATURES if _HINT.search(message) else ():
+    for name, pattern in _SIGNATURES if any(map(message.lower().__contains__, _HINTS)) else ():
         match = pattern.search(message)
         if match:
             return name, next((group for group in match.groups() if group), None)

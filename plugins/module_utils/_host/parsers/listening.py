@@ -13,6 +13,7 @@ from typing import List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ._lines import nonblank, outcome, unread
+from ._memo import memoised
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -63,7 +64,7 @@ def parse(text: str) -> Parsed[List[Socket]]:
     not_read = []
     heading = False
     for line, stripped in nonblank(text):
-        if _HEADING.fullmatch(stripped):
+        if not stripped.startswith(("tcp ", "udp ")) and _HEADING.fullmatch(stripped):
             heading = True
             continue
         if line.terminated and _UNIX.fullmatch(stripped):
@@ -76,6 +77,7 @@ def parse(text: str) -> Parsed[List[Socket]]:
     return outcome(text, found, bool(found) or (heading and not not_read), not_read)
 
 
+@memoised
 def _socket(text: str) -> Tuple[bool, Optional[Socket]]:
     """Return (whether the line describes a socket, the socket if it is listening)."""
     match = _SS.fullmatch(text)
@@ -109,6 +111,7 @@ def _socket(text: str) -> Tuple[bool, Optional[Socket]]:
     return True, Socket(protocol=protocol, family=family, address=address, port=port, link=link, owners=owners)
 
 
+@memoised
 def _endpoint(text: str) -> Optional[Tuple[str, Optional[str], int]]:
     """``0.0.0.0:2181``, ``*:9042``, ``:::6688``, ``[::]:22``, ``127.0.0.53%lo:53`` to address, interface and port."""
     address, colon, number = text.rpartition(":")

@@ -21,6 +21,7 @@ from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from . import _logtime, _signatures
 from ._lines import lines, outcome, unread
+from ._memo import memoised
 from ._parsed import Parsed, Unread
 
 
@@ -97,6 +98,7 @@ _HAS_TIME = re.compile(
     rf"(?P<time>{_DATE})|(?P<short>(?:[A-Z][a-z]{{2}} [ 0-9][0-9] )?[0-9]{{2}}:[0-9]{{2}}:[0-9]{{2}})(?:[.,][0-9]{{1,6}})?"
 )
 _HEAD = 90
+_USUAL = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
 _FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
 _LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "info"}
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
@@ -131,7 +133,7 @@ def parse(text: str) -> Parsed[Log]:
             clock = _logtime.now(said)
             if clock is not None:
                 continue
-        named = _FILE.fullmatch(said.rstrip())
+        named = _FILE.fullmatch(said.rstrip()) if said[:1] == "#" else None
         if named is not None:
             file, before = named.group(1), None
             files.append(file)
@@ -155,6 +157,20 @@ def parse(text: str) -> Parsed[Log]:
 
 
 def _record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
+    time = _USUAL.match(line)
+    same = time and _undated(line[time.end() :])
+    if time and same:
+        return {**same, "file": file, "time_s": _logtime.local(time[0], clock), "stack": []}
+    return _any_record(line, file, clock)
+
+
+@memoised
+def _undated(rest: str) -> Optional[Record]:
+    """The record of a line without its timestamp. A service in trouble repeats itself."""
+    return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
+
+
+def _any_record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
     line = line[1:] if line.startswith((" INFO [", " WARN [")) else line  # Cassandra 2.0 right-aligns levels
     if not (line[:1].isalnum() or line.startswith("[")):
         return None
@@ -222,11 +238,11 @@ def _belongs(record: Record, line: str) -> None:
 
 def _classify(record: Record) -> None:
     """Classify a record by its message, or else by the top of its stack trace, which is often the only mention of a full disk."""
-    record["signature"], record["benign"] = _meaning((record["file"] or "").lower(), record["message"], *record["stack"])
+    record["signature"], record["benign"] = _meaning(record["file"] or "", record["message"], *record["stack"])
 
 
 @lru_cache(maxsize=512)  # a service in trouble repeats itself
 def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]:
-    table, benign = next((table, benign) for word, table, benign in _TABLES if word in file)
+    table, benign = next((table, benign) for word, table, benign in _TABLES if word in file.lower())
     said = "\n".join([message, *stack])
     return _signatures.find(message, table) or _signatures.find(said, table), any(words in said for words in benign)

@@ -16,12 +16,13 @@ An unterminated line may be truncated, so its last value is ignored. An incomple
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Any, Dict, List, Optional, Tuple
 
 from . import _numbers as n
 from ._braces import BraceError, Node, read
 from ._lines import Line, lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._parsed import OK, Parsed, Unread
 
 # Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
 _ERROR = re.compile(
@@ -48,7 +49,12 @@ _MOST_PIECES = 4
 
 _TYPES = {"netdev": "NetDev", "internal": "Internal", "gre": "Gre", "vxlan": "VXLan"}
 COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
-# A port as the tool prints it, read in one step.
+# The head and a port exactly as the tool prints them.
+_USUAL = re.compile(
+    r"(?:Datapath name +|Name): ([\w.-]+)\n(?:Datapath index |Index): ([0-9]{1,10})\n"
+    r"(?:Supports megaflows: (yes|no)\n)?(?:Datapath )?Stats: ?\n"
+    + "".join(f"  {name} *[ :]([0-9]{{1,18}})\n" for name in ("Flows", "Hits", "Lost", "Misses"))
+)
 _USUAL_PORT = re.compile(
     r"""Port #([0-9]{1,10}) ["']([\w.-]+)["'] +(NetDev|Internal|Gre|VXLan) +Stats\{"""
     + ", ".join(name + "=([0-9]{1,18})" for name in COUNTERS)
@@ -74,6 +80,31 @@ def parse_show(text: str) -> Parsed[Datapath]:
     ports [{no, name, type (NetDev, Internal, Gre, VXLan, else as printed), stats {rxPackets, …} or None}]; None for what
     the text does not tell. Counters are numbers since the port was made.
     """
+    return _parse_usual(text) or _parse_any(text)
+
+
+def _parse_usual(text: str) -> Optional[Parsed[Datapath]]:
+    head = _USUAL.match(text)
+    ports = list(map(_usual_port, text[head.end() : -1].split("\n"))) if head and text.endswith("\n") else []
+    if not (head and ports and all(ports)):
+        return None
+    name, index, megaflows, flows, hits, lost, misses = head.groups()
+    stats = {"flows": int(flows), "hits": int(hits), "lost": int(lost), "misses": int(misses)}
+    return Parsed(
+        OK, {"name": name, "index": int(index), "supports_megaflows": megaflows and megaflows == "yes", "stats": stats, "ports": ports}
+    )
+
+
+@lru_cache(maxsize=128)  # idle ports are the same everywhere
+def _usual_port(line: str) -> Optional[Port]:
+    usual = _USUAL_PORT.fullmatch(line)
+    if usual is None:
+        return None
+    number, name, kind, *counters = usual.groups()
+    return {"no": int(number), "name": name, "type": kind, "stats": dict(zip(COUNTERS, map(int, counters)))}
+
+
+def _parse_any(text: str) -> Parsed[Datapath]:
     data: Datapath = {
         "name": None,
         "index": None,
@@ -89,12 +120,7 @@ def parse_show(text: str) -> Parsed[Datapath]:
     while at < len(every):
         line = every[at]
         at += 1
-        usual = _USUAL_PORT.fullmatch(line.text)
-        if usual:
-            anything = True
-            number, name, kind, *counters = usual.groups()
-            data["ports"].append({"no": int(number), "name": name, "type": kind, "stats": dict(zip(COUNTERS, map(int, counters)))})
-        elif _header(line.text, data, line.terminated):
+        if _header(line.text, data, line.terminated):
             anything = True
             cut = cut or not line.terminated
         elif _is_noise(line):

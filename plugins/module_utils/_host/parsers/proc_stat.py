@@ -9,11 +9,11 @@ btime 1795358555
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import Any, List, Optional, TypedDict
 
 from ._lines import nonblank, outcome, unread
 from ._numbers import maybe_integer
-from ._parsed import Parsed
+from ._parsed import OK, Parsed
 
 
 class Ticks(TypedDict):
@@ -45,22 +45,36 @@ class Stat(TypedDict):
 _NAMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal", "guest", "guest_nice")
 _SOFTIRQ = _NAMES.index("softirq")
 _LINE = re.compile(r"([a-z]+)([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
-_PROCESSOR = re.compile("cpu[0-9]{1,6}" + " [0-9]{1,20}" * _SOFTIRQ + " ([0-9]{1,20})" + " [0-9]{1,20}" * 3)  # most lines
+_NUMBER = " [0-9]{1,20}"
+_TICKS = _NUMBER * len(_NAMES)
+_USUAL = re.compile(
+    rf"cpu ({_TICKS})\n((?:cpu[0-9]{{1,6}}{_TICKS}\n)+)btime({_NUMBER})\nprocs_running({_NUMBER})\nprocs_blocked({_NUMBER})\n"
+)
 _FIELDS = {"btime": "boot_epoch_s", "procs_running": "running", "procs_blocked": "blocked"}
 _OTHERS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
 
 
 def parse(text: str) -> Parsed[Stat]:
     """The file, or some of its lines."""
+    return _parse_usual(text) or _parse_any(text)
+
+
+def _parse_usual(text: str) -> Optional[Parsed[Stat]]:
+    usual = _USUAL.fullmatch(text)
+    if usual is None:
+        return None
+    ticks: Any = dict(zip(_NAMES, map(int, usual[1].split())))
+    each = list(map(int, usual[2].split()[1 + _SOFTIRQ :: 1 + len(_NAMES)]))
+    boot, running, blocked = map(int, usual.group(3, 4, 5))
+    return Parsed(OK, Stat(ticks=ticks, processors=len(each), softirq_ticks=each, boot_epoch_s=boot, running=running, blocked=blocked))
+
+
+def _parse_any(text: str) -> Parsed[Stat]:
     ticks = Ticks(**dict.fromkeys(_NAMES))  # type: ignore[typeddict-item]
     data = Stat(ticks=ticks, processors=None, softirq_ticks=[], boot_epoch_s=None, running=None, blocked=None)
     anything = False
     not_read = []
     for line, stripped in nonblank(text):
-        if line.terminated and (one := _PROCESSOR.fullmatch(line.text)):
-            anything, data["processors"] = True, (data["processors"] or 0) + 1
-            data["softirq_ticks"].append(int(one[1]))
-            continue
         name, _blank, rest = stripped.partition(" ")
         match = _LINE.fullmatch(stripped) if line.terminated and not name.startswith(("intr", "softirq", "procs")) else None
         if match and match.group(1) == "cpu":

@@ -37,7 +37,7 @@ def parse(text: str) -> Parsed[List[Process]]:
     not_read = []
     heading: List[str] = []
     for line in lines(text):
-        words = line.text.split()
+        words = line.text.split(None, -1 if "PID" in line.text else 1)
         if not words or words[:3] == ["PID", "PPID", "ELAPSED"]:
             continue
         if not found and "PID" in words and words[-1] in _COMMANDS and line.terminated:
@@ -77,5 +77,5 @@ def age(text: str) -> Optional[int]:
     match = _AGE.fullmatch(text)
     if match is None:
         return None
-    days, hours, minutes, seconds = (int(part or 0) for part in match.groups())
+    days, hours, minutes, seconds = map(int, match.groups("0"))
     return ((days * 24 + hours) * 60 + minutes) * 60 + seconds

@@ -11,7 +11,7 @@ port 7 drops 310
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import List, Optional, Sequence, TypedDict
 
 from ._lines import lines, outcome, unread
 from ._parsed import Parsed
@@ -60,7 +60,7 @@ def parse(text: str) -> Parsed[TunnelFlows]:
     not_read = []
     for line in lines(text):
         if line.terminated and (peer := _PEER.fullmatch(line.text)):
-            data["peers"].append(_peer(*peer.groups()))
+            data["peers"].append(_peer(peer.groups()))
         elif line.terminated and (head := _HEAD.fullmatch(line.text)):
             data["seen"] = int(head.group(1))
             data["announced"] = None if head.group(2) == "?" else int(head.group(2))
@@ -72,16 +72,16 @@ def parse(text: str) -> Parsed[TunnelFlows]:
     return outcome(text, data, data["seen"] is not None, not_read)
 
 
-def _peer(address: str, direction: str, *numbers: str) -> Peer:
-    flows, packets, size, large, mean, dropped, used = map(int, numbers)
+def _peer(words: Sequence[str]) -> Peer:
+    address, direction, flows, packets, size, large, mean, dropped, used = words
     return {
         "address": address,
         "direction": direction,
-        "flows": flows,
-        "packets": packets,
-        "bytes": size,
-        "large_packets": large,
-        "largest_mean_bytes": mean,
-        "dropped_packets": dropped,
-        "last_used_ms": used,
+        "flows": int(flows),
+        "packets": int(packets),
+        "bytes": int(size),
+        "large_packets": int(large),
+        "largest_mean_bytes": int(mean),
+        "dropped_packets": int(dropped),
+        "last_used_ms": int(used),
     }

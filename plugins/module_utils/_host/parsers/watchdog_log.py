@@ -12,10 +12,11 @@ The rest of the log is shell and JVM output, which is skipped.
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import List, Optional, Tuple, TypedDict
 
 from . import _logtime
 from ._lines import lines, outcome, unread
+from ._memo import memoised
 from ._parsed import Parsed
 
 
@@ -69,21 +70,25 @@ def parse(text: str) -> Parsed[WatchdogLog]:
             not_read.append(unread(line))
             continue
         said = said.strip()[:400]
-        died = _DIED.search(said)
-        killed = _KILLED.search(said)
-        deaths += bool(died or killed)
+        may_be_event = "status" in said or "code" in said or "signal" in said or "respon" in said
+        event, status = _event(said.lstrip("0123456789-:, ")) if may_be_event else ("", None)
+        deaths += event == "died"
         if deaths > 1 or "SIGTERM" in said:
             error = None
-        if died or killed or _UNRESPONSIVE.search(said):
-            events.append(
-                Event(
-                    event="died" if died or killed else "unresponsive",
-                    time_s=_logtime.local(said.lstrip("[("), clock),
-                    status=int(died.group(1)) if died else 128 + int(killed.group(1)) if killed else None,
-                )
-            )
+        if event:
+            events.append({"event": event, "time_s": _logtime.local(said.lstrip("[("), clock), "status": status})
     data = WatchdogLog(now_s=clock.epoch_s if clock else None, events=events, jvm_error=error)
     anything = clock is not None or bool(events)
     if not anything:
         not_read = [unread(line) for line in lines(text) if line.text.strip()][:20]
     return outcome(text, data, anything, not_read)
+
+
+@memoised
+def _event(message: str) -> Tuple[str, Optional[int]]:
+    """The event that a message reports, or "", and the exit status."""
+    if died := _DIED.search(message):
+        return "died", int(died[1])
+    if killed := _KILLED.search(message):
+        return "died", 128 + int(killed[1])
+    return "unresponsive" if _UNRESPONSIVE.search(message) else "", None

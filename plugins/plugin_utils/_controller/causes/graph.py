@@ -11,7 +11,9 @@ from __future__ import annotations
 import graphlib
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from itertools import groupby
+from operator import attrgetter
+from typing import NamedTuple
 
 from ..model import LAYERS, Finding
 from .conditions import Match
@@ -22,16 +24,14 @@ from .joins import Key, cause_keys, effect_keys
 Side = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
-@dataclass(frozen=True)
-class Step:
+class Step(NamedTuple):
     """One finding that was reached from a root, and the edge over which."""
 
     node: int
     edge: Edge
 
 
-@dataclass(frozen=True)
-class Hub:
+class Hub(NamedTuple):
     """Causes and effects that one edge ties together."""
 
     edge: Edge
@@ -135,7 +135,7 @@ class Graph:
         found: dict[Key, list[int]] = defaultdict(list)
         for number in effects:
             finding = self.nodes[number]
-            if all(condition.holds(finding, fleet) for condition in edge.on_effect):
+            if not edge.on_effect or all(condition.holds(finding, fleet) for condition in edge.on_effect):
                 for key in self._keys_of(effect_keys, number, edge, fleet):
                     self.work += 1
                     if key in published:
@@ -154,7 +154,7 @@ class Graph:
         published: dict[Key, tuple[list[int], list[int]]] = {}
         for number in causes:
             finding = self.nodes[number]
-            if all(condition.holds(finding, fleet) for condition in edge.on_cause):
+            if not edge.on_cause or all(condition.holds(finding, fleet) for condition in edge.on_cause):
                 for key in self._keys_of(cause_keys, number, edge, fleet):
                     self.work += 1
                     published.setdefault(key, ([], []))[0 if finding.status == "fail" else 1].append(number)
@@ -211,7 +211,9 @@ class Graph:
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:
     """The failed findings in the fixed order on which every result of this room rests."""
-    return sorted((finding for finding in findings if finding.status in FAILED), key=order)
+    identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than order()
+    ties = (list(same) for _key, same in groupby(sorted((one for one in findings if one.status in FAILED), key=identity), identity))
+    return [one for same in ties for one in (sorted(same, key=order) if len(same) > 1 else same)]
 
 
 def order(finding: Finding) -> tuple[object, ...]:

@@ -8,13 +8,14 @@ import datetime
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from operator import itemgetter
 from typing import Any, TypeVar
 
 from ..model import Evidence, Finding, Status, Subject, duration
 from ..texts import fact_name, t, translated
 from .check import Check
-from .expression import Expression, Frame
+from .expression import Frame
 from .waivers import WaiverRule, expired_finding
 
 _WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
@@ -73,7 +74,7 @@ def _judged(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limit
     with_limits = [(check, {**check.limits, **limits}) for check in checks]
     of_host = [(check, its) for check, its in with_limits if not check.of_fleet]
     for facts in hosts if of_host else ():
-        places: _Places = {}
+        places: Places = {}
         for check, its in of_host:
             yield from _guarded(Context(check, facts, fleet, its, places))
     places = {}
@@ -111,7 +112,7 @@ def _broken(check: Check, subject: Subject, error: Exception) -> Finding:
     return Finding(check.id, subject, "error", check.layer, check.asserts, reason=f"the check crashed: {type(error).__name__}: {error}")
 
 
-_Places = dict[tuple[str, str], tuple[Evidence, ...]]
+Places = dict[tuple[str, str], tuple[Evidence, ...]]
 
 
 @dataclass(slots=True)
@@ -125,7 +126,7 @@ class Context:
     facts: Facts | None
     fleet: Facts
     limits: Mapping[str, Any]
-    places: _Places
+    places: Places
 
     @property
     def root(self) -> Facts:
@@ -133,11 +134,11 @@ class Context:
 
     @property
     def host(self) -> Facts:
-        return ((self.facts or {}).get("host")) or {}
+        return {} if self.facts is None else self.facts.get("host") or {}
 
     @property
     def host_name(self) -> str:
-        return str(self.host.get("name", ""))
+        return "" if self.facts is None else str(self.host.get("name", ""))
 
     @property
     def around(self) -> dict[str, Any]:
@@ -266,12 +267,12 @@ def _names(context: Context, record: Facts) -> dict[str, Any]:
 
 
 def _named(check: Check, frame: Frame, host: str) -> Subject:
-    def text(expression: Expression | None) -> str:
-        value = expression.run(frame) if expression else None
-        return "" if value is None else str(value)
-
     naming = check.naming
-    return Subject(naming.kind, host, text(naming.name), text(naming.peer), text(naming.key))
+    parts = [naming.kind, host]
+    for expression in (naming.name, naming.peer, naming.key):
+        value = expression and expression.run(frame)
+        parts.append("" if value is None else str(value))
+    return tuple.__new__(Subject, parts)
 
 
 def _verdict(context: Context, record: Facts, frame: Frame) -> tuple[Status, str]:
@@ -295,21 +296,21 @@ def _verdict(context: Context, record: Facts, frame: Frame) -> tuple[Status, str
 def _why_unknown(context: Context, record: Facts, frame: Frame) -> str:
     """The nearest thing to an explanation: the entry's own, its source's, or the names of what is missing."""
     check = context.check
-    missing = frame.missing()
     own = record.get("reason")
     if len(check.subjects) > 1 and isinstance(own, str) and own:
         return own
-    for theme in _themes(check, missing):
+    missing = frame.missing()
+    for theme in _themes(check.subjects, *missing):
         about = context.about(theme)
         if about.get("reason") and about.get("state") != "known":
             return str(about["reason"])
     return check.unknown_reason or f"the evidence does not show {fact_name(', '.join(missing[:3])) or 'enough data'}"
 
 
-def _themes(check: Check, paths: Iterable[str]) -> list[str]:
+@lru_cache(maxsize=1024)
+def _themes(subjects: tuple[str, ...], *paths: str) -> list[str]:
     """The parts of the facts in which paths lie, each once."""
-    own = check.subjects[1] if len(check.subjects) > 1 else ""
-    themes = dict.fromkeys([own] if own else [])
+    themes = dict.fromkeys(subjects[1:2])
     for path in paths:
         words = path.split(".")
         if words[0] in ("facts", "fleet") and len(words) > 1:
@@ -320,7 +321,9 @@ def _themes(check: Check, paths: Iterable[str]) -> list[str]:
 def _values(frame: Frame) -> dict[str, Any]:
     values: dict[str, Any] = {}
     for path, value in frame.reads.items():
-        if isinstance(value, (list, tuple)):
+        if value is None or isinstance(value, (str, int, float)):
+            values[path] = value
+        elif isinstance(value, (list, tuple)):
             if all(not isinstance(one, (dict, list)) for one in value):
                 values[path] = list(value[:_LONGEST_LIST])
         elif not isinstance(value, Mapping):
@@ -335,7 +338,7 @@ def _evidence(context: Context, reads: Mapping[str, Any], record: Facts | None) 
     those read elsewhere ("shared", with their host).
     """
     host = context.host_name or str((record or {}).get("host") or "")
-    found = [_places(context, host, theme) for theme in _themes(context.check, reads)]
+    found = [_places(context, host, theme) for theme in _themes(context.check.subjects, *reads)]
     return found[0] if len(found) == 1 else tuple(dict.fromkeys(one for some in found for one in some))
 
 

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 from ..model import QUIET, Finding, Quiet, QuietRow, Status
 from ..packed import LARGE_FLEET, PackedList, chunks
 from .check import Check
-from .evaluate import Context, Facts, aside, evaluated, subjects_of, with_waivers
+from .evaluate import Context, Facts, Places, aside, evaluated, subjects_of, with_waivers
 from .waivers import WaiverRule
 
 # (entries, names around them, thresholds, where to add a row for each quiet one) → the entries that are left for the evaluator
@@ -77,8 +77,9 @@ def judged_in_short(
 
 def _of_fleet(evaluations: Sequence[_Evaluation], pieces: Iterable[Facts]) -> Iterator[Finding | Quiet]:
     for fleet in pieces:
+        places: Places = {}
         for one in evaluations:
-            context = Context(one.check, None, fleet, one.limits, {})
+            context = Context(one.check, None, fleet, one.limits, places)
             yield from one.judge(context, context.around)
             one.flush()
     for one in evaluations:
@@ -214,7 +215,8 @@ def _written(node: ast.expr, scope: _Scope) -> str:
         case ast.List() | ast.Tuple():
             return "(" + "".join(f"{value(one)}, " for one in node.elts) + ")"
         case ast.Name() | ast.Attribute():
-            return f"known({_path(node, scope)})"
+            # := is not allowed in what a loop runs over, and a call for every value would take a third of the time.
+            return f"known({_path(node, scope)})" if scope.bound else f"(it if (it := {_path(node, scope)}) is not None else known(it))"
         case ast.BoolOp():
             return "(" + (" and " if isinstance(node.op, ast.And) else " or ").join(map(value, node.values)) + ")"
         case ast.UnaryOp():
@@ -242,8 +244,9 @@ def _call(name: str, first: ast.expr, others: Sequence[ast.expr], scope: _Scope)
         [loop] = first.generators
         inner = scope._replace(bound=scope.bound | {ast.unparse(loop.target)})
         tests = "".join(f" if {_written(one, inner)}" for one in loop.ifs)
+        over = _written(loop.iter, scope._replace(bound=scope.bound | {""}))
         # A list, because a null behind the entry that settles the matter makes no difference to the evaluator, and one before it may.
-        many = f"[{_written(first.elt, inner)} for _{ast.unparse(loop.target)} in {_written(loop.iter, scope)}{tests}]"
+        many = f"[{_written(first.elt, inner)} for _{ast.unparse(loop.target)} in {over}{tests}]"
         return f"{'sum' if name == 'count' else name}({many})"
     return f"{name}({', '.join(_written(one, scope) for one in (first, *others))})"
 

@@ -8,14 +8,17 @@ is therefore opened relative to its parent, without following links. PRIVATE to 
 
 from __future__ import annotations
 
-import io
 import os
 import secrets
 import stat
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, Protocol
+from typing import IO, Protocol, TypeVar
+
+T = TypeVar("T")
+
+_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
 
 
 class Files(Protocol):
@@ -37,38 +40,25 @@ class Directory:
 
     def names(self, *directory: str) -> list[str]:
         try:
-            with self._opened(directory) as handle:
-                return sorted(name for name in os.listdir(handle) if not name.startswith("."))  # noqa: PTH208 (a descriptor)
+            return self._inside(directory, _names)
         except OSError:
             return []
 
     def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
-        file, size = self._open(path)
-        with io.FileIO(file) as stream:
-            data = b""
-            while len(data) < min(size, cap) and (more := stream.read(min(size, cap) - len(data))):
-                data += more
-        return data, size > cap
-
-    def _open(self, path: tuple[str, ...]) -> tuple[int, int]:
-        """The descriptor and size of a regular file."""
-        with self._opened(path[:-1]) as handle:
-            # O_NONBLOCK: opening a named pipe must not wait for a writer.
-            file = os.open(_component(path[-1]), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=handle)
-        found = os.fstat(file)
-        if not stat.S_ISREG(found.st_mode):
-            os.close(file)
-            raise OSError(f"{path[-1]} is not a regular file")
-        return file, found.st_size
+        return self._inside(path[:-1], _read, path[-1], cap)
 
     @contextmanager
     def holding(self, *directory: str) -> Iterator[None]:
-        """Keep a directory open while several of its files are read, which saves most of the system calls."""
-        with ExitStack() as stack:
+        """Keep a directory open while several files below it are read, which saves most of the system calls."""
+        handle = None
+        if directory not in self._held:
             with suppress(OSError):  # each read will report it
-                self._held[directory] = stack.enter_context(self._walk(directory))
-                stack.callback(self._held.pop, directory)
+                handle = self._held[directory] = self._open(directory)
+        try:
             yield
+        finally:
+            if handle is not None:
+                os.close(self._held.pop(directory))
 
     def stamps(self, *directory: str) -> dict[str, str]:
         """The size and time of each file in a directory, for detecting changes without reading them.
@@ -76,13 +66,7 @@ class Directory:
         This uses ctime, which archives and copies cannot set, so findings shipped with a record are never trusted.
         """
         try:
-            with self._opened(directory) as handle:
-                found = {}
-                for name in sorted(os.listdir(handle)):  # noqa: PTH208 (a descriptor)
-                    if not name.startswith("."):
-                        file = os.stat(name, dir_fd=handle, follow_symlinks=False)
-                        found[name] = f"{file.st_size}-{file.st_ctime_ns}"
-                return found
+            return self._inside(directory, _stamps)
         except OSError:
             return {}
 
@@ -94,7 +78,8 @@ class Directory:
     @contextmanager
     def writing(self, *path: str) -> Iterator[IO[bytes]]:
         """Like write(), as a stream; if the block is left by an exception, nothing was written."""
-        with self._opened(path[:-1], create=True) as handle:
+        handle = self._open(path[:-1], create=True)
+        try:
             name = _component(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
             file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600, dir_fd=handle)
@@ -105,34 +90,64 @@ class Directory:
             except BaseException:
                 os.unlink(temporary, dir_fd=handle)
                 raise
-
-    def _opened(self, directory: tuple[str, ...], create: bool = False) -> AbstractContextManager[int]:
-        return nullcontext(self._held[directory]) if directory in self._held else self._walk(directory, create)
-
-    @contextmanager
-    def _walk(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
-        """A descriptor of a directory; with `create`, the missing steps are made with mode 0700."""
-        flags = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
-        handle = os.open(self.root, flags)  # the record itself may be reached by a link: the user gave its path
-        try:
-            for name in directory:
-                try:
-                    inner = os.open(_component(name), flags | os.O_NOFOLLOW, dir_fd=handle)
-                except FileNotFoundError:
-                    if not create:
-                        raise
-                    _make(name, handle)
-                    inner = os.open(name, flags | os.O_NOFOLLOW, dir_fd=handle)
-                os.close(handle)
-                handle = inner
-            yield handle
         finally:
             os.close(handle)
 
+    def _inside(self, directory: tuple[str, ...], work: Callable[..., T], *arguments: object) -> T:
+        """Call `work` with a descriptor of the directory, and the arguments."""
+        if directory in self._held:
+            return work(self._held[directory], *arguments)
+        handle = self._open(directory)
+        try:
+            return work(handle, *arguments)
+        finally:
+            os.close(handle)
 
-def _make(name: str, parent: int) -> None:
+    def _open(self, directory: tuple[str, ...], create: bool = False) -> int:
+        """A new descriptor of a directory; with `create`, the missing steps are made with mode 0700."""
+        if not directory:
+            return os.open(self.root, _DIRECTORY)  # the record itself may be reached by a link: the user gave its path
+        try:
+            return self._inside(directory[:-1], _enter, directory[-1])
+        except FileNotFoundError:
+            if not create:
+                raise
+        for depth, name in enumerate(directory):
+            self._inside(directory[:depth], _make, name)
+        return self._open(directory)
+
+
+def _enter(parent: int, name: str) -> int:
+    return os.open(_component(name), _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+
+
+def _names(directory: int) -> list[str]:
+    return sorted([name for name in os.listdir(directory) if name[0] != "."])
+
+
+def _stamps(directory: int) -> dict[str, str]:
+    found = {name: os.lstat(name, dir_fd=directory) for name in _names(directory)}
+    return {name: f"{file.st_size}-{file.st_ctime_ns}" for name, file in found.items()}
+
+
+def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
+    # O_NONBLOCK: opening a named pipe must not wait for a writer.
+    file = os.open(_component(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory)
+    try:
+        found = os.fstat(file)
+        if not stat.S_ISREG(found.st_mode):
+            raise OSError(f"{name} is not a regular file")
+        data, size = b"", min(found.st_size, cap)
+        while len(data) < size and (more := os.read(file, size - len(data))):
+            data += more
+        return data, found.st_size > cap
+    finally:
+        os.close(file)
+
+
+def _make(parent: int, name: str) -> None:
     with suppress(FileExistsError):
-        os.mkdir(name, 0o700, dir_fd=parent)
+        os.mkdir(_component(name), 0o700, dir_fd=parent)
 
 
 def _component(name: str) -> str:

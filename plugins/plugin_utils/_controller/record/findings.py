@@ -12,20 +12,21 @@ import base64
 import hashlib
 import json
 import zlib
-from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import astuple, dataclass, field
-from itertools import chain, islice, starmap
+from itertools import chain, islice
 from sys import intern
 from typing import Any
 
-from ..model import QUIET, Evidence, Finding, Quiet, Status, Subject, Waiver
+from ..model import QUIET, STATUSES, Evidence, Finding, Quiet, Status, Subject, Waiver
 from ..packed import chunks
 from .names import safe_name
 from .record import JSON_CAP, Record
 
 _READABLE = 10  # findings of one check that are written out
 _CHUNK = 500
+_SHORT_LIST = 50
 _ENCODE = json.JSONEncoder(sort_keys=True, check_circular=False, separators=(",", ":")).encode
 
 
@@ -43,17 +44,17 @@ class CheckResults:
     packed: dict[str, list[str]] = field(default_factory=dict)
     quiet: dict[str, dict[str, Any]] = field(default_factory=dict)
 
-    def not_quiet(self, *checks: str) -> Iterator[Finding]:
-        """The findings that neither passed nor were skipped: of these checks, or of all."""
+    def not_quiet(self, *checks: str, with_evidence: Collection[str] = STATUSES) -> Iterator[Finding]:
+        """The findings that neither passed nor were skipped: of these checks, or of all. with_evidence: the statuses that need it."""
         shared: dict[Any, Any] = {}
         for check in checks or self.packed:
-            yield from (_finding(check, row, shared) for row in _unpacked(self.packed.get(check, ())))
+            yield from _findings(check, _unpacked(self.packed.get(check, ())), shared, with_evidence)
 
     def quiet_of(self, check: str) -> Iterator[Finding]:
         """The quiet findings of a check, if they were kept. They are complete only if `every` is set."""
         stored = self.quiet.get(check)
         if stored and self.every:
-            yield from (_finding(check, row, {}) for row in _unpacked(stored["subjects"]))
+            yield from _findings(check, _unpacked(stored["subjects"]), {})
         elif stored:
             kind, layer, message = stored["kind"], stored["layer"], self.asserts[check]
             for status, reason, host, name, peer, key, values in _unpacked(stored["subjects"]):
@@ -79,19 +80,17 @@ class Collector:
         results.counts.update((check, {}) for check in results.asserts)
         self._hosts: set[str] = set()
         self._quiet_hosts: Iterable[str] = ()
-        self._listed: Counter[str] = Counter()
-        self._pending: dict[tuple[str, bool], list[Finding]] = {}
+        self._pending: dict[tuple[str, bool], list[Finding]] = defaultdict(list)
 
     def add(self, finding: Finding) -> None:
         check, quiet = finding.check, finding.status in QUIET
+        pending = self._pending[check, quiet]
+        pending.append(finding)
         if not quiet:
             self._count(check, finding.status, 1)
-        self._hosts.add(intern(finding.subject.host))
-        if not quiet and self._listed[check] < _READABLE:
-            self._listed[check] += 1
-            self.results.findings.append(to_json(finding, self.results.asserts))
-        self._pending.setdefault((check, quiet), []).append(finding)
-        if len(self._pending[check, quiet]) >= _CHUNK:
+            if len(pending) <= _READABLE and check not in self.results.packed:
+                self.results.findings.append(to_json(finding, self.results.asserts))
+        if len(pending) >= _CHUNK:
             self._flush(check, quiet)
 
     def add_quiet(self, quiet: Quiet, subjects: Iterable[Any]) -> None:
@@ -117,7 +116,8 @@ class Collector:
 
     def _flush(self, check: str, quiet: bool) -> None:
         found = self._pending.pop((check, quiet))
-        stored = map(_row, found)
+        self._hosts.update([intern(one.subject.host) for one in found])
+        stored = _rows(found)
         if quiet:
             counts = Counter((self._roles.get(one.subject.host, "fleet"), one.status, one.reason) for one in found)
             self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (), ()), stored)
@@ -154,6 +154,23 @@ def _head(stamp: str, body: Iterable[str]) -> str:
     return f'{{"stamp": "{digest.hexdigest()}",'
 
 
+def json_pieces(value: Any) -> Iterator[str]:
+    """Compact JSON in pieces. json.dumps() needs the memory for all of it twice, and iterencode() is four times as slow."""
+    if isinstance(value, dict) and value:
+        for number, key in enumerate(sorted(value)):
+            yield ("," if number else "{") + _ENCODE(key) + ":"
+            yield from json_pieces(value[key])
+        yield "}"
+    elif isinstance(value, list) and value:
+        is_long = len(value) > _SHORT_LIST
+        for number, part in enumerate(chunks(value) if is_long else value):
+            yield "," if number else "["
+            yield from [_ENCODE(part)[1:-1]] if is_long else json_pieces(part)
+        yield "]"
+    else:
+        yield _ENCODE(value)
+
+
 def _packed(entries: Iterable[Any]) -> Iterator[str]:
     return (base64.b64encode(zlib.compress(_ENCODE(chunk).encode(), 1)).decode() for chunk in chunks(entries))
 
@@ -182,21 +199,34 @@ def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
     return {key: value for key, value in full.items() if value}
 
 
-def _row(one: Finding) -> tuple[Any, ...]:
-    texts = (one.status, one.layer, one.message, one.remedy, one.reason)
-    return one.subject, texts, one.values, [*chain(*one.evidence)], one.waiver and astuple(one.waiver)
+def _rows(findings: Iterable[Finding]) -> Iterator[list[Any]]:
+    """[subject, texts, values, evidence, waiver] of each finding, or only [subject] if the rest is the same as in the row before.
+
+    Evidence from the subject's own host has null for a host.
+    """
+    before = None
+    for one in findings:
+        own = one.subject.host
+        places = [(None if host == own else host, item) for host, item in one.evidence]
+        rest = (one.status, one.layer, one.message, one.remedy, one.reason), one.values, places, one.waiver and astuple(one.waiver)
+        yield [one.subject] if rest == before else [one.subject, *rest]
+        before = rest
 
 
-def _finding(check: str, row: list[Any], shared: dict[Any, Any]) -> Finding:
-    """The reverse of _row(). shared: texts and evidence seen so far, which repeat from finding to finding."""
-    subject, texts, values, places, waiver = row
+def _findings(
+    check: str, rows: Iterable[list[Any]], shared: dict[Any, Any], with_evidence: Collection[str] = STATUSES
+) -> Iterator[Finding]:
+    """The reverse of _rows(). shared: what has been seen so far, because much repeats from finding to finding."""
     once: Callable[[Any, Any], Any] = shared.setdefault
-    status, layer, message, remedy, reason = map(once, texts, texts)
-    words = [*map(once, places, places)]
-    pairs = tuple(zip(words[::2], words[1::2], strict=True))  # equal to the Evidence made of them
-    if pairs not in shared:
-        made = tuple(once(one, one) for one in starmap(Evidence, pairs))
-        shared[made] = made
-    values = {name: once(value, value) if isinstance(value, str) else value for name, value in values.items()}
-    named = Subject(*map(once, subject, subject))
-    return Finding(check, named, status, layer, message, remedy, reason, values, shared[pairs], waiver and Waiver(*waiver))
+    for names, *rest in rows:
+        if rest:
+            texts, values, places, waiver = rest
+            status, layer, message, remedy, reason = map(once, texts, texts)
+            values = {name: once(value, value) if isinstance(value, str) else value for name, value in values.items()}
+            places = tuple(map(tuple, places)) if status in with_evidence else ()
+            by_host = once(places, {})
+        subject = tuple.__new__(Subject, map(intern, names))
+        if places and subject.host not in by_host:
+            by_host[subject.host] = tuple([Evidence(subject.host if host is None else intern(host), intern(item)) for host, item in places])
+        evidence = by_host.get(subject.host, ())
+        yield Finding(check, subject, status, layer, message, remedy, reason, values, evidence, waiver and Waiver(*waiver))

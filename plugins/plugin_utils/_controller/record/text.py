@@ -27,8 +27,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
-from typing import Any, cast, get_args
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple, get_args
 
 from ....module_utils._host.collector.command import Output, State
 
@@ -50,8 +50,7 @@ _WRITTEN_HEADER = re.compile(
 )
 
 
-@dataclass(frozen=True)
-class EvidenceText:
+class EvidenceText(NamedTuple):
     """What an evidence file says: the outputs in their order, the host it names ("" when it does not), what could not be read."""
 
     outputs: tuple[Output, ...]
@@ -88,18 +87,21 @@ def _load_as_written(text: str) -> EvidenceText | None:
     if host is None or not text.endswith(f"\n{END}"):
         return None
     outputs: list[Output] = []
-    at, last = host.end(), len(text) - len(END)
+    at, last, escaped = host.end(), len(text) - len(END), "\\" in text
     while at < last:
         header = _WRITTEN_HEADER.match(text, at)
         if header is None:
             return None
-        at = text.find("\n====", header.end() - 1) + 1
-        said = _unescaped(text[header.end() : at])
+        start = header.end()
+        at = text.find("\n====", start - 1) + 1
+        said = _unescaped(text[start:at]) if escaped else text[start:at]
         item, number, state, code, ms, started, reason = header.groups("")
         if item:
-            outputs.append(Output(item, int(number), cast(State, state), int(code), int(ms), said, "", False, reason, started))
+            outputs.append(
+                Output(item, int(number), "ok" if state == "ok" else "failed", int(code), int(ms), said, "", False, reason, started)
+            )
         elif said and outputs and not outputs[-1].stderr:
-            outputs[-1] = replace(outputs[-1], stderr=said)
+            outputs[-1].stderr = said
         else:
             return None
     return EvidenceText(tuple(outputs), host[1])

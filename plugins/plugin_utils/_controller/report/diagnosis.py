@@ -7,7 +7,7 @@ The output is deterministic: lists are sorted, and timestamps are kept under "ti
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -132,7 +132,7 @@ def diagnosis(material: Material) -> Diagnosis:
         "asserts": {check: translated(text) for check, text in sorted(material.asserts.items())},
         "causes": failed_causes,
         "unconfirmed": [finding_dict(one) for one in _in_order(material.unconfirmed)],
-        "warnings": _warnings(sorted_out, warned_causes, failed_causes),
+        "warnings": _warnings(sorted_out, warned_causes, material.causes),
         "waived": [finding_dict(one) for one in sorted_out.waived],
         "waived_causes": [_cause(one) for one in material.waived],
         "unknown": _unknown(sorted_out.of("unknown"), {one["host"] for one in hosts["incomplete"] if one["state"] != "partial"}),
@@ -152,7 +152,12 @@ def identity(finding: Finding) -> tuple[str, Subject]:
 
 @lru_cache(maxsize=50_000)  # when a fault affects the whole fleet, copies of these would be half of the diagnosis
 def _sources(evidence: tuple[Evidence, ...]) -> list[Source]:
-    return [{"host": one.host, "item": one.item} for one in evidence]
+    return list(map(_source, evidence))
+
+
+@lru_cache(maxsize=256)
+def _source(evidence: Evidence) -> Source:
+    return {"host": evidence.host, "item": evidence.item}
 
 
 def finding_dict(finding: Finding) -> FindingEntry:
@@ -234,18 +239,25 @@ def _sort_out(findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapp
 def _set_aside(material: Material, sorted_out: _SortedOut) -> None:
     """Drop the findings that only a waived cause explains."""
     by_waived = {identity(one.finding) for cause in material.waived for one in cause.symptoms}
+    if not by_waived:
+        return
     by_shown = {identity(one.finding) for cause in material.causes for one in cause.symptoms}
     by_shown |= {identity(one) for cause in material.causes for one in cause.findings}
+    by_waived -= by_shown
     for status in ("fail", "warn"):
-        sorted_out.kept[status] = [one for one in sorted_out.of(status) if identity(one) not in by_waived - by_shown]
+        sorted_out.kept[status] = [one for one in sorted_out.of(status) if identity(one) not in by_waived]
 
 
 def _in_order(findings: Iterable[Finding]) -> list[Finding]:
-    return sorted(findings, key=lambda one: (LAYERS.index(one.layer), one.check, _place(one.subject)))
+    by_check = defaultdict(list)  # sorted one by one, because the keys of all would take more memory than the findings
+    for one in findings:
+        by_check[LAYERS.index(one.layer), one.check].append(one)
+    return [one for check in sorted(by_check) for one in sorted(by_check[check], key=_place)]
 
 
-def _place(subject: Subject) -> tuple[Any, ...]:
-    return natural(subject.host), natural(subject.name), natural(subject.peer), subject.key, subject.kind
+def _place(finding: Finding) -> tuple[str, ...]:
+    kind, host, name, peer, key = finding.subject
+    return natural(host), natural(name), natural(peer), key, kind
 
 
 def _counts(counter: Counter[str]) -> dict[str, int]:
@@ -379,22 +391,18 @@ def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
 # ---- warnings, what is not known, the verdict
 
 
-def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], failed: Sequence[CauseEntry]) -> list[WarningGroup]:
+def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], causes: Sequence[Cause]) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
-    explained = {
-        (one["check"], tuple(sorted(one["subject"].items())))
-        for cause in (*failed, *warned)
-        for group in cause["symptoms"]
-        for one in group["findings"]
-    } | {(one["check"], tuple(sorted(one["subject"].items()))) for cause in failed for one in cause["findings"]}
+    shown = [cause for cause in causes if not all(one.waiver for one in cause.findings)]
+    explained = {identity(one.finding) for cause in shown for one in cause.symptoms}
+    explained |= {identity(one) for cause in shown if cause.fails for one in cause.findings}
     titles: dict[str, list[str]] = {}
     for cause in warned:
         titles.setdefault(cause["findings"][0]["check"], []).append(cause["title"])
     by_check: dict[str, list[FindingEntry]] = {}
     for finding in sorted_out.of("warn"):
-        entry = finding_dict(finding)
-        if (entry["check"], tuple(sorted(entry["subject"].items()))) not in explained:
-            by_check.setdefault(finding.check, []).append(entry)
+        if identity(finding) not in explained:
+            by_check.setdefault(finding.check, []).append(finding_dict(finding))
     return [
         {
             "check": check,
@@ -423,21 +431,18 @@ def _warning_title(found: Sequence[FindingEntry], titles: Sequence[str]) -> str:
 
 def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup]:
     """Unknown findings, grouped by reason and hosts."""
-    by_reason: dict[tuple[str, str], set[str]] = {}
-    counted: Counter[tuple[str, str]] = Counter()
+    by_reason: dict[tuple[str, str], list[str]] = defaultdict(list)
     for finding in findings:
-        key = (finding.reason, finding.subject.host)
-        by_reason.setdefault(key, set()).add(finding.check)
-        counted[key] += 1
+        by_reason[finding.reason, finding.subject.host].append(finding.check)
     groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     for (reason, host), checks in by_reason.items():
-        groups.setdefault((reason, tuple(sorted(checks))), []).append(host)
+        groups.setdefault((reason, tuple(sorted(set(checks)))), []).append(host)
     entries: list[UnknownGroup] = [
         {
             "reason": reason,
             "checks": list(checks),
             "hosts": sorted((host for host in hosts if host), key=natural),
-            "count": sum(counted[reason, host] for host in hosts),
+            "count": sum(len(by_reason[reason, host]) for host in hosts),
             "no_answer": all(host in silent for host in hosts),
         }
         for (reason, checks), hosts in groups.items()

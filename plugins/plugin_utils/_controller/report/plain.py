@@ -25,8 +25,11 @@ _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
 def plain(value: object) -> str:
     """`value` as one harmless line: whitespace becomes a space, and other control characters are escaped."""
     text = str(value)
-    if text.isascii() and text.isprintable():
-        return text
+    return text if text.isascii() and text.isprintable() else _cleaned(text)
+
+
+@lru_cache(maxsize=256)
+def _cleaned(text: str) -> str:
     marks, out = 0, []
     for char in text:
         category = unicodedata.category(char)
@@ -97,10 +100,9 @@ def _head(text: str, width: int) -> str:
 
 
 @lru_cache(maxsize=1 << 16)
-def natural(name: str) -> tuple[tuple[int, int, str], ...]:
+def natural(name: str) -> str:
     """Sorting key that puts compute9 before compute10."""
-    parts = re.split(r"([0-9]+)", name)
-    return tuple((0, int(part), "") if part.isdecimal() and len(part) < 19 else (1, 0, part) for part in parts)
+    return re.sub(r"[0-9]+", lambda number: "\0" + number[0].zfill(18), name)
 
 
 def listed(names: Sequence[str]) -> str:
@@ -131,6 +133,7 @@ def _name(name: str) -> str:
 _NUMBERED = re.compile(r"(.*?)([0-9]{1,9})([^0-9]*)\Z", re.DOTALL)
 
 
+@lru_cache(maxsize=1 << 14)
 def _follows(before: str, after: str) -> bool:
     first, second = _NUMBERED.match(before), _NUMBERED.match(after)
     if not first or not second or (first.group(1), first.group(3)) != (second.group(1), second.group(3)):
