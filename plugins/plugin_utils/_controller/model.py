@@ -109,6 +109,7 @@ class Quiet(NamedTuple):
 
     counts  how many there are, by host role, status and reason
     hosts   of these, and of those of the earlier checks of the same role
+    tables  their QuietRows, a few hundred at a time (packed.to_columns)
     """
 
     check: str
@@ -116,7 +117,7 @@ class Quiet(NamedTuple):
     layer: Layer
     counts: Mapping[tuple[str, Status, str], int]
     hosts: Iterable[str]
-    rows: Iterable[QuietRow]
+    tables: Iterable[list[Any]]
 
 
 class Symptom(NamedTuple):

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import pickle
 import zlib
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import chain, islice
 from typing import Any, Generic, TypeVar
@@ -31,16 +31,16 @@ def chunks(entries: Iterable[T]) -> Iterator[list[T]]:
 class PackedList(Generic[T]):
     """A list that can only be extended and iterated. With compress=False it is as fast and as large as a plain one."""
 
-    def __init__(self, entries: Iterable[T] = (), compress: bool = True) -> None:
+    def __init__(self, entries: Iterable[T] = (), compress: bool = True, chunk: int = _CHUNK) -> None:
         self._packed: list[bytes] = []
         self._plain: list[T] = []
-        self._compress = compress
-        for chunk in chunks(entries):
-            self.extend(chunk)
+        self._compress, self._chunk = compress, chunk
+        for some in chunks(entries):
+            self.extend(some)
 
     def extend(self, entries: Iterable[T]) -> None:
         self._plain += entries
-        if self._compress and len(self._plain) >= _CHUNK:
+        if self._compress and len(self._plain) >= self._chunk:
             self._packed.append(zlib.compress(pickle.dumps(self._plain), 1))
             self._plain = []
 
@@ -51,22 +51,31 @@ class PackedList(Generic[T]):
         return bool(self._packed or self._plain)
 
 
+def to_columns(rows: Sequence[Sequence[Any]]) -> list[Any]:
+    """Rows as their number and their columns. A column of equal values has only one, which makes this much cheaper to store."""
+    return [len(rows), *(column[:1] if column.count(column[0]) == len(rows) else column for column in zip(*rows, strict=True))]
+
+
+def from_columns(table: Sequence[Any]) -> list[Sequence[Any]]:
+    """The columns of to_columns() in full."""
+    return [column if len(column) > 1 else column * table[0] for column in table[1:]]
+
+
 class PackedDict(Mapping[str, Any]):
     """A read-only mapping whose values are compressed one by one. Made by a Packer."""
 
     __slots__ = ("_columns", "_values")
 
-    def __init__(self, columns: Mapping[str, tuple[int, bytes]], values: tuple[bytes | None, ...]) -> None:
+    def __init__(self, columns: Mapping[str, tuple[int, bytes]], values: tuple[Any, ...]) -> None:
         self._columns, self._values = columns, values
 
     def __getitem__(self, name: str) -> Any:
         place, sample = self._columns[name]
         value = self._values[place]
-        return value and _unpack(value, sample)
+        return _unpack(value, sample) if type(value) is bytes else value
 
     def get(self, key: str, default: Any = None) -> Any:  # twice as fast as the inherited one
-        place, sample = self._columns.get(key) or (None, b"")
-        return default if place is None else (value := self._values[place]) and _unpack(value, sample)
+        return self[key] if key in self._columns else default
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._columns)
@@ -87,9 +96,13 @@ class Packer:
         self._columns: dict[str, tuple[int, bytes]] = {}
         self._seen: dict[tuple[str, bytes], bytes] = {}
 
-    def pack(self, values: Mapping[str, Any]) -> PackedDict:
+    def pack(self, values: Mapping[str, Any], plain: Collection[str] = ()) -> PackedDict:
+        """plain: keys whose values are kept as they are."""
         self._columns = self._columns or {name: (place, b"") for place, name in enumerate(values)}
-        return PackedDict(self._columns, tuple(None if values[name] is None else self._one(name, values[name]) for name in self._columns))
+        return PackedDict(
+            self._columns,
+            tuple(values[name] if values[name] is None or name in plain else self._one(name, values[name]) for name in self._columns),
+        )
 
     def _one(self, name: str, value: Any) -> bytes:
         data = pickle.dumps(value)

@@ -46,7 +46,7 @@ from .report.diagnosis import REACHABILITY, THRESHOLDS, HostSummary, Material, d
 from .report.html import comparison_html, html
 from .report.junit import junit
 from .report.markdown import markdown
-from .report.pictures import PICTURE_CHECKS
+from .report.pictures import PICTURE_CHECKS, TUNNEL_CHECKS
 from .report.quotes import Quote
 from .report.screen import screen
 from .report.types import Threshold, Times
@@ -276,8 +276,8 @@ def _judged_anew(record: Record, wanted: Sequence[str], rules: _Rules, every: bo
                 collector.add(one)
             else:
                 counts = collector.results.counts[one.check]
-                needed = one.check in drawn or (counts and one.check in _telling({one.check: counts}))
-                collector.add_quiet(one, one.rows if needed else ())
+                needed = one.check in drawn or (counts.keys() - QUIET and one.check in _telling({one.check: counts}))
+                collector.add_quiet(one, one.tables if needed else ())
         return {role: one.finish() for role, one in collectors.items()}
 
     try:
@@ -543,7 +543,7 @@ def _with_differences(
 
     def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
         outputs = source.outputs(host) if with_evidence else {}
-        return causes.features(facts_of(source, host), {item: output.stdout for (item, _round), output in outputs.items()})
+        return causes.features(facts_of(source, host, topology=False), {item: output.stdout for (item, _round), output in outputs.items()})
 
     earlier = _last_healthy(record)
 
@@ -605,8 +605,13 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
     quote = _quotes(record)
 
     def page() -> list[str]:
-        probes = (chain(one.not_quiet(check), one.quiet_of(check)) for one in judgements for check in PICTURE_CHECKS)
-        return [html(result, quote, hosts.labels, chain.from_iterable(probes))]
+        probes = (
+            chain(one.not_quiet(check, with_evidence=()), () if check in TUNNEL_CHECKS else one.quiet_of(check))
+            for one in judgements
+            for check in PICTURE_CHECKS
+        )
+        fine = (one.passed_pairs(check) for one in judgements for check in TUNNEL_CHECKS)
+        return [html(result, quote, hosts.labels, chain.from_iterable(probes), chain.from_iterable(fine))]
 
     def cases() -> Iterable[str]:
         findings = (finding for judgement in judgements for finding in judgement.not_quiet(with_evidence=()))

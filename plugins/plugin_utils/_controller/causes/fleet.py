@@ -59,6 +59,7 @@ class Fleet:
         self._members = members
         self._lists = lists
         self._tallies: dict[str, dict[str, Tally]] = {}
+        self._failed: dict[str, set[str]] = {}
         self._shares: dict[str, float] = {}
         self._by_check: dict[str, list[Finding]] = defaultdict(list)
         hosts: set[str] = set(known)
@@ -88,8 +89,10 @@ class Fleet:
 
     def failed(self, check: str, host: str) -> bool:
         """Whether the check failed (not: warned) about the host itself."""
-        tally = self._look(check, host)
-        return tally is not None and tally.failed > 0
+        if check not in self._failed:
+            findings = self.of_check(check, quiet=False)
+            self._failed[check] = {one.subject.host for one in findings if one.status == "fail" and not is_historic(one)}
+        return host in self._failed[check]
 
     def unanimous(self, check: str, host: str) -> bool:
         """Whether the check has no passing finding on the host. Unknown findings and servers that are not serving are ignored."""

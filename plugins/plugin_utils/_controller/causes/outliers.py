@@ -13,7 +13,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from fnmatch import translate
-from functools import cache
+from functools import cache, lru_cache
 from itertools import islice
 from pathlib import Path
 from statistics import mean
@@ -210,7 +210,7 @@ def _is_number(value: Any) -> bool:
 
 @cache
 def _kinds() -> list[tuple[re.Pattern[str], str]]:
-    document = yaml.safe_load(Path(__file__).with_name("kinds.yml").read_text("utf-8"))
+    document = yaml.load(Path(__file__).with_name("kinds.yml").read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     return [(re.compile(translate(pattern)), kind) for entry in document for kind, patterns in entry.items() for pattern in patterns]
 
 
@@ -220,6 +220,13 @@ def kind_of(path: str) -> str:
     return next((kind for pattern, kind in _kinds() if pattern.match(path)), "setting")
 
 
+@lru_cache(maxsize=1024)
+def _compared(path: str, before: str, *keys: str) -> list[tuple[str, str, str]]:
+    """(key, name, path) of the properties that can be compared."""
+    named = ((key, before + key, f"{path}.{before}{key}" if path else before + key) for key in sorted(keys))
+    return [one for one in named if kind_of(one[2]) not in ("identity", "name")]
+
+
 def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
     """All comparable values of a host. `evidence` maps command IDs to their output."""
     found: Features = {}
@@ -227,10 +234,9 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
     idle = {one["name"] for one in facts["links"] or () if not one["carrier"]}
 
     def add_values(values: Mapping[str, Any], path: str, row: str, before: str = "") -> None:
-        for key, value in sorted(values.items()):
-            name = before + key
-            full = f"{path}.{name}" if path else name
-            if value is None or kind_of(full) in ("identity", "name"):
+        for key, name, full in _compared(path, before, *values):
+            value = values[key]
+            if value is None:
                 continue
             if isinstance(value, list):
                 add_rows(value, full, row)
@@ -243,7 +249,7 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
                 place = Place(path, row, name)
                 known = shared(value) if isinstance(value, str) else round(100 * value, 1) if name.endswith("_ratio") else value
                 # Rows that share their names count as one, with the largest number.
-                found[place] = max(known, found.get(place, known)) if _is_number(known) else known
+                found[place] = max(known, found[place]) if place in found and _is_number(known) else known
 
     def add_rows(rows: Iterable[Any], path: str, around: str) -> None:
         found[Place(path)] = True

@@ -38,7 +38,7 @@ class Partition:
 def partitions(fleet: Fleet, rules: Rules, labels: Mapping[str, Mapping[str, str]]) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
     lost = [one.subject for one in _tried(fleet, rules, quiet=False) if _is_lost(one, rules, fleet)]
-    if not lost:
+    if not lost or set.intersection(*({one.host, one.peer} for one in lost)):  # one host alone is no group
         return []
     reached = [(one.subject.host, one.subject.peer) for one in _tried(fleet, rules) if not _is_lost(one, rules, fleet)]
     missed = [(one.host, one.peer) for one in lost]

@@ -12,13 +12,13 @@ import ast
 import datetime
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache
-from operator import itemgetter
+from functools import cache, lru_cache
+from itertools import repeat
 from sys import intern
 from typing import Any, NamedTuple
 
 from ..model import QUIET, Finding, Quiet, QuietRow, Status
-from ..packed import LARGE_FLEET, PackedList, chunks
+from ..packed import LARGE_FLEET, PackedList, chunks, from_columns, to_columns
 from .check import Check
 from .evaluate import Context, Facts, Places, aside, evaluated, subjects_of, with_waivers
 from .waivers import WaiverRule
@@ -88,13 +88,18 @@ def _of_fleet(evaluations: Sequence[_Evaluation], pieces: Iterable[Facts]) -> It
 
 
 def _of_hosts(evaluations: Sequence[_Evaluation], hosts: Sequence[Facts], fleet: Facts) -> Iterator[Finding | Quiet]:
+    @cache
+    def applying(*groups: str) -> list[_Evaluation]:
+        return [one for one in evaluations if not one.groups or not one.groups.isdisjoint(groups)]
+
     for start in range(0, len(hosts), 100):
         for facts in hosts[start : start + 100]:
             host = facts["host"] or {}
             around = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
-            for one in evaluations:
-                if not one.groups or not one.groups.isdisjoint(host.get("groups") or ()):
-                    yield from one.judge(Context(one.check, facts, fleet, one.limits, {}), around)
+            places: Places = {}
+            for one in applying(*host.get("groups") or ()):
+                if not one.settles(facts, around):
+                    yield from one.judge(Context(one.check, facts, fleet, one.limits, places), around)
                     one.end_of(around["host"])
         for one in evaluations:
             one.flush()
@@ -110,10 +115,16 @@ class _Evaluation:
         said = (check.where, check.skip_when, check.naming.name, check.naming.peer, check.naming.key, *dict(check.verdicts).values())
         self._sort = _sorter(tuple(one.text if one else "" for one in said), check.skip_reason, self._values)
         self._new: list[QuietRow] = []
-        self._rows: PackedList[QuietRow] = PackedList(compress=len(wanted.roles) > LARGE_FLEET)
+        self._tables: PackedList[list[Any]] = PackedList(compress=len(wanted.roles) > LARGE_FLEET, chunk=2)
         self._counts: Counter[tuple[str, Status, str]] = Counter()
         self._hosts = hosts
+        self._subsystem = check.subjects[1] if len(check.subjects) == 2 and not check.generations else ""
         self._had_subjects = False
+
+    def settles(self, facts: Facts, around: Mapping[str, Any]) -> bool:
+        """Take the most common case, if this is one: the subject is a whole subsystem of a host, and it is quiet."""
+        entry, before = self._subsystem and facts.get(self._subsystem), len(self._new)
+        return isinstance(entry, dict) and not self._sort((entry,), around, self.limits, self._new.append) and len(self._new) > before
 
     def judge(self, context: Context, around: Mapping[str, Any]) -> list[Finding]:
         """The findings that are not quiet."""
@@ -139,15 +150,19 @@ class _Evaluation:
         self._had_subjects = False
 
     def flush(self) -> None:
-        role_of = self._roles.get
-        self._counts.update([(role_of(row[2], "fleet"), row[0], row[1]) for row in self._new])
-        self._hosts.update(map(intern, set(map(itemgetter(2), self._new))))
-        self._rows.extend(self._new)
+        if not self._new:
+            return
+        table = to_columns(self._new)
+        statuses, reasons, hosts = from_columns(table[:4])
+        self._counts.update(zip(map(self._roles.get, hosts, repeat("fleet")), statuses, reasons, strict=True))
+        if not self._hosts.issuperset(hosts):
+            self._hosts.update(map(intern, hosts))
+        self._tables.extend([table])
         self._new = []
 
     def result(self) -> Quiet:
         self.flush()
-        return Quiet(self.check.id, self.check.naming.kind, self.check.layer, self._counts, self._hosts, self._rows)
+        return Quiet(self.check.id, self.check.naming.kind, self.check.layer, self._counts, self._hosts, self._tables)
 
 
 class _Null(Exception):

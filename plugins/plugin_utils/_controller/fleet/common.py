@@ -200,8 +200,8 @@ def _troubles_of(host: Host) -> Entry:
         return {**unknown, "host": host.name, "log_read": False, "reason": host.why("kernel_log")}
     # Older events still count while a service is down.
     stopped = any(host.is_in(name) and host.section(name).get("running") is False for name in ("zookeeper", "cassandra", "api"))
-    if stopped or (host.is_in("compute", "gateway") and host.agent["running"] is False):
-        older = [event for event in log["events"] if _RECENT_S < (event["age_s"] or 0) <= _DAY_S]
+    older = [event for event in log["events"] if _RECENT_S < (event["age_s"] or 0) <= _DAY_S]
+    if older and (stopped or (host.is_agent and host.agent["running"] is False)):
         recent += [
             one
             for one in older
@@ -256,7 +256,7 @@ def _in_words(denial: Facts) -> str:
 def _own_values(host: Host) -> dict[str, object]:
     """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
     config = host.zookeeper_config
-    agent = {"host name": host.info["hostname"], "host ID": host.host_id} if host.is_in("compute", "gateway") else {}
+    agent = {"host name": host.hostname, "host ID": host.host_id} if host.is_in("compute", "gateway") else {}
     return {**agent, "ZooKeeper myid": config["my_id"] if config["servers"] else None}
 
 
@@ -274,7 +274,7 @@ def _identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[Entr
     sharing = {one["host"] for one in entries}
     for host in fleet.hosts:
         if host.name not in sharing:
-            reason = None if host.info["hostname"] else host.why("host")
+            reason = None if host.hostname else host.why("host")
             entries.append({"host": host.name, "what": "", "value": "", "others": None if reason else [], "reason": reason})
     return entries
 
@@ -350,12 +350,12 @@ def _machines(fleet: Fleet) -> dict[str, str]:
     """
     first: dict[tuple[str, frozenset[str]], list[tuple[float, str]]] = {}
     found: dict[str, str] = {}
-    uses = Counter(host.info["hostname"] for host in fleet.hosts)
+    uses = Counter(host.hostname for host in fleet.hosts)
     for host in fleet.hosts:
         found[host.name] = host.name
-        if len(uses) == len(fleet.hosts) or uses[host.info["hostname"]] == 1:
+        if len(uses) == len(fleet.hosts) or uses[host.hostname] == 1:
             continue
-        hostname, uptime, now = host.info["hostname"], host.info["uptime_s"], host.clock["epoch_s"]
+        hostname, uptime, now = host.hostname, host.own_info["uptime_s"], host.clock["epoch_s"]
         cards = frozenset(host.facts["macs"])
         if not hostname or uptime is None or now is None or not cards:
             continue

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Annotated, Literal, TypedDict
 
 from . import agents, ip, tunnels
@@ -67,11 +68,17 @@ def build(fleet: Fleet, endpoints: list[Entry], pairs: Mapping[str, list[str]], 
 
     def entries() -> Iterator[Entry]:
         for host in fleet.hosts:
-            yield from (_entry(host, service, traffic) for service in _received(fleet, host, ends, pairs, traffic))
+            unfiltered = [outgoing for outgoing in (False, True) if is_open(host.section("firewall"), outgoing)]
+            yield from (_entry(host, service, traffic, unfiltered) for service in _received(fleet, host, ends, pairs, traffic))
             # A server by itself is not told apart, the rule tells it.
-            yield from (min((_entry(host, one, traffic) for one in services), key=_rank) for services in _sent(host))
+            for services in _sent(host, alike=True in unfiltered):
+                yield _worst([_entry(host, one, traffic, unfiltered) for one in services])
 
     return {"firewall_ports": (entries(), about("known", "", ("underlay.firewall",), fleet.shared("overlay.tunnel_zones")))}
+
+
+def _worst(entries: list[Entry]) -> Entry:
+    return min(entries, key=_rank) if len(entries) > 1 else entries[0]
 
 
 def _rank(entry: Entry) -> int:
@@ -112,20 +119,23 @@ def _served(fleet: Fleet, host: Host, name: str, port: int, groups: tuple[str, .
     return Service(name, way, {client.name: address for client in clients if (address := way_out(client, way.destination)[0])})
 
 
-def _sent(host: Host) -> Iterator[list[Service]]:
+def _sent(host: Host, alike: bool) -> Iterator[list[Service]]:
     """The agent's outgoing connections: by service and port, the first packet to each configured server."""
-    firewall = host.facts["firewall"]
-    alike = not firewall or is_open(firewall, outgoing=True)
     for name, usual in (("zookeeper", 2181), ("cassandra", 9042)) if host.is_agent else ():
         by_port: dict[int, list[Service]] = {}
-        for server in host.servers(name):
-            address, port = host_of(server), server.rpartition(":")[2] if server.count(":") == 1 else ""
-            number = int(port) if port.isdigit() else usual
+        for address, port in map(_split, host.servers(name)):
+            number = usual if port is None else port
             if not (alike and number in by_port):
                 source, link = way_out(host, address)
                 packet = Packet("tcp", number, source, address if is_address(address) else "", link, outgoing=True)
                 by_port.setdefault(number, []).append(Service(name, packet))
         yield from by_port.values()
+
+
+@lru_cache(maxsize=256)
+def _split(server: str) -> tuple[str, int | None]:
+    port = server.rpartition(":")[2] if server.count(":") == 1 else ""
+    return host_of(server), int(port) if port.isdecimal() else None
 
 
 def way_out(host: Host, address: str) -> tuple[str, str]:
@@ -228,7 +238,8 @@ def _networks(host: Host) -> Iterator[tuple[str, str]]:
 # --- what becomes of it
 
 
-def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
+def _entry(host: Host, service: Service, traffic: Traffic, unfiltered: list[bool]) -> Entry:
+    """unfiltered: the values of Packet.outgoing for which the host has no rules."""
     firewall = host.get("firewall")
     # A truncated rule may decide what happens to packets that the others don't match.
     reason = host.why("firewall") if firewall is None or not host.is_complete("firewall") else None
@@ -250,11 +261,13 @@ def _entry(host: Host, service: Service, traffic: Traffic) -> Entry:
     }
     if reason or firewall is None:
         return blank
+    if service.packet.outgoing in unfiltered:
+        return {**blank, "verdict": "accept", "rule": "no rule can stop it"}
     entries = []
     for packet, verdict, seen in _judged(host, firewall, service, traffic):
         told = {"verdict": verdict.outcome, "rule": verdict.rule, "packets": verdict.packets, "measured": seen}
         entries.append({**blank, **told, "source": packet.source or None})
-    entry = min(entries, key=_rank) if len(entries) > 1 else entries[0]
+    entry = _worst(entries)
     # By which address and interface a packet comes is not known of a host that told but some of them.
     doubt = service.doubt or ("" if host.is_complete("addresses") else host.why("addresses"))
     if entry["verdict"] == "undecidable" and host.get("addresses") is None:
@@ -270,9 +283,12 @@ def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> 
     def judge(packet: Packet) -> Verdict:
         return verdict_of(firewall, packet, networks)
 
+    def measured(verdict: Verdict, clients: list[str] | None) -> Measured:
+        return UNMEASURED if verdict.outcome == "accept" else traffic.measured(host.name, service.key, clients, verdict.stops)
+
     if service.unnamed:
         packet, verdict = _for_anybody(firewall, service, [link for _network, link in networks], judge)
-        yield packet, verdict, traffic.measured(host.name, service.key, None, verdict.stops)
+        yield packet, verdict, measured(verdict, None)
         return
     told_apart = list(dict.fromkeys(source_networks(firewall))) if service.senders else []
     groups: dict[object, dict[str, str]] = {}
@@ -283,7 +299,7 @@ def _judged(host: Host, firewall: Facts, service: Service, traffic: Traffic) -> 
     verdicts = [judge(packet) for packet, _unused in found]
     alike = len({verdict.outcome for verdict in verdicts}) == 1
     for (packet, clients), verdict in zip(found, verdicts, strict=True):
-        yield packet, verdict, traffic.measured(host.name, service.key, None if alike else clients, verdict.stops)
+        yield packet, verdict, measured(verdict, None if alike else clients)
 
 
 def _for_anybody(firewall: Facts, service: Service, links: Sequence[str], judge: Callable[[Packet], Verdict]) -> tuple[Packet, Verdict]:

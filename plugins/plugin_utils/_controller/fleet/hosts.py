@@ -10,7 +10,7 @@ from __future__ import annotations
 import ipaddress
 import textwrap
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from sys import intern
@@ -30,6 +30,7 @@ from ....module_utils._host.facts.nsdb import Nsdb
 from ....module_utils._host.facts.probes import Probes
 from ....module_utils._host.facts.sockets import Socket
 from ....module_utils._host.facts.topology import Topology
+from ....module_utils._host.facts.tunnels import Peer
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
 from ....module_utils._host.parsers._parsed import blank
@@ -50,6 +51,7 @@ TERMINALS = ipaddress.ip_network("172.23.0.0/16")
 NO_SECOND_ROUND = "needs the second round, which did not run"
 _LONGEST_REASON = 240  # characters for each API host: the reason is repeated in findings about every host
 _ORDINARY = frozenset(range(1, 224)) - {127, 169}  # first bytes of IPv4 addresses that have no special meaning
+_OWN = ("name", "hostname", "address", "uptime_s")
 _REST = "topology.rest"
 # Interface types that lead to local VMs and containers.
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
@@ -79,6 +81,9 @@ class Share(HostFacts):
     port_names: frozenset[str] | None
     flows: int | None
     tunnel_ports: dict[str, Port]
+    tunnel_seconds: float | None  # between the two samples of the flows
+    sent_to: list[Peer] | None  # the peers of "tunnels", by direction
+    received_from: list[Peer] | None
     has_nftables: bool
     namespace_ports: dict[str, frozenset[int]]  # listening TCP ports by BGP namespace; "" is the host's own
     udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
@@ -96,14 +101,15 @@ class Host:
     # Its IPv4 addresses, which every server asks for: address, link, address as a number, prefix length, whether a default route uses it.
     sources: tuple[tuple[str, str, int, int, bool], ...]
     host_id: str | None
+    # Also read for every host again and again, and so never compressed.
+    hostname: str | None
+    asked_at: float | None  # in seconds since 1970, by the controller's clock
+    info: HostInfo  # without the fields that differ from host to host
+    about: Mapping[str, About]
 
     @property
-    def info(self) -> HostInfo:
+    def own_info(self) -> HostInfo:
         return self.facts["host"] or _INFO
-
-    @property
-    def about(self) -> Mapping[str, About]:
-        return self.facts["about"]
 
     @property
     def links(self) -> Mapping[str, Link] | None:
@@ -222,7 +228,7 @@ class Host:
 
 _KEPT = {
     "about", "host", "routes", "routing_rules", "neighbours", "filesystems", "clock", "firewall", "agent", "nsdb", "zookeeper", "cassandra",
-    "api", "bgp", "topology", "probes", "server_pings", "tunnels", "security", "link_settings", "kernel_log", "names",
+    "api", "bgp", "topology", "probes", "server_pings", "security", "link_settings", "kernel_log", "names",
 }  # fmt: skip
 
 
@@ -230,7 +236,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
     """Keep what the fleet needs of one host's facts. also: what checks need (Check.parts); packer: compresses what is kept."""
     info, agent = facts["host"] or _INFO, facts["agent"]
     links, datapath, kernel, sockets = facts["links"], facts["datapath"], facts["kernel"], facts["sockets"]
-    ports, stack = datapath and datapath["ports"], facts["stack"]
+    ports, stack, tunnels = datapath and datapath["ports"], facts["stack"], facts["tunnels"]
     taps = {link["name"]: _slim(link) for link in links or () if link["kind"] == "tun" or link["name"].startswith("tap")}
     own = {link["name"]: link for link in links or () if link["name"] not in taps}
     share: dict[str, Any] = {
@@ -239,6 +245,9 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         "own_links": None if links is None else {name: {key: link.get(key) for key in _LINK_FIELDS} for name, link in own.items()},
         "link_counters": {name: {key: link.get(key) for key in _LINK_DETAILS} for name, link in own.items()},
         "taps": taps,
+        "tunnel_seconds": tunnels and tunnels["seconds"],
+        "sent_to": tunnels and [row for row in tunnels["peers"] if row["direction"] == "to"],
+        "received_from": tunnels and [row for row in tunnels["peers"] if row["direction"] == "from"],
         "macs": [link["mac"] for name, link in own.items() if link["mac"] and name != "lo"],
         "port_names": _port_names(datapath),
         "flows": datapath and datapath["flows"],
@@ -253,7 +262,20 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         **{name: value if name in _KEPT else _wanted(name, value, also) for name, value in facts.items() if name in _KEPT or name in also},
     }
     groups = tuple(map(intern, info["groups"] or ()))
-    host = Host(info["name"] or "", groups, cast(Share, share), tuple(_sources(facts)), agent and agent["host_id"])
+    clock = facts["clock"] or _CLOCK
+    share["about"] = _same(tuple(map(id, facts["about"].values())), facts["about"])
+    common = {key: value for key, value in info.items() if key not in _OWN}
+    host = Host(
+        name=info["name"] or "",
+        groups=_once(groups),
+        facts=cast(Share, share),
+        sources=tuple(_sources(facts)),
+        host_id=agent and agent["host_id"],
+        hostname=info["hostname"],
+        asked_at=None if clock["epoch_s"] is None or clock["skew_s"] is None else float(clock["epoch_s"] - clock["skew_s"]),
+        info=_same(repr(common), common),
+        about=share["about"],
+    )
     rows: list[tuple[Facts, Facts]] = [(row, own.get(row["link"]) or {}) for row in share["addresses"] or () if row["address"]]
     share["own_addresses"] = [
         (row["address"], row["link"] or "", row["prefix_length"], link.get("mac")) for row, link in rows if not is_shared(host, row)
@@ -262,7 +284,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         row["address"] for row, link in rows if row["scope"] == "global" and (row["link"] == "lo" or link.get("kind") == "dummy")
     ]
     if packer:
-        host.facts = cast(Share, packer.pack(share))
+        host.facts = cast(Share, packer.pack(share, plain=("about", "flows", "has_nftables", "tunnel_seconds")))
     return host
 
 
@@ -274,6 +296,18 @@ def _wanted(name: str, subsystem: object, parts: Collection[str]) -> object:
 def _once(value: Any) -> Any:
     """One object for values that every host has."""
     return value
+
+
+@lru_cache(maxsize=256)
+def _box(_key: Hashable) -> list[Any]:
+    return []
+
+
+def _same(key: Hashable, value: Any) -> Any:
+    """Like _once() for values that cannot be hashed: the first one that came with this key."""
+    box = _box(key)
+    box[:] = box or [value]
+    return box[0]
 
 
 def _sources(facts: HostFacts) -> Iterator[tuple[str, str, int, int, bool]]:
@@ -498,7 +532,7 @@ def index(hosts: list[Host]) -> Fleet:
     fleet = Fleet(hosts, {host.name: host for host in hosts})
     _read_topology(fleet)
     for host in hosts:
-        names = [host.name, str(host.info.get("hostname") or ""), str(host.info.get("address") or "")]
+        names = [host.name, host.hostname or "", host.own_info["address"] or ""]
         own = [one[0] for one in host.facts["own_addresses"]]
         for name in dict.fromkeys([*names, *own]):
             if name and fleet.by_name.get(name, host) is host:  # an inventory name means that host, whoever else uses it

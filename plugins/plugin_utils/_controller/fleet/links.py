@@ -157,9 +157,9 @@ def _further_peers(fleet: Fleet, host: Host, ends: dict[str, Entry], callers: di
     """Peers outside the host's own sample: hosts that probe it, and destinations of its flows, which are known without the API."""
     for peer in callers.get(host.name, ()):
         yield (ends[peer]["address"], "tunnel", peer)
-    for row in host.section("tunnels").get("peers") or ():
-        if row.get("direction") == "to" and (peer := fleet.named(str(row.get("address")))):
-            yield (str(row["address"]), "tunnel", peer)
+    for row in host.facts["sent_to"] or ():
+        if peer := fleet.named(row["address"]):
+            yield (row["address"], "tunnel", peer)
 
 
 def _is_usual(way: Entry) -> bool:
@@ -215,8 +215,8 @@ def _ways(
 
 
 def _has_address(host: Host, own: Entry) -> bool:
-    """Whether the tunnel address is on the interface that carries the tunnels; else it is on lo, and every way is as good."""
-    return any(row.get("address") == own["address"] and row.get("link") == own["link"] for row in host.rows("addresses"))
+    """Whether the tunnel address is on the interface that carries the tunnels. If it is on lo, any route will do."""
+    return (own["address"], own["link"]) in [source[:2] for source in host.sources]
 
 
 _OTHER_TABLES = "routing rules refer to unknown tables"
@@ -380,7 +380,7 @@ def _used_links(host: Host, ways: list[Entry], own: Entry | None, uplinks: Itera
         uses.setdefault(own["link"], set()).add("tunnel")
     for name in uplinks:
         uses.setdefault(name, set()).add("uplink")
-    for purpose, addresses in _served(host):
+    for purpose, addresses in _served(host) if host.facts["zookeeper"] or host.facts["cassandra"] else ():
         for row in host.rows("addresses"):
             if row.get("address") in addresses and row.get("link"):
                 uses.setdefault(str(row["link"]), set()).add(purpose)

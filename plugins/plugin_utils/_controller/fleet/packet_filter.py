@@ -50,7 +50,7 @@ class Packet(NamedTuple):
 
     def turned(self) -> Packet:
         """The packet that the host sends in turn."""
-        return self._replace(source=self.destination, destination=self.source, outgoing=not self.outgoing)
+        return Packet(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
 class Verdict(NamedTuple):
@@ -160,7 +160,7 @@ class _Walk:
         for rule in self._chains.get(name, ()):
             after = set()
             for one in here:
-                fits = _all(holds(match, one) for match in rule.get("matches") or ())
+                fits = _all([holds(match, one) for match in rule.get("matches") or ()])
                 if not fits:
                     after.add(one)
                 if fits is not False:
@@ -229,9 +229,14 @@ def holds(match: Facts, packet: Packet) -> bool | None:
     """Whether a condition of a rule holds for a packet."""
     fields = str(match.get("field") or "").split(" . ")
     values = match.get("one_of")
-    if values is None or not all(field in _FIELDS for field in fields):
+    if values is None or not all(map(_FIELDS.get, fields)):
         return None
-    found = _any(_all(_FIELDS[field](value, packet) for field, value in zip(fields, str(one).split(" . "), strict=False)) for one in values)
+    if len(fields) == 1:
+        found = _any([_FIELDS[fields[0]](str(one), packet) for one in values])
+    else:
+        found = _any(
+            _all(_FIELDS[field](part, packet) for field, part in zip(fields, str(one).split(" . "), strict=False)) for one in values
+        )
     return found if found is None else found is not match.get("negated", False)
 
 

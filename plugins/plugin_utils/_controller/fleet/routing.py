@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import lru_cache
 
 from . import ip
 from .hosts import Facts, Host
@@ -64,30 +65,36 @@ def _fits(rule: Facts, address: str, source: str) -> bool | None:
     return found if found is None else found is not rule.get("inverted", False)
 
 
+@lru_cache(maxsize=1024)
+def _prefix(destination: str) -> tuple[int, int] | None:
+    """The mask and the first address of an IPv4 destination."""
+    network = ip.network(destination.replace("default", "0.0.0.0/0"))
+    return (int(network.netmask), int(network.network_address)) if network and network.version == 4 else None
+
+
 class _Table:
     """Longest prefix match; of equal prefixes the lowest metric wins."""
 
     def __init__(self, routes: Iterable[Facts]) -> None:
-        self._by_length: dict[int, dict[int, list[Facts]]] = {}
+        by_mask: dict[int, dict[int, list[Facts]]] = {}
         for route in routes:
-            network = ip.network(str(route.get("destination")).replace("default", "0.0.0.0/0"))
-            if network is None or network.version != 4:
+            prefix = _prefix(str(route.get("destination")))
+            if prefix is None:
                 continue
-            at_length = self._by_length.setdefault(network.prefixlen, {})
-            key = int(network.network_address)
+            at_length, key = by_mask.setdefault(prefix[0], {}), prefix[1]
             held = at_length.get(key, [])
             if not held or (route.get("metric") or 0) < (held[0].get("metric") or 0):
                 at_length[key] = [route]
             elif route.get("multipath") and held[0].get("multipath") and (route.get("metric") or 0) == (held[0].get("metric") or 0):
                 held.append(route)
-        self._lengths = sorted(self._by_length, reverse=True)
+        self._by_mask = sorted(by_mask.items(), reverse=True)
 
     def lookup(self, address: str, link: str = "") -> Facts | None:
         value = ip.ipv4(address)
         if value is None:
             return None
-        for length in self._lengths:
-            found = self._by_length[length].get(value >> (32 - length) << (32 - length))
+        for mask, networks in self._by_mask:
+            found = networks.get(value & mask)
             if found is not None:
                 return found[0] if len(found) == 1 else next((route for route in found if link and route.get("link") == link), found[0])
         return None
@@ -107,10 +114,12 @@ class Networks:
 
     def of(self, address: str) -> str:
         """The narrowest of the networks that holds an address; empty when none does."""
-        parsed = ip.address(address)
+        number, family, bits = ip.ipv4(address), 4, 32
+        if number is None and (parsed := ip.address(address)):
+            number, family, bits = int(parsed), parsed.version, parsed.max_prefixlen
         for (version, length), starts in self._starts.items():
-            if parsed and version == parsed.version:
-                spare = parsed.max_prefixlen - length
-                if found := starts.get(int(parsed) >> spare << spare):
+            if number is not None and version == family:
+                spare = bits - length
+                if found := starts.get(number >> spare << spare):
                     return found
         return ""

@@ -147,11 +147,16 @@ def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerP
         if row["received"] == 0 and row["filtered"] == "none" and traffic.reached(row["host"], row["address"])["outcome"]
     }
     probes: Iterable[Mapping[str, Any]] = chain(paths or (), pairs) if only_tcp else ()
-    answering = {networks(row) for row in probes if row["received"]}
-    apart = {ends for ends in only_tcp - answering if len(ends) > 1}
+    apart, any_answer = {ends for ends in only_tcp if len(ends) > 1}, False
+    for row in probes:
+        if row["received"]:
+            any_answer = True
+            apart.discard(networks(row))
+            if not apart:
+                break
     for pair in pairs:
         if pair["received"] == 0:
-            filtered = "all" if only_tcp and (not answering or networks(pair) in apart) else pair["filtered"]
+            filtered = "all" if only_tcp and (not any_answer or networks(pair) in apart) else pair["filtered"]
             yield {**pair, "filtered": filtered, "measured": traffic.tunnelled(pair["host"], pair["peer"])}
         else:
             yield pair

@@ -181,7 +181,7 @@ def _members(fleet: Fleet, servers: list[Host]) -> list[Entry]:
 def _member(host: Host, everywhere: set[str], silent: list[str], strangers: list[str], fleet: Fleet) -> Entry:
     agent = host.agent
     seen = any(source[0] in everywhere for source in host.sources) or not everywhere.isdisjoint(
-        [host.name, str(host.info["address"]), *(row["address"] for row in host.facts["addresses"] or ())]
+        [host.name, str(host.own_info["address"]), *(row["address"] for row in host.facts["addresses"] or ())]
     )
     reason = None
     if not seen and (host.facts["addresses"] is None or not host.is_complete("addresses")):
@@ -340,6 +340,6 @@ def _is_own(fleet: Fleet, host: Host, address: str) -> bool | None:
 
 
 def _is_used_elsewhere(fleet: Fleet, host: Host) -> bool:
-    agents = (one.agent for one in fleet.agents if one is not host)
-    told = (part for agent in agents for part in (agent["config"], agent["settings"]))
+    agents = (one.facts for one in fleet.agents if one is not host)
+    told = (part for agent in agents for part in (agent["agent_config"], agent["agent_settings"]))
     return any(part["cassandra_servers"] for part in told if part)

@@ -197,7 +197,8 @@ def _voters(common: ServerList | None, servers: list[Host]) -> int:
 
 def _states(fleet: Fleet, servers: list[Host], common: ServerList | None) -> dict[str, Entry]:
     """Each server's state in the ensemble: its own report, corrected by evidence from clients and other servers."""
-    used = {fleet.named(host_of(str(one.get("server")))) for host in fleet.hosts for one in host.section("nsdb").get("sessions") or ()}
+    clients = fleet.hosts if any(host.zookeeper["serving"] is None for host in servers) else []
+    used = {fleet.named(host_of(str(one.get("server")))) for host in clients for one in host.section("nsdb").get("sessions") or ()}
     states: dict[str, Entry] = {}
     for host in servers:
         told = host.section("zookeeper")
@@ -280,11 +281,14 @@ def _sessions_with_source(fleet: Fleet, servers: list[Host]) -> tuple[Entry | No
 
 def _sessions(fleet: Fleet, servers: list[Host]) -> Entry:
     """How many of the agents that run, and can connect to a server, have a session."""
-    able = [
-        host for host in fleet.agents if host.section("agent").get("running") and (host.section("agent").get("uptime_s") or 0) >= _SETTLED_S
-    ]
-    able = [host for host in able if any(one.get("result") == "open" for one in host.section("nsdb").get("zookeeper") or ())]
-    counts = [count for host in able if (count := host.section("nsdb").get("zookeeper_sessions")) is not None]
+    able = {
+        host.name: host.nsdb["zookeeper_sessions"]
+        for host in fleet.agents
+        if host.agent["running"]
+        and (host.agent["uptime_s"] or 0) >= _SETTLED_S
+        and "open" in [one["result"] for one in host.nsdb["zookeeper"] or ()]
+    }
+    counts = [count for count in able.values() if count is not None]
     refusals = {host.name: said for host in servers if (said := _refusal(host))}
     refusal = next(iter(refusals.values()), None)
     return {
@@ -293,7 +297,7 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> Entry:
         "refusing": sorted(refusals),
         "refusal": f"{', '.join(sorted(refusals))} said: {refusal}" if refusal else None,
         "remedy": remedy_for(refusal) if refusal else None,
-        "reason": None if counts or not able else f"{able[0].name}: {able[0].why('nsdb')}",
+        "reason": None if counts or not able else f"{min(able)}: {fleet.by_name[min(able)].why('nsdb')}",
     }
 
 

@@ -28,17 +28,10 @@ def build(fleet: Fleet) -> Lists:
 
 
 def _times(fleet: Fleet) -> list[Entry]:
-    asked = {host.name: asked_at(host) for host in fleet.hosts}
+    asked = {host.name: host.asked_at for host in fleet.hosts}
     known = [moment for moment in asked.values() if moment is not None]
     middle = statistics.median_low(known) if known else None
     return [_entry(host, asked[host.name], middle) for host in fleet.hosts]
-
-
-def asked_at(host: Host) -> float | None:
-    """When a host was asked, in seconds since 1970: by the clock of the controller, from which the host's own differs by its skew."""
-    clock = host.clock
-    epoch, skew = clock["epoch_s"], clock["skew_s"]
-    return None if epoch is None or skew is None else float(epoch - skew)
 
 
 def _entry(host: Host, asked: float | None, middle: float | None) -> Entry:

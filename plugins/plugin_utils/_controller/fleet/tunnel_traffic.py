@@ -8,15 +8,14 @@ lost in transit.
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import combinations
+from operator import itemgetter
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
 from ....module_utils._host.facts.tunnels import Peer
 from .hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
-from .times import asked_at
 from .tunnels import Endpoint
 
 
@@ -67,7 +66,7 @@ _SLACK_S = 30  # tolerance for clock skew and sampling times
 
 
 def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
-    told = [host for host in fleet.agents if host.facts["tunnels"] is not None]
+    told = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
     why = _not_applicable(fleet, told)
     if why:
         nothing = about("not_applicable", why, (_ITEM,))
@@ -77,7 +76,7 @@ def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]
     tested: dict[str, list[str]] = {}  # each pair once, under its first name
     for host in told:
         sent = _sent(fleet, host, ends)
-        entries.extend(_bounded(sent, plan))
+        entries.extend(_bounded(sent, plan.get(host.name, [])))
         for one, other in (sorted((host.name, entry["peer"])) for entry in sent if entry["peer"] and entry["arrived"] is not None):
             if other not in tested.setdefault(one, []):
                 tested[one].append(other)
@@ -127,7 +126,7 @@ def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
     received: dict[str, dict[str, _Received]] = {}
     for host in told:
         mine = received[host.name] = {}
-        for row in _rows(host, "from"):
+        for row in host.facts["received_from"] or ():
             for sender in senders.get(row["address"]) or [fleet.named(row["address"])]:
                 mine[sender] = mine.get(sender, _NOTHING).plus(row)
     return _Ends(
@@ -135,26 +134,16 @@ def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
         {name: address for address, name in owners.items()},
         None if members is None else frozenset(str(member["address"]) for member in members),
         received,
-        {host.name: (asked_at(host), _seconds(host)) for host in fleet.hosts},
+        {host.name: (host.asked_at, host.facts["tunnel_seconds"]) for host in fleet.hosts},
     )
 
 
 def _not_applicable(fleet: Fleet, told: list[Host]) -> str:
     """Why no pair can be evaluated, or ""."""
     if told:
-        return "" if any(_seconds(host) is not None for host in told) else NO_SECOND_ROUND
+        return "" if any(host.facts["tunnel_seconds"] is not None for host in told) else NO_SECOND_ROUND
     unknown = any(host.state("tunnels") == "unknown" for host in fleet.agents)
     return "" if unknown else "no host reported flow totals"
-
-
-def _seconds(host: Host) -> float | None:
-    tunnels = host.facts["tunnels"]
-    return tunnels and tunnels["seconds"]
-
-
-def _rows(host: Host, direction: str) -> list[Peer]:
-    tunnels = host.facts["tunnels"]
-    return [row for row in tunnels["peers"] if row["direction"] == direction] if tunnels else []
 
 
 def _grown(row: Peer, name: Literal["packets", "large_packets", "dropped_packets"]) -> int:
@@ -165,7 +154,7 @@ def _grown(row: Peer, name: Literal["packets", "large_packets", "dropped_packets
 def _sent(fleet: Fleet, host: Host, ends: _Ends) -> list[TunnelTraffic]:
     """One entry for each peer to which the host sent something between the samples."""
     entries = []
-    for row in _rows(host, "to"):
+    for row in host.facts["sent_to"] or ():
         address = row["address"]
         peer = ends.owners.get(address) or fleet.named(address)
         nobody = not peer and ends.members is not None and address not in ends.members
@@ -196,8 +185,8 @@ def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> Tunne
 
 def _overlap(host: Host, other: Host, ends: _Ends) -> bool:
     """Whether some moment lies between the samples of both: always in one run, not always in a record made of several."""
-    begins = [(began, seconds or 0) for began, seconds in (ends.samples[host.name], ends.samples[other.name]) if began is not None]
-    return len(begins) < 2 or max(began for began, _length in begins) <= sum(min(begins)) + _SLACK_S
+    (began, seconds), (theirs, their_seconds) = ends.samples[host.name], ends.samples[other.name]
+    return began is None or theirs is None or -(their_seconds or 0) - _SLACK_S <= theirs - began <= (seconds or 0) + _SLACK_S
 
 
 def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _Ends) -> bool | None:
@@ -220,22 +209,17 @@ def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _En
 def _why_not(host: Host, there: Host | None, peer: str, ends: _Ends) -> str:
     if there is not None and not _overlap(host, there, ends):
         return f"{peer} was sampled at a different time"
-    if there is not None and there.facts["tunnels"] is None:
+    if there is not None and there.name not in ends.received:
         return there.why("tunnels")
     return f"the flows on {peer} expired between the samples"
 
 
-def _bounded(entries: list[TunnelTraffic], plan: Mapping[str, list[str]]) -> list[TunnelTraffic]:
+def _bounded(entries: list[TunnelTraffic], sampled: list[str]) -> list[TunnelTraffic]:
     """Those with sampled peers, and of the others the first few of each host, what did not arrive before what did."""
-    kept: Counter[str] = Counter()
-    chosen = []
-    for entry in sorted(entries, key=lambda one: (one["host"], one["arrived"] is not False and not one["dropped"], one["peer"])):
-        if entry["peer"] in plan.get(entry["host"], ()):
-            chosen.append(entry)
-        elif kept[entry["host"]] < _MOST:
-            kept[entry["host"]] += 1
-            chosen.append(entry)
-    return sorted(chosen, key=lambda one: (one["host"], one["peer"], one["to_address"]))
+    if len(entries) > _MOST:
+        entries = sorted(entries, key=lambda one: (one["arrived"] is not False and not one["dropped"], one["peer"]))
+        entries = [one for one in entries if one["peer"] in sampled] + [one for one in entries if one["peer"] not in sampled][:_MOST]
+    return sorted(entries, key=itemgetter("peer", "to_address"))
 
 
 def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list[str]]) -> TunnelCoverage:

@@ -15,12 +15,12 @@ import zlib
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import astuple, dataclass, field
-from itertools import chain, islice
+from itertools import chain, compress, islice, repeat
 from sys import intern
 from typing import Any
 
 from ..model import QUIET, STATUSES, Evidence, Finding, Quiet, Status, Subject, Waiver
-from ..packed import chunks
+from ..packed import chunks, from_columns
 from .names import safe_name
 from .record import JSON_CAP, Record
 
@@ -48,18 +48,27 @@ class CheckResults:
         """The findings that neither passed nor were skipped: of these checks, or of all. with_evidence: the statuses that need it."""
         shared: dict[Any, Any] = {}
         for check in checks or self.packed:
-            yield from _findings(check, _unpacked(self.packed.get(check, ())), shared, with_evidence)
+            yield from _findings(check, self.packed.get(check, ()), shared, with_evidence)
 
     def quiet_of(self, check: str) -> Iterator[Finding]:
         """The quiet findings of a check, if they were kept. They are complete only if `every` is set."""
         stored = self.quiet.get(check)
         if stored and self.every:
-            yield from _findings(check, _unpacked(stored["subjects"]), {})
+            yield from _findings(check, stored["subjects"], {})
         elif stored:
             kind, layer, message = stored["kind"], stored["layer"], self.asserts[check]
-            for status, reason, host, name, peer, key, values in _unpacked(stored["subjects"]):
-                subject = tuple.__new__(Subject, (kind, intern(host), name, intern(peer), key))
-                yield Finding(check, subject, status, layer, message, "", reason, values or {})
+            for statuses, reasons, hosts, names, peers, keys, values in map(from_columns, _unpacked(stored["subjects"])):
+                subjects = map(tuple.__new__, repeat(Subject), zip(repeat(kind), map(intern, hosts), names, map(intern, peers), keys))
+                for subject, status, reason, kept in zip(subjects, statuses, reasons, values, strict=True):
+                    yield Finding(check, subject, status, layer, message, "", reason, kept or {})
+
+    def passed_pairs(self, check: str) -> Iterator[tuple[str, str]]:
+        """(host, peer) of the subjects that passed, several times faster than from quiet_of()."""
+        if self.every or check not in self.quiet:
+            yield from ((one.subject.host, one.subject.peer) for one in self.quiet_of(check) if one.status == "pass")
+            return
+        for statuses, _reasons, hosts, _names, peers, *_rest in map(from_columns, _unpacked(self.quiet[check]["subjects"])):
+            yield from compress(zip(map(intern, hosts), map(intern, peers), strict=True), map("pass".__eq__, statuses))
 
     def quiet_counts(self) -> Iterator[Quiet]:
         """How many quiet subjects each check has, without the subjects themselves."""
@@ -93,7 +102,7 @@ class Collector:
         if len(pending) >= _CHUNK:
             self._flush(check, quiet)
 
-    def add_quiet(self, quiet: Quiet, subjects: Iterable[Any]) -> None:
+    def add_quiet(self, quiet: Quiet, subjects: Iterable[list[Any]]) -> None:
         """Count quiet subjects, and keep `subjects` for them."""
         stored = self.results.quiet.setdefault(quiet.check, {"kind": quiet.kind, "layer": quiet.layer, "counts": [], "subjects": []})
         counts = Counter({tuple(row[:3]): row[3] for row in stored["counts"]})
@@ -101,7 +110,7 @@ class Collector:
             self._count(quiet.check, status, number)
             counts[role, status, reason] += number
         stored["counts"] = sorted([*key, number] for key, number in counts.items())
-        stored["subjects"] += _packed(subjects)
+        stored["subjects"] += map(_packed, subjects)
         self._quiet_hosts = quiet.hosts or self._quiet_hosts
 
     def finish(self) -> CheckResults:
@@ -117,12 +126,12 @@ class Collector:
     def _flush(self, check: str, quiet: bool) -> None:
         found = self._pending.pop((check, quiet))
         self._hosts.update([intern(one.subject.host) for one in found])
-        stored = _rows(found)
+        stored = list(_rows(found))
         if quiet:
             counts = Counter((self._roles.get(one.subject.host, "fleet"), one.status, one.reason) for one in found)
-            self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (), ()), stored)
+            self.add_quiet(Quiet(check, found[0].subject.kind, found[0].layer, counts, (), ()), [stored])
         else:
-            self.results.packed.setdefault(check, []).extend(_packed(stored))
+            self.results.packed.setdefault(check, []).append(_packed(stored))
 
 
 def write(record: Record, results: CheckResults, stamp: str) -> None:
@@ -171,13 +180,12 @@ def json_pieces(value: Any) -> Iterator[str]:
         yield _ENCODE(value)
 
 
-def _packed(entries: Iterable[Any]) -> Iterator[str]:
-    return (base64.b64encode(zlib.compress(_ENCODE(chunk).encode(), 1)).decode() for chunk in chunks(entries))
+def _packed(value: list[Any]) -> str:
+    return base64.b64encode(zlib.compress(_ENCODE(value).encode(), 1)).decode()
 
 
-def _unpacked(texts: Iterable[str]) -> Iterator[Any]:
-    for text in texts:
-        yield from json.loads(zlib.decompress(base64.b64decode(text)))
+def _unpacked(texts: Iterable[str]) -> Iterator[list[Any]]:
+    return (json.loads(zlib.decompress(base64.b64decode(text))) for text in texts)
 
 
 def to_json(finding: Finding, asserts: Mapping[str, str]) -> dict[str, Any]:
@@ -213,12 +221,10 @@ def _rows(findings: Iterable[Finding]) -> Iterator[list[Any]]:
         before = rest
 
 
-def _findings(
-    check: str, rows: Iterable[list[Any]], shared: dict[Any, Any], with_evidence: Collection[str] = STATUSES
-) -> Iterator[Finding]:
+def _findings(check: str, packed: Iterable[str], shared: dict[Any, Any], with_evidence: Collection[str] = STATUSES) -> Iterator[Finding]:
     """The reverse of _rows(). shared: what has been seen so far, because much repeats from finding to finding."""
     once: Callable[[Any, Any], Any] = shared.setdefault
-    for names, *rest in rows:
+    for names, *rest in chain.from_iterable(_unpacked(packed)):
         if rest:
             texts, values, places, waiver = rest
             status, layer, message, remedy, reason = map(once, texts, texts)

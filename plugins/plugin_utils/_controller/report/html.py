@@ -40,15 +40,17 @@ def html(
     quote: Quote | None = None,
     labels: Mapping[str, Mapping[str, str]] | None = None,
     probes: Iterable[Finding] = (),
+    fine: Iterable[tuple[str, str]] = (),
 ) -> str:
     """The report of `diagnosis` as a complete HTML document.
 
     quote   gives the evidence to show
     labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
     probes  findings of pictures.PICTURE_CHECKS, including passes
+    fine    (host, peer) of further tunnel checks that passed
     """
     labels, causes = labels or {}, diagnosis["causes"][:_CAUSES]
-    drawn = pictures.draw(diagnosis, probes, labels)
+    drawn = pictures.draw(diagnosis, probes, labels, fine)
     parts = _parts(diagnosis, drawn["states"], quote)
     lists = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
 
@@ -89,6 +91,7 @@ def _render(name: str, **values: Any) -> str:
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
     )
+    environment.optimized = False  # optimising takes longer than it saves on one page
     environment.filters.update(plain=plain, perhaps_from=perhaps_from, label=label, words=value_text, moment=moment, url=_url)
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
     environment.filters.update(fact=fact_name, number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))

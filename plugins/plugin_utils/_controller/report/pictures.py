@@ -92,7 +92,7 @@ class Branch(NamedTuple):
     children: list[Branch]
 
 
-def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels) -> dict[str, Any]:
+def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, fine: Iterable[tuple[str, str]] = ()) -> dict[str, Any]:
     """All pictures of the fleet by name. `findings` are those of PICTURE_CHECKS, including passes; they are read once."""
     of: dict[str, list[Finding]] = {check: [] for check in PICTURE_CHECKS}
 
@@ -103,7 +103,7 @@ def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labe
             elif one.status != "skipped":
                 of[one.check].append(one)
 
-    measured, states = tunnels(probes()), host_states(diagnosis)
+    measured, states = tunnels(probes(), fine), host_states(diagnosis)
     return {
         "states": states,
         "rows": host_rows(labels, states),
@@ -162,9 +162,9 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
     return sorted((Row(name, hosts[at : at + _ROW]) for name, hosts in groups.items() for at in range(0, len(hosts), _ROW)), key=badness)
 
 
-def tunnels(findings: Iterable[Finding]) -> dict[tuple[str, str], str]:
+def tunnels(findings: Iterable[Finding], fine: Iterable[tuple[str, str]] = ()) -> dict[tuple[str, str], str]:
     """The worst state that was measured from one host to another."""
-    found: dict[tuple[str, str], str] = {}
+    found = dict.fromkeys(fine, "fine")
     for one in findings:
         ends = (one.subject.host, one.subject.peer)
         if one.status == "pass":

@@ -14,6 +14,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, packed, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.packed import from_columns
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -32,7 +33,9 @@ def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
     wanted = checks.Wanted({}, lambda _check: frozenset())
     short = list(checks.judged_in_short(chosen, [one.facts for one in hosts], fleet.lists(hosts), LIMITS, (), date.today(), wanted))
     assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)
-    rows = [row[:6] for one in short if not isinstance(one, Finding) for row in one.rows]
+    rows = [
+        row[:6] for one in short if not isinstance(one, Finding) for table in one.tables for row in zip(*from_columns(table), strict=True)
+    ]
     assert sorted(rows) == sorted((one.status, one.reason, *one.subject[1:]) for one in found if one.status in QUIET)
     return found
 
