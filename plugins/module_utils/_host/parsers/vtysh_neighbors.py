@@ -141,7 +141,7 @@ _LINES: Tuple[Tuple[Any, _Take], ...] = tuple(
         (r"Connections established ([0-9]{1,12}); dropped ([0-9]{1,12})", _set("connections_established", "connections_dropped")),
         (r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(\S.*))?", _reset),
         (r"BGP Connect Retry Timer in Seconds: ([0-9]{1,9})", _set("connect_retry_s")),
-        (r"It is administratively shut down.*", _flag("admin_down")),
+        (r"Administratively shut down.*", _flag("admin_down")),
         (r"Peer Authentication Enabled.*", _flag("password")),
         (r"(?:Inbound|Outbound) updates discarded due to missing policy", _flag("policy_blocked")),
         (r"Hostname: (\S{1,255})", _set("hostname")),

@@ -2084,6 +2084,7 @@ sentences:
   "it is not in a tunnel zone": ""
   "its tunnel protocol is unknown: {0}": ""
   "the host has nftables, whose rules are not read": ""
+  "no rule can stop it": ""
   "the fleet has no gateways": ""
   "no session was found": ""
   "the daemon's answer was incomplete, or it has too many routes to list": ""
