@@ -60,8 +60,8 @@ def generated() -> str:
 
 
 def _row(command: Any) -> str:
-    fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "settings", "arguments")}
-    text = pformat({name: value for name, value in fields.items() if value is not None}, width=120, compact=True, sort_dicts=False)
+    fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "settings", "arguments", "java")}
+    text = pformat({name: value for name, value in fields.items() if value not in (None, False)}, width=120, compact=True, sort_dicts=False)
     return text.replace("\n", "\n    ")
 
 

@@ -37,7 +37,7 @@ commands:
     scrub: [ini_secrets, process_arguments]
     settings: [
       zookeeper_hosts, root_key, midolman_root_key, servers, max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, MIDO_ZOOKEEPER_HOSTS,
-      MAX_HEAP_SIZE, WATCHDOG_DISABLE, root, 'loggers.*'
+      MAX_HEAP_SIZE, WATCHDOG_DISABLE, '*loggers.*'
     ]
 
   - id: agent.settings
@@ -61,7 +61,7 @@ commands:
     timeout: 10
     cap: 65536
     scrub: [ini_secrets]
-    settings: [root, max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers]
+    settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers]
 
   - id: agent.files
     describes: Age, size and owner of the configuration and log files of MidoNet and its dependencies.
@@ -92,6 +92,7 @@ commands:
     groups: [compute, gateway]
     command: cat "$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)"
     cap: 4096
+    settings: [host_uuid]
 
   - id: agent.watchdog_log
     describes: The end of the watchdog log, and the current time.

@@ -11,7 +11,7 @@ commands:
       for router in $(bgp_routers); do
         section "$router"
         for pid in $(bgp_pids "$router"); do
-          printf '%s %s\n' "$pid" "$(tr '\000' ' ' < "/proc/$pid/cmdline")"
+          printf '%s %s\n' "$pid" "$(tr '\000\n' '  ' < "/proc/$pid/cmdline")"
         done
       done
     cap: 65536

@@ -41,7 +41,7 @@ commands:
       of() {
         path=$1
         shift
-        printf '%s\n' "$lists" | awk -v path="$path" '/^### / { wanted = $2 == path } wanted' | rest_ids "$@" | head -n 64
+        printf '%s\n' "$lists" | sed -n "\\|^### $path\$|,/^### /p" | rest_ids "$@" | head -n 64
       }
       peers() {
         peers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)
@@ -62,7 +62,7 @@ commands:
     after: api.http
     lane: slow
     timeout: 20
-    cap: 8388608
+    cap: 67108864
 
   - id: topology.host_bindings
     describes: >-

@@ -11,6 +11,9 @@ ansible_become: true
 # Seconds to wait for a host in each of the two rounds.
 # midonet_host_deadline: 30
 
+# How much of the API's lists to keep.
+# midonet_api_bytes: 67108864
+
 # How much of the end of each log to read, and the maximum age of log entries.
 # midonet_log_bytes: 1000000
 # midonet_log_age_s: 3600

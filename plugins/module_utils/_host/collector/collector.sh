@@ -98,7 +98,7 @@ c_run() {
     c_mark skip "$1" >&3
     return
   fi
-  c_limit=$((t + $2))
+  c_limit=$((t + $2)) c_timeout=$2
   [ "$c_limit" -le "$soft" ] || c_limit=$soft
   c_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) * 10)) >&3
   echo "s $lane $1 $c_limit" >&7
@@ -430,9 +430,9 @@ c_name_it() {
   esac
 }
 
-#:: c_room
-# c_room NUMBER: test for enough memory to start a JVM; if not, skip the command.
-c_room() {
+#:: c_memory
+# c_memory: set c_free to the available memory in kB, or 0 if it is unknown.
+c_memory() {
   c_free=0
   while read -r c_name c_size c_rest; do
     case $c_name in
@@ -443,6 +443,12 @@ c_room() {
         ;;
     esac
   done </proc/meminfo
+}
+
+#:: c_room
+# c_room NUMBER: test for enough memory to start a JVM; if not, skip the command.
+c_room() {
+  c_memory
   [ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ] || {
     c_mark skip "$1" $((c_free / 1000)) >&3
     return 1
@@ -698,13 +704,13 @@ bgp_shell() {
 
 #:: c_rest
 # c_rest METHOD "PATH…" HEADER…: request each path from the API over one connection, and print each full response followed by "=== end".
-# Secrets go through standard input, because any user can read arguments.
+# Secrets go through standard input, because any user can read arguments. A request may take 10 s, or half the command's timeout.
 c_rest() {
-  c_method=$1 c_paths=$2
+  c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}
   shift 2
   if command -v curl >/dev/null; then
     {
-      printf 'silent\nshow-error\ninclude\nmax-time = %s\nrequest = %s\nwrite-out = "\\n=== end\\n"\n' "${rest_seconds:-10}" "$c_method"
+      printf 'silent\nshow-error\ninclude\nmax-time = %s\nrequest = %s\nwrite-out = "\\n=== end\\n"\n' "$c_patience" "$c_method"
       for c_path in $c_paths; do printf 'url = "%s%s"\n' "$rest_url" "$c_path"; done
       for c_header in "$@"; do printf 'header = "%s"\n' "$c_header"; done
       [ "$c_method" = GET ] || printf 'header = "Content-Length: 0"\n'
@@ -728,7 +734,7 @@ c_rest() {
       for c_header in "$@"; do printf '%s\r\n' "$c_header"; done
       [ "$c_method" = GET ] || printf 'Content-Length: 0\r\n'
       printf '\r\n'
-    } | patience_s=${rest_seconds:-10} say "${c_host%:*}" "${c_host##*:}" || [ $? -ne 69 ] || return 69
+    } | patience_s=$c_patience say "${c_host%:*}" "${c_host##*:}" || [ $? -ne 69 ] || return 69
     printf '\n=== end\n'
   done
 }
@@ -736,21 +742,34 @@ c_rest() {
 #:: c_answers
 # c_answers "PATH…": print each response from standard input under "### PATH": status line, content type, and body without link URLs,
 # passwords and tokens. Names that look like links are kept by escaping one character.
+# The pipeline holds several copies of a response, so it is cut off at 1/32 of the available memory, and at 256 MB.
 c_answers() {
-  tr -d '\r' | awk -v paths="$1" '
-    function show() {
-      print "### " path[++shown]
-      for (i = 1; i <= n; i++) print line[i]
-      fflush()
-      n = 0
-      head = 1
+  c_memory
+  {
+    (c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))
+    [ -z "$(c_cap 1)" ] || echo 'a response is too large for the free memory of this host' >&2
+  } | tr -d '\r' | awk -v RS='}' -v paths="$1" '
+    # Records end at braces, because mawk takes quadratic time to read a long line.
+    function show(text, end) {
+      if (!begun) {
+        begun = head = 1
+        print "### " path[++shown]
+      }
+      if (!within) {
+        if (text end == "=== end\n") { begun = 0; return }
+        wanted = !head || text ~ /^(HTTP|[Cc]ontent-[Tt]ype|$)/
+        if (text == "") head = 0
+      }
+      if (wanted) printf "%s%s", text, end
+      within = end == ""
     }
-    BEGIN { split(paths, path, " "); head = 1 }
-    $0 == "=== end" { show(); next }
-    head && !/^(HTTP|[Cc]ontent-[Tt]ype|$)/ { next }
-    /^$/ { head = 0 }
-    { line[++n] = $0 }
-    END { if (n) show() }' | sed '
+    BEGIN { split(paths, path, " ") }
+    {
+      n = split((NR > 1 ? "}" : "") $0, line, "\n")
+      for (i = 1; i < n; i++) show(line[i], "\n")
+      if (line[n] != "") show(line[n], "")
+    }
+    END { if (within) print "" }' | sed '
     s#\("name" *: *"https\{0,1\}:\)/#\1\\/#g
     s#\\"http#\\u0022http#g
     s#"https\{0,1\}://[^"\\]*"#""#g

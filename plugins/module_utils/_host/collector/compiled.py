@@ -14,13 +14,14 @@ COMMANDS: List[Dict[str, Any]] = [
      'timeout_s': 5,
      'cap_bytes': 65536,
      'settings': ('zookeeper_hosts', 'root_key', 'midolman_root_key', 'servers', 'max_flow_count', 'vxlan_*_udp_port',
-                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', 'root', 'loggers.*')},
+                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', '*loggers.*')},
     {'id': 'agent.settings',
      'timeout_s': 10,
      'cap_bytes': 65536,
-     'settings': ('root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers')},
+     'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers'),
+     'java': True},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768},
-    {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096},
+    {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536},
     {'id': 'agent.log', 'timeout_s': 8, 'cap_bytes': 131072},
     {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 32768},
@@ -46,16 +47,16 @@ COMMANDS: List[Dict[str, Any]] = [
                   'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
                   'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
     {'id': 'cassandra.native_handshake', 'timeout_s': 5, 'cap_bytes': 65536},
-    {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144},
-    {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072},
+    {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144, 'java': True},
+    {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072, 'java': True},
     {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304},
     {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072},
-    {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576},
+    {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'java': True},
     {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608},
     {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608},
-    {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 8388608},
+    {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864},
     {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608},
     {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 2097152},
     {'id': 'underlay.system', 'timeout_s': 5, 'cap_bytes': 16384},
@@ -93,7 +94,7 @@ COMMANDS: List[Dict[str, Any]] = [
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=48361280\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=107081536\nopen='\x1e' close='\x1f'\n"
     'c_sed_ini_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0'
     ',1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][S'
     's][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f'
@@ -214,7 +215,7 @@ SCRIPT: str = (
     't*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
     'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
     'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
-    '\'\\000\'\\\'\' \'\\\'\' \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
+    '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
     'c_13=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
     'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
     'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
@@ -260,8 +261,8 @@ SCRIPT: str = (
     'list() { rest_get "/$1" "collection.$2-${versions% *}" "collection.$2-${versions#* }" | rest_lean; }\nlists=$(together \'\\\'\'rest_ge'
     "t /tunnel_zones collection.TunnelZone-v1'\\'' '\\''list ports Port'\\'' '\\''list routers Router'\\'')\nprintf '\\''%s\\n'\\'' "
     '"$lists"\n'
-    'of() {\n  path=$1\n  shift\n  printf \'\\\'\'%s\\n\'\\\'\' "$lists" | awk -v path="$path" \'\\\'\'/^### / { wanted = $2 == path } want'
-    'ed\'\\\'\' | rest_ids "$@" | head -n 64\n}\n'
+    'of() {\n  path=$1\n  shift\n  printf \'\\\'\'%s\\n\'\\\'\' "$lists" | sed -n "\\\\|^### $path\\$|,/^### /p" | rest_ids "$@" | head -n '
+    '64\n}\n'
     'peers() {\n  peers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)\n  printf \'\\\'\'%s\\n\'\\\'\' "$p'
     'eers"\n  printf \'\\\'\'%s\'\\\'\' "$peers" | rest_ids peerAddr | head -n 64 | rest_each /bgps/ID/ad_routes collection.AdRoute-v1\n}\n'
     "members='\\''of /tunnel_zones | rest_each /tunnel_zones/ID/hosts collection.TunnelZoneHost-v1'\\''\ncase $versions in\n  v2*) together"
@@ -357,8 +358,8 @@ SCRIPT: str = (
     '=%s end %s\\n\' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3\ncase $rc in 0 | 69) return "$rc" ;; esac\nreturn 1'
     '\n}\n'
     'c_run() {\nc_now\nif [ "$t" -ge "$soft" ]; then\nc_mark skip "$1" >&3\nreturn\nfi\n'
-    'c_limit=$((t + $2))\n[ "$c_limit" -le "$soft" ] || c_limit=$soft\nc_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) * 10)) >&3\nec'
-    'ho "s $lane $1 $c_limit" >&7\nif [ "$lane" = b ]\nthen c_notes=$c_notes$(c_pipe "$@")\nelse c_pipe "$@"\nfi\n'
+    'c_limit=$((t + $2)) c_timeout=$2\n[ "$c_limit" -le "$soft" ] || c_limit=$soft\nc_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) *'
+    ' 10)) >&3\necho "s $lane $1 $c_limit" >&7\nif [ "$lane" = b ]\nthen c_notes=$c_notes$(c_pipe "$@")\nelse c_pipe "$@"\nfi\n'
     'c_code=$?\neval "ended_$1=$c_code"\n[ "$c_code" -lt 128 ] || printf \'\\n==%s err %s - 0\\n\\n==%s end %s abandoned\\n\' "$nonce" "$1"'
     ' "$nonce" "$1" >&3\necho "e $lane" >&7\n}\n'
     'c_pipe() {\nif [ -n "$4" ]\nthen\n{\nexec 6>&1\nc_work "$1" | { exec 7>&-; c_cap $(($3 * 2)); } | { exec 7>&-; c_filter "$@"; } | { ex'
@@ -437,11 +438,11 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n'
-    'c_room() {\n'
+    'c_memory() {\n'
     'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
     'vailable:)\n'
-    'c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n[ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ] || {\nc_mark skip "$1" $((c_free /'
-    ' 1000)) >&3\nreturn 1\n}\n}\n'
+    'c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n}\n'
+    'c_room() {\nc_memory\n[ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ] || {\nc_mark skip "$1" $((c_free / 1000)) >&3\nreturn 1\n}\n}\n'
     'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
@@ -499,21 +500,25 @@ SCRIPT: str = (
     'c_name=${1%_ns}\nfor c_file in "/var/run/frr/$c_name" "/var/run/frr/$1"; do\nif [ -d "$c_file" ]; then\nip netns exec "$1" vtysh -N "$'
     '{c_file##*/}" -c "$2"\nreturn\nfi\ndone\nip netns exec "$1" vtysh -c "$2"\n}\n'
     'c_rest() {\n'
-    "c_method=$1 c_paths=$2\nshift 2\nif command -v curl >/dev/null; then\n{\nprintf 'silent\\nshow-error\\ninclude\\nmax-time = %s\\nreque"
-    'st = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "${rest_seconds:-10}" "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n'
-    '\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'header = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || print'
-    'f \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncase $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho'
-    ' "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn 69\n;;\nesac\n'
+    'c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul'
+    'l; then\n{\nprintf \'silent\\nshow-error\\ninclude\\nmax-time = %s\\nrequest = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "$c_patience"'
+    ' "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'hea'
+    'der = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || printf \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncas'
+    'e $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn'
+    ' 69\n;;\nesac\n'
     'c_base=/${c_host#*/}\n[ "/$c_host" != "$c_base" ] || c_base=\n'
     "c_host=${c_host%%/*}\ncase $c_host in *:*[0-9]) ;; *) c_host=$c_host:80 ;; esac\nfor c_path in $c_paths; do\n{\nprintf '%s %s%s HTTP/1"
     '.0\\r\\nHost: %s\\r\\n\' "$c_method" "$c_base" "$c_path" "$c_host"\nfor c_header in "$@"; do printf \'%s\\r\\n\' "$c_header"; done\n[ '
-    '"$c_method" = GET ] || printf \'Content-Length: 0\\r\\n\'\nprintf \'\\r\\n\'\n} | patience_s=${rest_seconds:-10} say "${c_host%:*}" "$'
-    '{c_host##*:}" || [ $? -ne 69 ] || return 69\nprintf \'\\n=== end\\n\'\ndone\n}\n'
-    'c_answers() {\ntr -d \'\\r\' | awk -v paths="$1" \'\nfunction show() {\nprint "### " path[++shown]\nfor (i = 1; i <= n; i++) print lin'
-    'e[i]\nfflush()\nn = 0\nhead = 1\n}\nBEGIN { split(paths, path, " "); head = 1 }\n$0 == "=== end" { show(); next }\nhead && !/^(HTTP|[C'
-    'c]ontent-[Tt]ype|$)/ { next }\n/^$/ { head = 0 }\n{ line[++n] = $0 }\nEND { if (n) show() }\' | sed \'\ns#\\("name" *: *"https\\{0,1\\'
-    '}:\\)/#\\1\\\\/#g\ns#\\\\"http#\\\\u0022http#g\ns#"https\\{0,1\\}://[^"\\\\]*"#""#g\ns#\\("password" *: *"\\)[^"\\\\]*\\(\\\\.[^"\\\\]'
-    '*\\)*"#\\1***REDACTED***"#g\ns#\\(/tokens/\\|find token: \\)[^",} \\\\]*#\\1***REDACTED***#g\'\n}\n'
+    '"$c_method" = GET ] || printf \'Content-Length: 0\\r\\n\'\nprintf \'\\r\\n\'\n} | patience_s=$c_patience say "${c_host%:*}" "${c_host#'
+    '#*:}" || [ $? -ne 69 ] || return 69\nprintf \'\\n=== end\\n\'\ndone\n}\n'
+    'c_answers() {\nc_memory\n{\n(c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))\n[ -z "$(c_cap 1)" ] || echo \'a res'
+    'ponse is too large for the free memory of this host\' >&2\n} | tr -d \'\\r\' | awk -v RS=\'}\' -v paths="$1" \'\nfunction show(text, e'
+    'nd) {\nif (!begun) {\nbegun = head = 1\nprint "### " path[++shown]\n}\nif (!within) {\nif (text end == "=== end\\n") { begun = 0; retu'
+    'rn }\nwanted = !head || text ~ /^(HTTP|[Cc]ontent-[Tt]ype|$)/\nif (text == "") head = 0\n}\nif (wanted) printf "%s%s", text, end\nwith'
+    'in = end == ""\n}\nBEGIN { split(paths, path, " ") }\n{\nn = split((NR > 1 ? "}" : "") $0, line, "\\n")\nfor (i = 1; i < n; i++) show('
+    'line[i], "\\n")\nif (line[n] != "") show(line[n], "")\n}\nEND { if (within) print "" }\' | sed \'\ns#\\("name" *: *"https\\{0,1\\}:\\)'
+    '/#\\1\\\\/#g\ns#\\\\"http#\\\\u0022http#g\ns#"https\\{0,1\\}://[^"\\\\]*"#""#g\ns#\\("password" *: *"\\)[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*'
+    '"#\\1***REDACTED***"#g\ns#\\(/tokens/\\|find token: \\)[^",} \\\\]*#\\1***REDACTED***#g\'\n}\n'
     'rest_login() {\n'
     'c_file=$HOME/.midonetrc\nif [ ! -r "$c_file" ]; then\necho "$c_file cannot be read (it holds the API URL and credentials)" >&2\nreturn'
     ' 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | \'\')\necho "$c_file '
@@ -623,12 +628,12 @@ SCRIPT: str = (
     'run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 '
     '500 524289\nc_run 52 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 53 500 4097\nc_run 54 500 65537\nc_run 55 500 131073\nc_run 56 '
     '500 4097\nc_run 57 500 1048577\nc_run 58 500 16385\n}\n'
-    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 32 && c_run 32 2000 8388609\nc_ended 32 0 33 && c_run 33 1000 8388609\nc_ended 32 0'
-    ' 34 && c_run 34 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_in'
-    'i_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 2621'
-    '45\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_ru'
-    'n 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47 '
-    '500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 59 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended'
-    ' 32 69 28 && c_run 28 1500 4194305\nc_ended 28 0 29 && c_run 29 1500 4194305\nc_ended 28 0 30 && c_run 30 1500 8388609\nc_ended 28 0 3'
-    '1 && c_run 31 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 32 && c_run 32 2000 67108865\nc_ended 32 0 33 && c_run 33 1000 8388609\nc_ended 32 '
+    '0 34 && c_run 34 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
+    'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
+    '145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r'
+    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47'
+    ' 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 59 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
+    'd 32 69 28 && c_run 28 1500 4194305\nc_ended 28 0 29 && c_run 29 1500 4194305\nc_ended 28 0 30 && c_run 30 1500 8388609\nc_ended 28 0 '
+    '31 && c_run 31 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

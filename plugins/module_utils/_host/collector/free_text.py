@@ -1,58 +1,23 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep only known words of logs and comments, because no pattern can tell a password from any other word. PRIVATE to the collection.
+"""Keep only known words of free text, because no pattern can tell a password from any other word. PRIVATE to the collection.
 
-Known are the words of the programs' own messages (vocabulary.py), names that the host's other output shows anyway, and what has the form
-of a number, address, path or class. All other words become ***. Lines and punctuation stay.
+A word is known if the programs use it in their own messages (vocabulary.py), if the host's other output shows it anyway, or if it has the
+form of a number, address, path or class. Comments and lines about logging in keep far fewer words. All others become ***. Lines and
+punctuation stay.
 """
 
 from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Callable
+from typing import Callable, NamedTuple
 
-from ..parsers import _signatures
+from ..parsers import _errors, _signatures, kernel_log
 from .needed import HIDDEN
-from .vocabulary import WORDS
+from .vocabulary import BASIC, WORDS
 
-_STEMS = frozenset(WORDS.split())
-# Facts depend on these, even if somebody has chosen one as a password.
-_NEEDED = frozenset(re.findall(r"\w(?:[\w.-]*\w)?", " ".join(_signatures.PHRASES)))
 _ENDING = re.compile(r"(?<=...)(?:e[sd]|ing|ly|e|(?<!s)s)$")
-# Lines about logging in, or that quote their input: there a name or a compound of known words may be the secret, too.
-_SENSITIVE = re.compile(
-    r"pass?[wpc]|\bpass\b|pwd?\b|secret|token\b|credential|auth|log(?:ged)? ?(?:in|on)\b|\b(?:key|pin|psk|user|account|input)\b"
-    r"|digest|sasl|ldap|md5|keystore|community|\bas \S+ (?:with|using) ",
-    re.IGNORECASE,
-)
-# Time, level, thread and logger of a log record; a whole stack frame or file name.
-_HEAD = re.compile(
-    r"### .*|\s+at \S+\(.*|[\d /:.]{19,30} \w+: \[\w{5}-\w{5}\]|\w{3} \d+, [\d :]+ [AP]M \S+ \S+$"
-    r"| ?(?:\d\S+ [\d:.,]+ (?:\S+ (?:- )?)?)?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE) +(?:\[.{0,300}?\] \S+|\S+ - )?"
-)
-_TOKEN = re.compile(
-    r"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{4}|\\."
-    r"|(?<![\w/])/(?:var|etc|usr|opt|srv|mnt|data|run|tmp|proc|sys|dev|lib|midonet)[\w./-]*"
-    r"|UnknownHostException: [\w.-]+|(?P<word>\w(?:[\w.$!#%^+~-]*\w)?)"
-)
-_PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
-_TECHNICAL = re.compile(
-    r".{1,3}|[0-9a-f]{4}|v?\d{1,5}(?:[.-]\d{1,6})*[A-Za-z]{0,3}|0x[0-9a-fA-F]{1,16}|[\d-]{10}T\d\d"
-    r"|(?:[a-z][\w$-]*\.){2}[\w$.-]+|[A-Z][\w$]*(?:Exception|Error|Filter|Client|Service|\.java|\.scala)"
-)
-_IDENTIFIER = re.compile(r"(?:len)?[\d.-]+[A-Za-z]{0,3}|(?:tap|bgp-)?[0-9a-f]{7,8}(?:-[0-9a-f]+)*|[a-z]+[-_]?\d{1,3}(?:[-.]\w+)+")
-_BEFORE_ADDRESS = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or service|Temporary failure|unknown error)")
-# Text that people attach to firewall rules, interfaces, BGP peers (also the last column of FRR's summary) and Neutron's objects.
-_REMARK = re.compile(
-    r'(?P<key>(?:comment|--string|--hex-string) (?=")|--comment |"(?:description|binding:profile|opt_value|ifalias|desc|nbrDesc)" ?: ?(?=")'
-    r"|(?P<line>^ *(?:[\w.:-]+ ){0,3}(?:(?<= )alias|remark|(?<= )[dD]escription:?) "
-    r"|^\S* +4 +[\d.]+(?: +\d+){5} +\S+ +\S+(?: \(\w+\))? +\S+ )"
-    r"|(?P<escaped>\\n Description: ))"
-    r'(?P<text>(?(line).*|(?(escaped)(?:[^"\\\n]|\\[^n])*|(?:"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\S+))))',
-    re.MULTILINE,
-)
-_REMARK_WORDS = ("comment", "-string", "esc", "binding:profile", "opt_value", "alias", "remark")
 
 
 def stem(word: str) -> str:
@@ -60,53 +25,196 @@ def stem(word: str) -> str:
     return _ENDING.sub("", re.sub(r"ie[sd]$", "y", word.lower()))
 
 
-def log(text: str, is_name: Callable[[str], bool], is_secret: Callable[[str], bool]) -> str:
-    """A log with only known words. The two tests say whether the host's other output has a word in clear text, or as a secret."""
+class Context(NamedTuple):
+    """Tests whether the host's other output has a word in clear text, or as a secret."""
+
+    is_name: Callable[[str], bool] = lambda _word: False
+    is_secret: Callable[[str], bool] = lambda _word: False
+
+
+_ALONE = Context()
+_BASIC = frozenset(map(stem, BASIC.split()))
+_STEMS = _BASIC.union(WORDS.split())
+# Facts and fixes depend on these, so they stay in any line.
+_PHRASES = "|".join(map(re.escape, sorted({*_signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml"}, key=len, reverse=True)))
+
+# Lines about logging in, and traced shell commands.
+_LOGIN = re.compile(
+    r"pas+[wpc]|pass\b|pwd?\b|secret|\bcred|(?<![./_-])auth|(?<!ahead |debug )log(?:ged|ging)? ?(?:in|on)\b|\b(?:pin|psk|sign.?in)\b"
+    r"|(?:key|trust)store|community|\bas \S+ (?:with|using) |(?<![\w/])(?:root|admin)(?: ?/ ?|:)\w| -[puw] |^\++ "
+    r"|sasl|ldap|token\b(?! +:)|\baccount\b|(?:shared|api|access|private|wrong|bad|md5) key|\bX-\w",
+    re.IGNORECASE,
+)
+# Lines that may quote a key or their input: a long number or a compound of known words may be the secret.
+_SENSITIVE = re.compile(r"auth|\b(?:key|user|username|input)\b|digest|md5|crypt|unlock", re.IGNORECASE)
+# Time, level, thread and logger of a log record; a whole stack frame or file name; the host's clock.
+_HEAD = re.compile(
+    r"### .*|\s+at [\w$.<>/@-]+\([\w .:$-]*\)(?: ~?\[\S*\])?|[\d /:.]{19,30} \w+: \[\w{5}-\w{5}\]|\w{3} \d+, [\d :]+ [AP]M \S+ \S+$"
+    r"| ?(?:\d\S+ [\d:.,]+ (?:\S+ (?:- )?)?)?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE) +(?:\[[^?]{0,300}?\] \S+|\S+ - )?"
+    r"|(?:\[wdog\] )?[\d/.-]{10} [\d:.]+|\[ *\d+\.\d+\]"
+)
+_TOKEN = re.compile(
+    rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_PHRASES}|{_errors.REASONS})(?:(?<!\w)|(?!\w))"
+    r"|(?<![\w/])(?P<path>/(?:var|etc|usr|opt|srv|mnt|data\d?|run|tmp|proc|sys|dev|lib|bin|root|home|midonet|midonet-api)(?!\w)[\w./-]*)"
+    r"|\x1b\[[\d;]*m|openstack(?=: )"
+    r"|UnknownHostException: [\w.-]+|(?i:session(?:id)?|zxid|sid|id|epoch)(?: is)?[ :=]{1,3}0x[0-9a-f]{1,16}\b"
+    r"|\d{1,3}(?:\.\d{1,3}){3}(?::\d{1,5})?\b|[0-9a-f]{1,4}(?:::?[0-9a-f]{1,4}){2,7}\b|-X(?:m[sxn]|ss)\d+\w{0,2}|-XX:[+-]?\w+"
+    r"|(?P<word>\w(?:(?:[\w.$!#%^+~?-]|@(?!\d+\.|[0-9a-f]{6,8}\b)|&(?!\w+;)|\*(?!\*))*\w)?)"
+)
+_PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
+# Forms that are safe anywhere: tiny words, small numbers, dates, versions, devices, hosts named for their role, and classes.
+_HARMLESS = re.compile(
+    r"..?|\d{3}|\d{4}-\d\d-\d\d(?:T\d\d)?|v?\d{1,3}(?:\.\d{1,3})+|log4j|SLF4J|base64|sha256sum|python[23]|[Ii][Pp]v[46]"
+    r"|(?:eth|en[ops]|em|bond|br|vlan|zk|gw|sw|api|cas|node|compute|rack|dc)-?\d{1,3}(?:[a-z.]\d+)*"
+    r"|(?:javax?|jdk|sun|scala|akka|rx|org|com|io|net|ch)\.[a-z]\w*\.[\w$.-]+|[A-Z][\w$]*(?:Exception|Error|Filter|Client|\.java|\.scala)"
+)
+_TECHNICAL = re.compile(
+    r"...|[0-9a-f]{4}|v?\d{1,5}(?:[.-]\d{1,6})*(?i:[kmg]i?b?|[mnu]?s|sec)?|0x[0-9a-fA-F]{1,10}"
+    r"|(?:[a-z][a-z0-9-]*\.){2,}(?:[a-z]{2,3}|local|internal|example)"
+)
+_IDENTIFIER = re.compile(r"(?:len)?[\d.-]+(?i:[kmg]i?b?|[mnu]?s)?|(?:tap|bgp-)[0-9a-f-]{7,11}|[0-9a-f]{8}(?:-[0-9a-f]{4,12}){4}")
+# Words and numbers as programmers join them. People append digits directly (Welcome1), or join capitalised words (Open.Stack).
+_COMPOUND = re.compile(r"(?![A-Z][a-z]+[._-](?:[A-Z][a-z]+|\d+)$|[a-z]+[._-]\d{3,4}$)_*[A-Za-z]+(?:[._$-]+(?:[A-Za-z]+|v?\d+))*")
+# Capitalised words that don't end like the name of a class or state (LetMeIn).
+_PASSPHRASE = re.compile(
+    r"(?!\w+(?:[eo]r|ion|ed|Thread|Sta[gt]e|Config|Service|Factory|Node|Loss|Code|Net|Box|Log|Port|Id)$)(?:[A-Z][a-z]+){2,}"
+)
+# Where messages quote a value: 'value', user:value (but not 'name_of_setting').
+_VALUE = re.compile(r"""(?<=['"])[^\W_]+['"](?!:)|(?<=[a-z]:)[A-Za-z]""")
+_QUERY = re.compile(r"(?<=[\w/]\?)\w+=[^\s\"']+")
+# Digits after letters in a file name, unless it is a number in hexadecimal or ends in a version (tomcat7, lib64).
+_ODD_FILE = re.compile(r"^[0-9a-f]{20,}$|(?<![^\W_])(?![0-9a-f]+(?![^\W_]))[^\W_]*?[A-Za-z](?:\d{3}|\d+[A-Za-z]+\d|\d[A-Z])")
+_BEFORE_ADDRESS = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or service|Temporary failure|unknown error)")
+
+# Text that people attach to firewall rules, interfaces and BGP peers (also the last column of FRR's summary).
+_REMARK = re.compile(
+    r'(?P<key>(?:comment|prefix)[ =](?=")|--comment '
+    r"|(?P<line>/\* |^ *(?:[\w.:-]+ ){0,3}(?:(?<= )alias|remark|(?<= )[dD]escription:?) "
+    r"|^\S* +4 +[\d.]+(?: +\d+){5} +\S+ +\S+(?: \(\w+\))? +\S+ ))"
+    r'(?P<text>(?(line)(?:(?!\*/).)*|(?:"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\S+)))',
+    re.MULTILINE,
+)
+_REMARK_WORDS = ("comment", "prefix", "esc", "alias", "remark", "/* ")
+# A peer's shutdown message explains the outage, so it keeps as many words as a log.
+_FROM_PEER = re.compile(r'("lastShutdownDescription":|^ +(?:Message|Shutdown message): )(.*)', re.MULTILINE)
+# All options of iptables, except those that take an address, number, keyword or the name of a set; text matches in `iptables -L`.
+_RULE_OPTION = re.compile(
+    r"( --(?!comment |(?:to|set|limit|hashlimit|connlimit|physdev|ct|tcp|queue|zone|ttl|reject|log-level|algo|from|pol|dir|prob|mode)"
+    r"|[\w-]{0,30}(?:ports?|state|range|type|mark|mask|set|source|length|mss|seconds|count|owner|group) )[\w-]+ (?![-!])|STRING match +)"
+    r'("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\S+)'
+)
+# Statements of a routing daemon that take only names, addresses and numbers.
+_ROUTING = re.compile(
+    r"###.*|\w+=(?:yes|no)|(?:Building|Current) configuration.*|(?!.* (?:description|remark|message) ) *(?:no )?"
+    r"(?:frr|hostname|log|debug|service|line|router|bgp|address-family|network|redistribute|timers|maximum-paths|aggregate-address|vrf"
+    r"|interface|route-map|match|set|access-list|(?:ip|ipv6) (?:route|address|forwarding|prefix-list|as-path|nht)"
+    r"|neighbor \S+ (?:activate|shutdown|timers|interface|passive|port|bfd|weight|capability|(?!\S*(?:auth|key|pas))\w+-[\w-]+))(?: .*)?"
+)
+_STATEMENT = re.compile(r" *(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]* |exit\S*|end$)?")
+# What start scripts, the JVM and loggers print around a tool's own output, whose lines have a number or a label.
+_CHATTER = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))")
+_DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')
+
+
+def log(text: str, context: Context = _ALONE) -> str:
+    """A log or error message with only known words."""
     lines = []
     for line in text.split("\n"):
         head = _HEAD.match(line)
         start = head.end() if head else 0
-        lines.append(line[:start] + _known_words(line[start:], bool(_SENSITIVE.search(line, start)), is_name, is_secret))
+        known = _is_basic if _LOGIN.search(line, start) else _is_word if _SENSITIVE.search(line, start) else _is_compound
+        lines.append(line[:start] + _only(known, _QUERY.sub(HIDDEN, line[start:]), context))
     return "\n".join(lines)
 
 
-def errors(text: str) -> str:
-    """A tool's error messages, with only known words in the sensitive lines."""
-    return "\n".join(_known_words(line, True) if _SENSITIVE.search(line) else line for line in text.split("\n"))
+def comment(text: str) -> str:
+    """Text that a person wrote, with only basic words."""
+    return _only(_is_basic, text)
 
 
 def remarks(text: str) -> str:
-    """A tool's output with only known words in its comments and descriptions."""
+    """A tool's output with only basic words in its comments and descriptions."""
     if not any(word in text for word in _REMARK_WORDS):
         return text
-    return _REMARK.sub(lambda found: found["key"] + _known_words(found["text"], bool(_SENSITIVE.search(found["text"]))), text)
+    return _REMARK.sub(lambda found: found["key"] + comment(found["text"]), text)
 
 
-def _never(_word: str) -> bool:
-    return False
+def firewall(text: str) -> str:
+    """Firewall rules without free text."""
+    return _RULE_OPTION.sub(lambda found: found[1] + comment(found[2]), remarks(text))
 
 
-def _known_words(text: str, sensitive: bool, is_name: Callable[[str], bool] = _never, is_secret: Callable[[str], bool] = _never) -> str:
+def sessions(text: str) -> str:
+    """`show ip bgp neighbors` without free text."""
+    return _FROM_PEER.sub(lambda found: found[1] + log(found[2]), remarks(text))
+
+
+def routing(text: str) -> str:
+    """A routing daemon's configuration. Statements that are not about BGP or routes keep their keyword and basic words."""
+
+    def masked(line: str) -> str:
+        keyword = _STATEMENT.match(line)
+        return keyword[0] + comment(line[keyword.end() :]) if keyword and keyword[0] else comment(line) if line[:1] in "!#" else log(line)
+
+    return "\n".join(line if _ROUTING.fullmatch(line) else masked(line) for line in text.split("\n"))
+
+
+def kernel(text: str, context: Context) -> str:
+    """The kernel's log. Messages that facts recognise have a fixed form, and stay."""
+    return "\n".join(denials(line) if kernel_log.signature(line[:4096]) else log(line, context) for line in text.split("\n"))
+
+
+def denials(text: str) -> str:
+    """SELinux and AppArmor events with only ordinary file names."""
+    return _DENIED_FILE.sub(lambda found: found[1] + _path(found[2], _ALONE), text)
+
+
+def tool(text: str, context: Context) -> str:
+    """The output of a tool that mixes messages into its tables. The messages are treated like a log."""
+    return "\n".join(
+        log(line, context) if _CHATTER.search(line) or _LOGIN.search(line) or _errors.complaint(line) else line for line in text.split("\n")
+    )
+
+
+def _only(known: Callable[[str], bool], text: str, context: Context = _ALONE) -> str:
     def shown(token: re.Match[str]) -> str:
         word = token["word"]
-        if word is None or word in _NEEDED:
-            return token[0]
-        if sensitive and is_secret(word):
+        if word is None:
+            return _path(token[0], context) if token["path"] else token[0]
+        if len(word) > 200 or (known is not _is_compound and context.is_secret(word)):
             return HIDDEN
-        is_key = text.startswith(("=", "(", "{", '":'), token.end())
-        known = len(word) <= 200 and _is_known(word, sensitive and not is_key)
-        return word if known or _BEFORE_ADDRESS.match(text, token.end()) or is_name(word) else HIDDEN
+        is_key = text.startswith(("=", "(", "{", '":'), token.end()) and not text.startswith("==", token.end()) and _is_compound(word)
+        is_known = _is_basic(word) if _VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word) else known(word)
+        if is_known or is_key or _BEFORE_ADDRESS.match(text, token.end()):
+            return word
+        # An ordinary word or a number occurs in other output by chance.
+        return word if not _is_word(word) and context.is_name(word) else HIDDEN
 
     return _TOKEN.sub(shown, text)
 
 
+def _path(path: str, context: Context) -> str:
+    def is_ordinary(name: str) -> bool:
+        return len(name) <= 200 and (_is_compound(name) or not _ODD_FILE.search(name) or context.is_name(name))
+
+    return "/".join(name if is_ordinary(name.rstrip(".")) else HIDDEN for name in path.split("/"))
+
+
 @lru_cache(maxsize=8192)
-def _is_known(word: str, sensitive: bool) -> bool:
-    if _TECHNICAL.fullmatch(word) or (word.isalpha() and stem(word) in _STEMS):
+def _is_basic(word: str) -> bool:
+    return stem(word) in _BASIC or bool(_HARMLESS.fullmatch(word))
+
+
+@lru_cache(maxsize=8192)
+def _is_word(word: str) -> bool:
+    if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS:
         return True
-    parts = _PART.findall(word)
-    if sensitive:
-        return bool(re.fullmatch(r"[A-Z_]+|[a-z_.]+", word)) and all(stem(part) in _STEMS for part in parts)
-    unknown = [part for part in parts if len(part) < 3 or stem(part) not in _STEMS]
-    is_compound = len(unknown) * 3 <= len(parts) or (len(unknown) <= 2 and all(len(part) <= 3 for part in unknown))
-    return bool(_IDENTIFIER.fullmatch(word)) or (is_compound and not re.search(r"[!#%^+~]|[A-Za-z]\d{4}|^\d+[a-z]{4}", word))
+    return bool(re.fullmatch(r"[A-Z_]+|[a-z_.]+", word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
+
+
+@lru_cache(maxsize=8192)
+def _is_compound(word: str) -> bool:
+    if _is_word(word) or _IDENTIFIER.fullmatch(word):
+        return True
+    unknown = [part for part in _PART.findall(word) if len(part) < 3 or stem(part) not in _STEMS]
+    return bool(_COMPOUND.fullmatch(word)) and len(unknown) <= 2 and all(len(part) <= 3 for part in unknown)

@@ -15,18 +15,26 @@ from typing import List, Sequence, Tuple
 
 HIDDEN = "***"
 
-_SECTION = re.compile(r"### .*|\[[^\]]*\]")
+_SECTION = re.compile(r"### .*|\[\s*[^\]\s]*\s*\]")
 _COMMENT = re.compile(r"(\s*)(#|;|//)")
-_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)(\S.*|(?<!=))""", re.DOTALL)
+_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)([^\s=].*|(?<!=))""", re.DOTALL)
+# A pasted password that happens to contain ":" or "=".
+_PASTED = re.compile(r"[A-Za-z]+[0-9][A-Za-z0-9/]+")
 _OBJECT = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
 # A command, or a Java property without "=": it does not continue the value above it.
 _STATEMENT = re.compile(r"\s*[A-Za-z/.][\w./-]*\s+[^\s,\\]")
-_TRAILER = re.compile(r""""[^"]*"|'[^']*'|(?P<rest>\s#|\s//|(?<=["']);(?=\s*[A-Za-z]))""")
+_TRAILER = re.compile(
+    r""""[^"]*"|'[^']*'|(?P<rest>\s[#;]|\s//|&&|(?<=["']);(?=\s*[A-Za-z])|;(?=\s+[a-z]+\s)|(?<=[\w"'])(?<!export)\s(?=\w+=))"""
+)
+# A line that can continue a value: indented, a list item, or an address.
+_CONTINUATION = re.compile(r"""[\s"',-]|[\w.-]+[:.]\d""")
+# The password before a host name, and the query of a URL.
+_LOGIN = re.compile(r"(?<=\w[:%])(?!//|\*\*\*)[^\s,\"']{1,200}(?=@)|(?<=[\w/]\?)[^\s\"'<]+|(?<=[/ =])[^\s/:@]{1,200}(?=@)")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
 _WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
 # Values that only open a block.
 _OPENING = re.compile(r"(?:[\[{|>][-+]?)?\s*")
-_SWITCH = re.compile(r"(?:true|false)\s*")
+_SWITCH = re.compile(r"""(?:true|false|"?(?i:TRACE|DEBUG|INFO|WARN|ERROR|OFF)"?),?\s*(?:\s#.*)?""")
 # A number may be a PIN, so the setting's name must say that it is a quantity.
 _QUANTITY_NAME = re.compile(r"(?i)(?:time|timeout|interval|keepalive|retry|size|buffer|_count|limit|threads|threshold|_ms|_[km]b)$")
 _QUANTITY = re.compile(r""""?[0-9]{1,10} ?(?:ms|[smh]|[kKMG]i?B?)?"?\s*""")
@@ -34,7 +42,7 @@ _QUANTITY = re.compile(r""""?[0-9]{1,10} ?(?:ms|[smh]|[kKMG]i?B?)?"?\s*""")
 # The PID, parent PID and age precede the command line.
 _PROCESS = re.compile(r"(\s*[0-9]+\s+[0-9]+\s+[0-9:-]+\s+)(\S.*)", re.DOTALL)
 _INTERPRETER = re.compile(r"(?:\S*/)?(?:python[0-9.]*|sh|bash|dash|env)")
-_ARGUMENT = re.compile(r"(?:[a-z][\w-]*\.)+[A-Z]\w*|-X(?:m[sxn]|ss|X:[A-Za-z]+Size=)[0-9]+[kKmMgG]?|-XX:[+-]\w+")
+_ARGUMENT = re.compile(r"(?:org|com)\.(?:[a-z][\w-]*\.)+[A-Z]\w*|-X(?:m[sxn]|ss|X:[A-Za-z]+Size=)[0-9]+[kKmMgG]?|-XX:[+-]\w+")
 _PROPERTY = re.compile(r"-D([\w.-]+)=\S*")
 
 
@@ -54,7 +62,12 @@ def settings(text: str, names: Sequence[str]) -> str:
         else:
             shown, kept = _setting(line, kept, names)
             made.append(shown)
-    return "\n".join(made)
+    return without_logins("\n".join(made))
+
+
+def without_logins(text: str) -> str:
+    """Mask the credentials and queries in URLs and other addresses."""
+    return _LOGIN.sub(HIDDEN, text) if "@" in text or "?" in text else text
 
 
 def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
@@ -62,11 +75,13 @@ def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
     comment, setting = _COMMENT.match(line), _SETTING.fullmatch(line)
     if comment is not None:
         return comment.group(), kept
-    if setting is not None:
+    if setting is not None and not _PASTED.fullmatch(setting.group(2)):
         kept = _is_wanted(setting.group(2), names)
         return (_value_only(line) if kept or _is_harmless(*setting.group(2, 3)) else setting.group(1) + HIDDEN), kept
     if _STATEMENT.match(line):
         kept = _is_wanted(line.split(maxsplit=1)[0], names)
+    elif not _CONTINUATION.match(line) and not _WORDLESS.fullmatch(line):
+        kept = False
     whole = kept or _SECTION.fullmatch(line.strip()) or _OBJECT.fullmatch(line) or _WORDLESS.fullmatch(line)
     return (_value_only(line) if whole else "#"), kept
 
@@ -88,12 +103,17 @@ def arguments(text: str, names: Sequence[str]) -> str:
     return "\n".join(_process(line, names) for line in text.split("\n"))
 
 
+def programs(text: str) -> str:
+    """Reduce lines of "PID COMMAND ARGUMENT…" to the PID and the command."""
+    return re.sub(r"(?m)^(\d+ [^\s(]\S*) .*", r"\1", text)
+
+
 def _process(line: str, names: Sequence[str]) -> str:
     match = _PROCESS.fullmatch(line)
     if match is None:
         return line
     words = match.group(2).split()
-    first = 2 if _INTERPRETER.fullmatch(words[0]) else 1
+    first = 2 if _INTERPRETER.fullmatch(words[0]) and "=" not in "".join(words[1:2]) else 1
     return match.group(1) + " ".join([*words[:first], *(word for word in words[first:] if _is_wanted_argument(word, names))])
 
 

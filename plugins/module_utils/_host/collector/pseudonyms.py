@@ -1,10 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Secrets in any text, and what stands in their place: ***REDACTED(len=12,sha8=1a2b3c4d)***.
+"""Find secrets in text by keyword and shape, and replace them with pseudonyms such as ***REDACTED(len=12,sha8=1a2b3c4d)***.
 
-The hash is keyed, so that equal values stay equal and nobody can try values without the key. Lines are neither added nor removed.
-The collector makes the same pseudonyms on a host from the same key (collector.sh, section c_scrub). PRIVATE to the
-collection: may change without notice.
+The hash is keyed: equal values stay equal, but cannot be guessed without the key. The line count never changes. The collector derives the
+same pseudonyms on hosts (c_scrub in collector.sh). PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -18,10 +17,10 @@ from typing import Dict, List, Optional, Tuple
 
 MARK = "***REDACTED"
 
-# The password that MidoNet's own Quagga configuration comes with. That it is in use is worth knowing, and no secret.
+# MidoNet's default Quagga password. It is public, and worth knowing about.
 DEFAULT_PASSWORD = "zebra_password"
 
-# Words that make a key's value a secret wherever they stand in the key. "pass" alone only as a word of its own (bypass, passive).
+# Keywords that mark a key's value as secret. "pass" must stand alone, so that "bypass" and "passive" don't match.
 _WORDS = (
     r"p(?:a?ss?)?w(?:o?r)?d|passwort|passphrase|passcode|secret|token|psk(?![a-z])|private[_-]?key|community|credential|authorization|cookie"
     r"|connection[_-]?string|(?:api|shared|access|auth|master|hmac|encryption|signing)[_-]?key|auth[_-]?code"
@@ -30,8 +29,8 @@ _WORDS = (
 )
 _VALUE = r"[ub]?\"(?:[^\"\\\n]|\\.)*\"|[ub]?'(?:[^'\\\n]|\\.)*'|\\\"[^\"\\\n]*\\\"|[^\s,;&\"'<>)\]}|]+"
 
-# One pass over the text. Each alternative begins with letters that are rare in evidence, so that most of it is only looked at once.
-# The groups: what stays (…_key), what goes (the group of the alternative's own name).
+# Each alternative starts with text that is rare in evidence, so one pass is enough.
+# The last named group of a match is the secret.
 _PATTERN = re.compile(
     # -----BEGIN … PRIVATE KEY----- to its end, on one line or several
     r"-----BEGIN[A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?P<pem>[^-]*(?:-(?!----)[^-]*)*)"
@@ -74,7 +73,7 @@ _PATTERN = re.compile(
     r"|\bcredentials?[ \t]+[\w.-]{1,60}[:/](?P<pair>[^\s\"',;)]+)"
     r"|\bauthenticate[ \t]+[\w.-]{1,60}[:/](?P<login>[^\s\"',;)]+)"
     r"|\b(?:password|passphrase|passcode|secret)(?:[ \t]+\w{1,12}){1,3}:[ \t]+(?P<told>[^\s\"',;)]+)[ \t\r]*$"
-    # the password is x; with token x: in sentences only what looks like no word
+    # the password is x; with token x (only values that mix letters and digits)
     r"|\b(?:password|passphrase|passcode|secret|token|credentials?|wpa-psk|community string|(?:api|access|auth) key)"
     r"(?:[ \t]+(?:is|was|now|changed|set|reset|to|for)){0,4}"
     r"[ \t]+[\"']?(?P<sentence>(?=[^\s\"']{0,60}\d)(?=[^\s\"']{0,60}[A-Za-z])(?!\*\*\*)(?![\w-]{0,60}[=:])[^\s\"',;)]{5,})"
@@ -85,12 +84,12 @@ _PATTERN = re.compile(
     r"[ \t]*[|>]?[+-]?[ \t]*\r?\n(?:[ \t]+|[ \t]*-[ \t]+)(?:value:[ \t]+)?(?P<below>[^\s:=#-][^\n:=]*)$"
     # user:password@ in a URL
     r"|://[^\s/:@\"'<>\[]{0,100}:(?!\d+/)(?P<url>[^\s\"'<>]{1,200})@"
-    # tokens in paths, and a long part of a path that no name or UUID looks like
+    # tokens in paths, and long random path components
     r"|/tokens?/(?P<intoken>[\w.~%-]{8,})"
     r"|(?<=/)(?P<path>(?-i:(?=[\w-]{0,100}[a-z])(?=[\w-]{0,100}[A-Z]))(?=[\w-]{0,100}\d)[\w-]{20,200})(?=[/?\s\"']|$)"
     # anything_key = 1f2e3d4c5b6a7988
     r"|key[\"']?[ \t]*[:=][ \t]*[\"']?(?P<key>(?=[^\s\"',;]{0,200}\d)(?=[^\s\"',;]{0,200}[a-z])(?!0x)\w[\w+/=.-]{15,200})"
-    # values that are secrets by their shape: hashes of passwords, Ceph's keys, Fernet and JSON web tokens, HTTP credentials
+    # recognisable formats: password hashes, Ceph keys, Fernet and JSON web tokens, HTTP credentials
     r"|(?<!\w)(?P<crypt>\$(?:[156y]|2[aby]|argon2\w{1,2})\$[^\s:\"',]{8,})"
     r"|\b(?P<shape>(?-i:AQ)[\w+/]{30,40}==|(?-i:gAAAA)[\w-]{20,}=*|(?-i:eyJ)[\w-]{10,2000}\.[\w-]{10,2000}\.[\w-]*"
     r"|(?-i:AKIA[0-9A-Z]{16})|(?-i:gh[opsru]_)\w{30,}|(?-i:xox[abeprs]-)[\w-]{10,}|(?-i:glpat-)[\w-]{20,})"
@@ -103,9 +102,9 @@ _PATTERN = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 
-# In logs and errors, after that pass: forms too loose for the output of tools.
+# A second pass for logs and errors. These patterns are too broad for other output.
 _IN_PROSE = re.compile(
-    # a word of letters and digits that only punctuation, escaped or not, separates from one of the words
+    # a keyword, then punctuation (possibly escaped), then a mix of letters and digits
     rf"(?:{_WORDS}|\bpin|sessionid)(?:s|_?id)?(?:&\w{{2,4}};|%[0-9a-f]{{2}}|CDATA|[^\w*/.,]){{1,12}}"
     r"(?P<near>(?=[a-z]{0,60}\d)(?=\d{0,60}[a-z])(?!0x)[a-z0-9]{8}[\w+/!@#$^~-]*)"
     r"|(?:\b(?:auth_|require)pass|-(?:store|key)pass|[ \t]-pw|\bneighbor \S+ password|\b(?:add_user|change_password) \S+)"
@@ -124,7 +123,7 @@ _IN_PROSE = re.compile(
     re.IGNORECASE,
 )
 
-# Lines with a structure that parsers depend on, and with names or comments in them that anybody may choose. Each value is scrubbed alone.
+# Structured lines that contain user-chosen names or comments. Values are scrubbed one by one to keep the structure.
 _STRUCTURED = re.compile(
     r'^(?:(?<!:\n)(?P<json>[ \t\[\]{},]*".*)'
     r'|(?P<rule>(?:\[\d+:\d+\] )?-A .*|\t\t.*\b(?:comment|prefix) ".*)'
@@ -138,7 +137,7 @@ _JSON_TOKEN = re.compile(rf"{_STRING}(?P<colon>\s*:)?|-?\d[\d.eE+-]*|[{{}}]")
 _JSON_REST = re.compile(r"[\s\[\],truefalsn]*")
 _SECRET_KEY = re.compile(rf"(?P<word>{_WORDS})(?P<tail>[\w.-]{{0,40}})$", re.IGNORECASE)
 
-# Keys that hold one of the words and no secret: how long, where, whether.
+# Suffixes that make a key harmless, as in password_file or token_ttl.
 _INNOCENT_TAIL = re.compile(
     r"s?[_.-]?(?:file|path|dir|location|ttl|timeout|expir|len|type|count|size|auth|require|prompt|enable|disable|policy|cache|interval"
     r"|ar(?:y|ies|iat)|less|i[sz]e|ur[il]|endpoint|alias|algorithm|provider|encrypt|lifetime|valid|id(?![a-z])|name|format|_?hash_?alg"
@@ -156,8 +155,8 @@ _OWN_LINE = re.compile(r"[ \t#;]*[\"']?[\w.-]*")
 _REST = re.compile(r"[^\r\n]*")
 
 
-# Without one of these a line holds nothing that the pattern could match. Looking for literal text is a hundred times as fast as the
-# pattern, and nearly all evidence holds none.
+# The pattern only runs on lines that contain one of these. A literal search is about a hundred times faster,
+# and most evidence contains none.
 _TRIGGERS = (
     *("pass", "secret", "token", "psk", "privatekey", "private_key", "community", "credential", "authorization", "cookie"),
     *("connection_string", "connectionstring", "api_key", "apikey", "shared_key", "sharedkey", "tasks_db_connection"),
@@ -173,11 +172,11 @@ _TRIGGERS = (
     *("pin=", "pin:"),
 )
 _LONG = 5_000
-# Where the secret stands on later lines than the word: how far to look, in characters.
+# Triggers whose secret can be on a later line, and how many characters to look ahead.
 _FAR = (("private key", 20_000), ("name>", 2_000), ("key>", 2_000), (": |", 2_000), (": >", 2_000))
 
 
-# Both cases and two numbers, and nothing in it that could be a word.
+# A random string: mixed case, at least two digits, and no run long enough to be a word.
 _RANDOM = re.compile(
     r"(?<![A-Za-z0-9])(?!0x)(?=[A-Za-z]{0,9}[0-9][A-Za-z0-9]*?[A-Za-z][A-Za-z0-9]*?[0-9])(?=[A-Z0-9]*[a-z])(?=[a-z0-9]*[A-Z])"
     r"(?![A-Za-z0-9]*(?:[a-z]{4}|[A-Z]{5}|[0-9]{5}))[A-Za-z0-9]{8,}"
@@ -186,15 +185,15 @@ _RUN = re.compile(r"[a-z]+|[A-Z]+|[0-9]+")
 
 
 def _changes(word: str) -> int:
-    """How often a word changes between small letters, capitals and digits."""
+    """Count the switches between lower case, upper case and digits."""
     return len(_RUN.findall(word)) - 1
 
 
 def _regions(text: str) -> List[Tuple[int, int]]:
-    """Where to look with the pattern: the lines with a trigger, from line start to line end, in order and apart from each other."""
+    """The sorted, non-overlapping spans of the lines that contain a trigger."""
     if len(text) < 3:
         return []
-    # The only letter that grows when made small: positions would not fit.
+    # U+0130 is the only character that lower() lengthens, which would shift the offsets.
     low = text.replace("\u0130", "i").lower()
     spans: List[Tuple[int, int]] = []
     for word in _TRIGGERS:
@@ -212,7 +211,7 @@ def _regions(text: str) -> List[Tuple[int, int]]:
     merged: List[Tuple[int, int]] = []
     for start, end in sorted(spans):
         reach = end
-        if low[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "=")):  # the value may stand on the next line
+        if low[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "=")):  # the value may be on the next line
             reach = _line_end(low, min(end + 1, len(low)))
         for word, far in _FAR:
             if low.find(word, start, end) >= 0:
@@ -225,7 +224,7 @@ def _regions(text: str) -> List[Tuple[int, int]]:
 
 
 def _around(text: str, place: int) -> Tuple[int, int]:
-    """The line there; of a long one, such as a list in JSON, what may belong to the word at this place."""
+    """The span of the line at this offset, or of a window around the offset if the line is very long."""
     start, end = text.rfind("\n", max(0, place - _LONG), place) + 1, text.find("\n", place, place + _LONG)
     if not start and place > _LONG:
         start = place - _LONG // 10
@@ -238,7 +237,7 @@ def _line_end(text: str, place: int) -> int:
 
 
 def _bytes(text: str) -> bytes:
-    """As the text came from a host; letters that no bytes of a host can have made are taken as they are."""
+    """The bytes that the host sent. Surrogates that do not come from decoding are passed through."""
     try:
         return text.encode("utf-8", "surrogateescape")
     except UnicodeEncodeError:
@@ -246,7 +245,7 @@ def _bytes(text: str) -> bytes:
 
 
 def _is_innocent(word: str, tail: str, value: str) -> bool:
-    """Whether the value of a key that ends in one of the words, in small letters, and this tail is no secret after all."""
+    """Whether a value is harmless despite its key, which ends in the lower-case keyword `word` followed by `tail`."""
     return bool(
         MARK in value
         or _INNOCENT_TAIL.match(tail)
@@ -260,24 +259,24 @@ class Pseudonymiser:
     """Replaces secrets in text. Equal values give equal replacements under one key; the line structure stays."""
 
     def __init__(self, key: bytes) -> None:
-        """key: anything that others do not know.
+        """key: any secret bytes.
 
-        host_key is what the collector needs to make the same pseudonyms: 64 hexadecimal digits from which the key does not follow.
+        The collector gets host_key instead: 64 hexadecimal digits that do not reveal the key.
         """
         self.host_key = hmac.new(key, b"midonet.diagnostics pseudonyms", hashlib.sha256).hexdigest()
         self._keyed = hashlib.sha256(self.host_key.encode("ascii"))
 
     def scrub_text(self, text: str, prose: bool = False) -> str:
-        """The text without secrets. Costs about one pass; text without any is returned as it is.
+        """Replace the secrets in a text, in linear time.
 
-        prose: a log, an error, a configuration. There also what looks random is taken for a secret; elsewhere it may be a name.
+        prose: the text is a log, error or configuration, so random-looking strings count as secrets. Elsewhere they may be names.
         """
         regions = _regions(text)
         if any(_PATTERN.search(text, start, end) for start, end in regions):
             text = self._by_structure(text)
         if not prose:
             return text
-        # Afterwards: half a secret would hide the rest of it from the pattern.
+        # This comes last, because the pattern would miss the rest of a partly replaced secret.
         return _RANDOM.sub(self._unless_named, self._plain(text, _IN_PROSE) if regions else text)
 
     def _by_structure(self, text: str) -> str:
@@ -299,8 +298,8 @@ class Pseudonymiser:
         return "".join([*parts, self._plain(text[place:])])
 
     def _json(self, line: str) -> str:
-        """Keys and punctuation stay. A value is replaced if its key calls it a secret, and else searched for secrets."""
-        keys = ["", ""]  # the latest of each object that is open
+        """Scrub a line of JSON. Values of secret keys are replaced, and other values are searched."""
+        keys = ["", ""]  # the current key of each open object
         searched: Dict[Tuple[str, str], str] = {}
 
         def clean(token: re.Match[str]) -> str:
@@ -344,7 +343,7 @@ class Pseudonymiser:
                 if new is not None:
                     parts += (text[place:begin], new)
                     place = after
-                else:  # what was left alone may hold another match behind its key
+                else:  # a harmless value may contain another match
                     after = max(match.start() + 1, begin)
                 match = pattern.search(text, after, end)
         return "".join([*parts, text[place:]]) if parts else text
@@ -353,7 +352,7 @@ class Pseudonymiser:
         return self.pseudonym(match[0]) if _changes(match[0]) >= 0.6 * len(match[0]) else match[0]
 
     def pseudonym(self, value: str) -> str:
-        """What stands for this value: the number of its bytes, and the first 32 bits of SHA-256 over host_key and the value."""
+        """The value's replacement: its length in bytes, and the first 32 bits of SHA-256 over host_key and the value."""
         if value == DEFAULT_PASSWORD:
             return f"{MARK}(default)***"
         data = _bytes(value)
@@ -362,7 +361,7 @@ class Pseudonymiser:
         return f"{MARK}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
 
     def _replacement(self, text: str, match: re.Match[str]) -> Tuple[int, int, Optional[str]]:
-        """Where the secret is and what comes in its place; None when it is none."""
+        """The secret's start, end and replacement. The replacement is None for a false match."""
         kind = match.lastgroup or ""
         start, end = match.span(kind)
         value = text[start:end]
@@ -379,19 +378,19 @@ class Pseudonymiser:
             return start, end, None
         if value[0] == '"' and value[-1] == '"' and len(value) > 1:
             return start, end, f'"{self._unless_done(value[1:-1])}"'
-        if "\n" in value:  # an XML value over several lines keeps them
+        if "\n" in value:  # a multi-line XML value
             return start, end, self._lines(value)
         return start, end, self.pseudonym(value)
 
     def _lines(self, value: str) -> str:
-        """Every line of a secret of several lines on its own, so that their number stays."""
+        """Replace a multi-line secret line by line, to keep the line count."""
         return "\n".join(line.replace(line.strip(), self._unless_done(line.strip()), 1) for line in value.split("\n"))
 
     def _unless_done(self, value: str) -> str:
         return value if value.startswith(MARK) or not value else self.pseudonym(value)
 
     def _assigned(self, text: str, match: re.Match[str]) -> Tuple[int, int, Optional[str]]:
-        """key = value: the only place where innocent words are frequent."""
+        """Like _replacement, for "key = value", where false matches are common."""
         start, end = match.span("value")
         word, tail, value = match["word"].lower(), match["tail"], match["value"]
         quote = next((mark for mark in ('\\"', '"', "'") if value.endswith(mark) and len(value) >= 2 * len(mark)), "")
@@ -403,7 +402,7 @@ class Pseudonymiser:
             begin = max(text.rfind("\n", max(0, match.start() - _LONG), match.start()) + 1, match.start() - _LONG)
             own_line = _OWN_LINE.fullmatch(text, begin, match.start()) is not None
             if not match["close"] and (own_line or word == "authorization"):
-                # The value of a line "key = value" is all of it: a password may hold blanks, a header does, wherever it stands.
+                # Take the rest of the line: passwords and headers may contain spaces.
                 rest = _REST.match(text, start)
                 end = rest.end() if rest else end
                 around = next((mark for mark in "\"'" if mark in text[begin : match.start()]), "")

@@ -1,13 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Secrets: what finds them on the host, and what takes out the rest on the controller.
+"""Remove secrets from command output, first on the host and then on the controller.
 
-On the host, where it is known which lines of a file or command hold secrets, a sed program puts the value between two separators
-and the shell replaces it (collector.sh, section c_scrub). On the controller everything that is about to be written or shown passes
-through a Pseudonymiser. Both put the same pseudonym in the place of the same value, so that one can tell whether two hosts have the
-same password: ***REDACTED(len=12,sha8=1a2b3c4d)***, or ***REDACTED(default)*** for the password MidoNet ships, which is worth knowing.
-A host makes ***REDACTED***, which says nothing of equality, where it has no key (it does not travel in arguments, which all users
-of the host can read) or no program for SHA-256. Neither ever adds or removes a line.
+On the host, sed marks the values of well-known secrets and the shell replaces them (c_scrub in collector.sh). The controller then reduces
+each output to an allowlist and searches the rest for secrets. Both sides give a value the same pseudonym, so hosts can be compared:
+***REDACTED(len=12,sha8=1a2b3c4d)***, or ***REDACTED(default)*** for MidoNet's default password. A host prints a plain ***REDACTED*** if it
+has no SHA-256 tool or no key; the key is never sent as an argument, which other users could read. The line count never changes.
 
 PRIVATE to the collection: may change without notice.
 """
@@ -23,22 +21,35 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 
-from . import free_text, needed, pseudonyms
+from . import api_text, free_text, needed, pseudonyms
 from .command import Command, Output
 
 TOO_MUCH = "left out: its secrets could not be removed within the host's deadline"
 
 _HUGE = 200_000  # characters; no log is this long
 _PSEUDONYM = re.compile(re.escape(pseudonyms.MARK) + r"\(len=\d+,sha8=\w+\)\*\*\*")
+_NAME = re.compile(r"\w[\w.-]*")
+_HTTP = re.compile(r"api\.http|topology\.(?!routers).*")
+_CLI = ("overlay.hosts", "overlay.tunnel_zones", "overlay.bindings", "topology.routers")
+# Outputs with free text of their own kind. All others may have comments.
+_FILTERS = {
+    "bgp.config": free_text.routing,
+    "bgp.files": free_text.routing,
+    "bgp.namespaces": needed.programs,
+    "bgp.sessions": free_text.sessions,
+    "underlay.filesystems": needed.without_logins,
+    "underlay.firewall": free_text.firewall,
+    "underlay.security": free_text.denials,
+}
 
-# What the sed programs put around a secret: two control characters that the text itself cannot hold any more when they are done.
+# sed wraps each secret in these control characters, after removing any that were in the text.
 OPEN, CLOSE = "\x1e", "\x1f"
 
-# Basic regular expressions only, without \| and without the flag I: the sed of the host may be any.
+# Basic regular expressions only, without \| and without the flag I: the host may have any sed.
 _NO_SEPARATORS = f"y/{OPEN}{CLOSE}/??/"
 _BLANK = "[[:blank:]]"
 _SECOND = rf"{OPEN}\2{CLOSE}"
-# After a rule that took the rest of a line.
+# Skips the remaining rules once a line has matched.
 _DONE = "\nt"
 
 
@@ -47,12 +58,12 @@ def _any_case(word: str) -> str:
 
 
 _KEYS = ("passw", "passphrase", "secret", "psk", "private_key", "privatekey", "credential", "connection_string", "community")
-# Of a word that also counts things, only the singular, and "pass" only where the key ends in it.
+# The key must end in these: "num_tokens" and "passive" are not secrets.
 _EXACT_KEYS = ("token", "pass", "tasks_db_connection", "superdigest")
 
 
 def _assignments() -> str:
-    """key = value and key: value on lines of their own, whatever is around the word in the key; the rest of the line goes."""
+    """Rules for "key = value" and "key: value" lines. The secret is the rest of the line."""
     start = rf"^\([[:blank:]#;\"']*[A-Za-z0-9_.-]*%s[A-Za-z0-9_.-]*[\"']\{{0,1\}}{_BLANK}*[=:]{_BLANK}*\)\([^[:blank:]].*\)$"
     exact = rf"^\([[:blank:]#;\"']*[A-Za-z0-9_.-]*%s[\"']\{{0,1\}}{_BLANK}*[=:]{_BLANK}*\)\([^[:blank:]].*\)$"
     lines = [f"s/{start % _any_case(key)}/\\1{_SECOND}/{_DONE}" for key in _KEYS]
@@ -63,7 +74,7 @@ def _assignments() -> str:
 # user:password@ in a URL.
 _URLS = rf"s#\(://[^/:@[:space:]]*:\)\([^@/[:space:]]*\)@#\1{_SECOND}@#g"
 
-# A hash instead of a password has an 8 before it.
+# Quagga prefixes a hashed password with "8".
 _TO_END = rf"\(8{_BLANK}\{{1,\}}\)\{{0,1\}}\([^[:blank:]].*\)$"
 
 _QUAGGA = "\n".join(
@@ -96,7 +107,7 @@ _ARGUMENTS = "\n".join(
 
 
 def _parameters() -> str:
-    """From a line with the name of a parameter that is a secret to the end of its element: values, also over several lines."""
+    """Rules for secret parameters in web.xml, whose values may span several lines."""
     lines = []
     for key in ("passw", "token", "secret", "credential"):
         word = rf"[A-Za-z0-9_.-]*{_any_case(key)}[A-Za-z0-9_.-]*"
@@ -111,7 +122,7 @@ def _parameters() -> str:
     return "\n".join(lines)
 
 
-# Name in an item's "scrub" -> the program that sed runs over its standard output.
+# The sed program for each name in a command's "scrub" list.
 HOST_RULES: Mapping[str, str] = {
     name: f"{_NO_SEPARATORS}\n{program}"
     for name, program in (
@@ -133,7 +144,7 @@ def _time_limit(seconds: float) -> Iterator[None]:
 
     if seconds <= 0:
         expire()
-    if threading.current_thread() is not threading.main_thread():  # only that one gets signals
+    if threading.current_thread() is not threading.main_thread():  # only the main thread gets signals
         yield
         return
     previous = signal.signal(signal.SIGPROF, expire)
@@ -146,48 +157,73 @@ def _time_limit(seconds: float) -> Iterator[None]:
 
 
 class Pseudonymiser(pseudonyms.Pseudonymiser):
-    """The same for the output of a command."""
+    """Removes secrets from command outputs."""
 
     def scrub_all(self, outputs: Iterable[Output], commands: Iterable[Command], deadline_s: float) -> list[Output]:
-        """The outputs in their order, scrubbed within deadline_s of processor time; what is not done by then is empty and "not_run".
+        """Scrub the outputs within deadline_s of CPU time, keeping their order. Unfinished ones become empty and "not_run".
 
-        The shortest go first, so that one huge text does not cost the others their turn. Logs follow the ordinary outputs, whose
+        The shortest go first, so that one huge output cannot starve the others. Logs and errors follow the ordinary outputs, whose
         names they may keep.
         """
         by_id, end = {command.id: command for command in commands}, time.process_time() + deadline_s
         clean = list(outputs)
         others: list[str] = []
-        for position, output in sorted(enumerate(clean), key=lambda pair: _HUGE if _is_log(pair[1]) else len(pair[1].stdout)):
+        for position, output in sorted(enumerate(clean), key=lambda pair: _turn(pair[1])):
             try:
                 with _time_limit(end - time.process_time()):
                     clean[position] = self.scrub(output, by_id[output.item], others)
-                    # Also the secrets that the host found in settings that are not kept.
-                    others += [*_PSEUDONYM.findall(output.stdout), "" if _is_log(output) else clean[position].stdout]
+                    # Include secrets that the host found in settings that are now masked.
+                    others += [*_PSEUDONYM.findall(output.stdout), "" if _is_log(output) else clean[position].stdout[:_HUGE]]
             except TimeoutError:
                 clean[position] = Output(output.item, output.round, "not_run", reason=TOO_MUCH)
         return clean
 
     def scrub(self, output: Output, command: Command, others: Sequence[str] = ()) -> Output:
-        """The output with what facts need of it, and without secrets. `others` are the host's outputs that are already clean."""
-        stdout = output.stdout
-        if command.settings is not None:
-            stdout = needed.settings(stdout, command.settings)
-        if command.arguments is not None:
-            stdout = needed.arguments(stdout, command.arguments)
-        stdout = self.scrub_text(stdout, prose=bool(command.scrub) or command.id.endswith("log"))
-        stdout = self._log(stdout, "\n".join(others)) if _is_log(output) else free_text.remarks(stdout)
-        stderr = free_text.errors(self.scrub_text(output.stderr, prose=True))
-        return replace(output, stdout=stdout, stderr=stderr, reason=self.scrub_text(output.reason, prose=True))
+        """Scrub one output. `others` are the host's outputs that are already clean."""
+        stderr, reason = (self.scrub_text(text, prose=True) for text in (output.stderr, output.reason))
+        context = self._context(others, stderr)
+        return replace(
+            output,
+            stdout=self._stdout(output, command, others),
+            stderr=free_text.log(stderr, context),
+            reason=free_text.log(reason, context) if output.state == "failed" else reason,  # a failure quotes standard error
+        )
 
-    def _log(self, text: str, others: str) -> str:
-        secrets = set(_PSEUDONYM.findall(others + text))
+    def _stdout(self, output: Output, command: Command, others: Sequence[str]) -> str:
+        text = output.stdout
+        if _HTTP.fullmatch(command.id):
+            return api_text.responses(text, self)
+        if command.settings is not None:
+            text = needed.settings(text, command.settings)
+        if command.arguments is not None:
+            text = needed.arguments(text, command.arguments)
+        text = self.scrub_text(text, prose=bool(command.scrub) or _is_log(output))
+        if _is_log(output):
+            return (free_text.kernel if command.id == "underlay.kernel_log" else free_text.log)(text, self._context(others, text))
+        if command.id in _CLI:
+            return api_text.listing(text, self._context(others, text))
+        if command.java and command.settings is None:
+            return free_text.tool(text, self._context(others, text))
+        return _FILTERS.get(command.id, free_text.remarks)(text)
+
+    def _context(self, others: Sequence[str], text: str) -> free_text.Context:
+        @lru_cache(maxsize=None)
+        def secrets() -> set[str]:
+            return {found for one in (*others, text) for found in _PSEUDONYM.findall(one)}
 
         @lru_cache(maxsize=None)
-        def is_name(word: str) -> bool:
-            return word in others and self.pseudonym(word) not in secrets
+        def names() -> set[str]:
+            return {part for name in set(_NAME.findall("\n".join(others))) for part in (name, *name.split("."))}
 
-        return free_text.log(text, is_name, lambda word: self.pseudonym(word) in secrets)
+        def is_secret(word: str) -> bool:
+            return self.pseudonym(word) in secrets()
+
+        return free_text.Context(lambda word: word in names() and not is_secret(word), is_secret)
 
 
 def _is_log(output: Output) -> bool:
-    return output.item.endswith((".log", ".watchdog_log"))
+    return output.item.endswith((".log", "_log"))
+
+
+def _turn(output: Output) -> int:
+    return _HUGE if _is_log(output) else max(len(output.stdout), _HUGE - 1 if output.stderr else 0)

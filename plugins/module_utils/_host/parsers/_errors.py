@@ -12,7 +12,7 @@ from typing import Optional, Sequence
 
 # strerror() of Linux, and what shells say of a command that there is none of. A host's LANG is nobody's choice: the commands are run with
 # LC_ALL=C, but a record may hold what a person's shell printed.
-_REASONS = (
+REASONS = (
     # English
     "No such file or directory|Permission denied|Operation not permitted|Input/output error|Connection refused|Connection timed out"
     "|Connection reset by peer|No route to host|Network is unreachable|Host is down|Cannot allocate memory|No space left on device"
@@ -50,7 +50,7 @@ _PROGRAMS = (
 _COMPLAINTS = re.compile(
     r"(?:"
     rf"(?i:-?(?:/[\w./+-]{{0,200}}/)?(?:{_PROGRAMS})(?:-(?:legacy|nft)|\.sh)?(?:-(?:save|restore))?(?: v[0-9][\w.()/ -]{{0,40}})?: .*)"
-    rf"|(?:.*[:：(\u2018'\"«] ?)?(?i:{_REASONS})[.。)]?(?: .*)?"
+    rf"|(?:.*[:：(\u2018'\"«] ?)?(?i:{REASONS})[.。)]?(?: .*)?"
     r"|.*: (?:command )?not found\.?|.*: inaccessible or not found|.*: applet not found|(?:z?sh:[0-9]+: )?command not found: .*"
     # iproute2
     r"|RTNETLINK answers: .*|Dump (?:terminated|was interrupted).*"

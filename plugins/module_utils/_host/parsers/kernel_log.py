@@ -196,14 +196,14 @@ def _without_year(match: Match[str], clock: _Clock) -> Optional[float]:
 
 
 def _classify(data: Log, message: str, uptime_s: Optional[float], epoch_s: Optional[float]) -> None:
-    found = _signature(message)
+    found = signature(message)
     if found:
         name, subject = found
         data["events"].append(Event(signature=name, subject=subject, uptime_s=uptime_s, epoch_s=epoch_s, message=message.strip()[:300]))
 
 
 @memoised
-def _signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
+def signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
     """Return a message's signature and subject."""
     for name, pattern in _SIGNATURES if any(map(message.lower().__contains__, _HINTS)) else ():
         match = pattern.search(message)

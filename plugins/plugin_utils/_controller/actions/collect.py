@@ -48,6 +48,7 @@ _OPTIONS = (
     "midonet_replay",
     "midonet_pseudonym_key",
     "midonet_skip_evidence",
+    "midonet_api_bytes",
     *public.OF_LOGS,
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
@@ -84,7 +85,7 @@ class ActionModule(HostAction):
             return {"state": before.state, "reason": before.reason, "asked": 0, "answered": 0}
         params = record.read_json(f"plan/params/{safe_name(host)}.json") if number > 1 else None
         params = arguments.get("params") or params
-        commands = [one for one in common.commands_of_run(options["skip_evidence"]) if one.effect == "reads" or not self._task.check_mode]
+        commands = [one for one in common.commands_of_run(options) if one.effect == "reads" or not self._task.check_mode]
         only = arguments.get("commands")
         if only:
             wanted = [one for one in commands if one.id in only and set(one.groups) & set(groups)]

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import lru_cache
 from pathlib import Path
@@ -37,14 +38,22 @@ def commands() -> tuple[Command, ...]:
     return tuple(load_commands(layers.role_files("commands.yml")))
 
 
-def commands_of_run(skip: Sequence[str]) -> list[Command]:
+def commands_of_run(options: Mapping[str, Any]) -> list[Command]:
     """All commands except those in midonet_skip_evidence. Raises UserError if a pattern matches nothing."""
-    known = as_user_error(commands)
+    known, skip = as_user_error(commands), options["skip_evidence"]
     for pattern in skip:
         if not any(fnmatchcase(command.id, pattern) for command in known):
             near = did_you_mean(pattern, [command.id for command in known])
             raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{near}")
-    return [command for command in known if not any(fnmatchcase(command.id, pattern) for pattern in skip)]
+    return [with_limits(command, options) for command in known if not any(fnmatchcase(command.id, pattern) for pattern in skip)]
+
+
+def with_limits(command: Command, options: Mapping[str, Any]) -> Command:
+    """Apply the user's limits to the command that reads the API's lists: midonet_api_bytes, and two thirds of a longer host deadline."""
+    if command.id != "topology.rest":
+        return command
+    timeout_s = max(command.timeout_s, options["host_deadline"] * 2 // 3)
+    return replace(command, cap_bytes=options["api_bytes"] or command.cap_bytes, timeout_s=timeout_s)
 
 
 def open_record(path: object) -> Record:

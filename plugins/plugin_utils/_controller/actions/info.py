@@ -35,6 +35,7 @@ _OPTIONS = (
     "midonet_host_deadline",
     "midonet_replay",
     "midonet_pseudonym_key",
+    "midonet_api_bytes",
     *public.OF_LOGS,
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
@@ -272,7 +273,9 @@ def host_facts_of(
     inside = common.groups_of(task_vars.get("group_names", ()), common.group_names(options))
     address = str(action.template(task_vars.get("ansible_host") or "")) or None
     ids = commands_of(query)
-    commands = [one for one in common.as_user_error(common.commands) if one.id in ids and one.effect == "reads"]
+    commands = [
+        common.with_limits(one, options) for one in common.as_user_error(common.commands) if one.id in ids and one.effect == "reads"
+    ]
     if named:
         groups = _groups_asked(inside, commands)
     else:

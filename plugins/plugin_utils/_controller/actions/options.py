@@ -195,6 +195,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_check_paths", _paths, [], "Files or directories with your own checks."),
         Option("midonet_host_deadline", _seconds, 30.0, "Seconds to wait for a host in each round."),
         Option("midonet_skip_evidence", _list, [], "Commands to skip: IDs, or patterns such as cassandra.*."),
+        Option("midonet_api_bytes", _maybe_whole(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."),
         Option("midonet_log_bytes", _maybe_whole(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
         Option("midonet_log_age_s", _maybe_whole(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
         Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether to use colours."),

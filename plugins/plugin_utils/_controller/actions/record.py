@@ -77,7 +77,7 @@ class ActionModule(FleetAction):
         if arguments.get("kind") == "gather":
             hosts = slice_of(hosts, *options["slice"]) if options["slice"] else hosts
             record_of_servers(options["plan"])
-        commands = common.commands_of_run(options["skip_evidence"])
+        commands = common.commands_of_run(options)
         rules = settings.rules()
         rules["options"]["host_deadline"] = options["host_deadline"]
         rules["roles"] = list(arguments.get("roles") or rules["roles"])
@@ -159,7 +159,7 @@ class ActionModule(FleetAction):
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
             }
         )
-        commands = common.commands_of_run(settings.options["skip_evidence"])
+        commands = common.commands_of_run(settings.options)
         planned = [record.manifest["hosts"][host] for host in hosts]
         common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
         left = concerned - set(hosts)

@@ -2308,6 +2308,7 @@ sentences:
   "bgp_shell only shows, it was given: {0}": ""
   "not asked for: the table has {0} entries": ""
   "curl is not installed, and {0} is not plain HTTP": ""
+  "a response is too large for the free memory of this host": ""
   "{0} cannot be read (it holds the API URL and credentials)": ""
   "{0} has no valid api_url": ""
   "login failed and was not retried": ""

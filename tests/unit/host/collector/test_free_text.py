@@ -2,41 +2,89 @@
 
 from __future__ import annotations
 
+import json
+import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_words import remedy_for
+from hypothesis import given
+from hypothesis import strategies as st
+from test_needed import COMMANDS
+from test_scrub import NAMES, WORDS
 
 TESTS = Path(__file__).parents[3]
 FORMS = [line for line in Path(__file__).with_name("secret_forms.txt").read_text().splitlines() if not line.startswith("#")]
 
 
 def scrubbed(text: str, item: str = "agent.log", other: str = "") -> str:
-    outputs = [Output(item, stdout=text), Output("agent.other", stdout=other)]
-    return Pseudonymiser(b"k").scrub_all(outputs, [Command(one.item, "agent", "", {}) for one in outputs], 30)[0].stdout
+    outputs = [Output(item, stdout=text), Output("underlay.system", stdout=other)]
+    return Pseudonymiser(b"k").scrub_all(outputs, COMMANDS.values(), 30)[0].stdout
 
 
-@pytest.mark.parametrize("secret", ["marmalade", "Winter2024"])
+@pytest.mark.parametrize("secret", ["marmalade", "Winter2024", "snoopy", "Master1", "LetMeIn", "M1d@n3t"])
 def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None:
     forms = [*FORMS, "Retrying with (mido, @)", "line 40: @: command not found"]
     assert [form for form in forms if secret in scrubbed(form.replace("@", secret, 1).replace("\\n", "\n"))] == []
 
 
 @pytest.mark.parametrize(
-    "form",
+    ("item", "form"),
     [
-        '-A INPUT -m comment --comment "root/@" -j DROP',
-        '-A INPUT -m string --string "@" -j DROP',
-        "    alias ilo @",
-        "Desc\n192.0.2.9  4  5  0  0  0  0  0  never Idle (Admin)  0 md5 @",
-        '{"description":"@","bgpStatus":"link\\n Description: @\\nHostname: marzipan"}',
+        ("agent.log", "Login as user with § failed"),
+        ("agent.log", "Cannot parse '§'"),
+        ("agent.config", "root = §"),
+        ("agent.config", "servers = user:§@192.0.2.1"),
+        ("api.config", "api_url = http://192.0.2.1/api?§"),
+        ("api.http", "HTTP/1.1 401 Unauthorized\r\nVia: §\r\n\r\n<p>Bad login §</p>"),
+        ("underlay.filesystems", "//user:§@nas/share 9 1 8 1% /mnt"),
+        ("underlay.firewall", '-A INPUT -m comment --comment "user/§" -j DROP'),
+        ("underlay.firewall", '-A INPUT -m string --string "§" --algo bm -m other --word § -j DNAT --to-destination 192.0.2.1:8080'),
+        ("underlay.firewall", "0 0 DROP udp -- * * 0.0.0.0/0 0.0.0.0/0 /* § */ udp dpt:6677"),
+        ("underlay.ip_link", "    alias uplink §"),
+        ("underlay.kernel_log", "[    1.000000] login § failed"),
+        ("bgp.config", "router bgp 64512\n neighbor SPINE route-map MARZIPAN in\n neighbor SPINE shutdown message §\nsmux peer §\nend"),
+        ("bgp.summary", "Desc\n192.0.2.9  4  5  0  0  0  0  0  never Idle (Admin)  0 md5 §"),
+        ("cassandra.nodetool_status", "+ set §\nDatacenter: marzipan"),
+        ("overlay.hosts", "bad login §\nhost host0 name marzipan alive true"),
+        ("topology.rest", '{"other":["§"],"name":"marzipan root/§","bgpStatus":"link\\n Description: §\\nHostname: marzipan"}'),
     ],
 )
-def test_a_comment_loses_only_its_unknown_words(form: str) -> None:
-    assert scrubbed(form.replace("@", "marmalade"), "underlay.any") == form.replace("@", "***")
+def test_free_text_loses_even_ordinary_words_and_numbers(item: str, form: str) -> None:
+    for secret in ("marmalade", "master", "cisco123", "73920184"):
+        assert scrubbed(form.replace("§", secret), item) == form.replace("§", "***")
+
+
+def test_errors_keep_only_known_words() -> None:
+    text = "sh: line 41: marmalade: command not found"
+    failed = Output("underlay.ip_link", state="failed", stderr=text, reason=text)
+    clean = Pseudonymiser(b"k").scrub(failed, COMMANDS[failed.item])
+    assert clean.stderr == clean.reason == text.replace("marmalade", "***")
+
+
+def test_our_own_messages_and_the_names_of_tools_survive() -> None:
+    shell = "\n".join([*script.sections().values(), *(text for one in COMMANDS.values() for text in one.commands.values())])
+    messages = [re.sub(r"\$\w+", "/root/.midonetrc", text) for _quote, text in re.findall(r"""echo (['"])(.*?)\1 >&2""", shell)]
+    messages += [f"sh: {tool}: not found" for tool in re.findall(r"command -v ([\w-]+)", shell)]
+    assert [text for text in messages if scrubbed(text) != text] == []
+
+
+@given(st.recursive(NAMES | st.integers() | st.none(), lambda one: st.dictionaries(WORDS | NAMES, one) | st.lists(one), max_leaves=10))
+def test_an_api_response_keeps_its_structure(value: object) -> None:
+    def shape(one: object) -> object:
+        if isinstance(one, dict):
+            return {key: shape(inner) for key, inner in one.items()}
+        return [shape(inner) for inner in one] if isinstance(one, list) else None
+
+    rows = [{"id": value, "other": "marmalade", "name": "x" * 2000}]
+    for text in (json.dumps(rows, indent=2), json.dumps(rows), json.dumps(rows, separators=(",", ":"))):
+        clean = scrubbed(text, "topology.rest")
+        assert shape(json.loads(clean)) == shape(rows)
+        assert "marmalade" not in clean
 
 
 def test_every_known_message_survives_in_a_sensitive_line() -> None:
@@ -44,8 +92,8 @@ def test_every_known_message_survives_in_a_sensitive_line() -> None:
 
 
 def test_other_output_decides_what_is_a_name_and_what_a_secret() -> None:
-    assert scrubbed("gandalf refused the login with window", other="gandalf\npassword = window") == "gandalf refused the login with ***"
-    assert scrubbed("gandalf refused the login with window") == "*** refused the login with window"
+    assert scrubbed("gandalf refused the key with window", other="gandalf\npassword = window") == "gandalf refused the key with ***"
+    assert scrubbed("gandalf refused the key with window") == "*** refused the key with window"
 
 
 @pytest.mark.parametrize(

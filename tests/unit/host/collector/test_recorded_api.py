@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 import recorded_api
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 from support import Run
 from test_rest_words import path_without_curl
@@ -23,7 +25,7 @@ RELEASES = ("midonet-5.6.0", "midonet-2015.06")
 def asked(home: Path, *names: str, path: str | None = None) -> dict:
     """The facts of an API host that was asked these items."""
     run = Run([ITEMS[name] for name in names], env={"HOME": str(home)}, path=path)
-    outputs = {(one.item, 1): one for one in run.answer.outputs}
+    outputs = {(one.item, 1): one for one in Pseudonymiser(b"k").scrub_all(run.answer.outputs, ITEMS.values(), 30)}
     return facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})
 
 
@@ -76,6 +78,16 @@ def test_what_belongs_to_a_router_or_a_bridge(release, tmp_path):
         ("10.0.0.0/24", next(one["id"] for one in topology["bridges"] if one["name"] == 'net "red" {1}'))
     ]
     assert {one["asn"] for one in topology["routers"]} == ({None, 64512} if release == "midonet-5.6.0" else {None})
+
+
+def test_a_list_too_large_for_the_hosts_memory_is_cut(tmp_path, monkeypatch):
+    (tmp_path / "meminfo").write_text("MemAvailable: 3200 kB\n")
+    monkeypatch.setitem(script.sections(), "c_memory", script.sections()["c_memory"].replace("/proc", str(tmp_path)))
+    with recorded_api.api("midonet-5.6.0", tmp_path) as server:
+        server.answers["/chains"] = (200, "application/json", json.dumps(recorded("midonet-5.6.0", "/chains") * 1000).encode())
+        about = asked(tmp_path, "topology.rest")["about"]["topology"]
+    assert "too large for the free memory" in about["reason"]
+    assert about["cut"]
 
 
 def test_a_list_that_stays_refused_is_told(tmp_path):

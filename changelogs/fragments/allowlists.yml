@@ -1,0 +1,7 @@
+---
+security_fixes:
+  - Error messages, the kernel log, routing configurations, firewall options and API responses are now reduced to allowlists.
+    Comments and log lines about logging in keep only basic words.
+minor_changes:
+  - The API's lists may now be 64 MiB instead of 8 MiB (``midonet_api_bytes``), and their timeout grows with ``midonet_host_deadline``.
+    Responses are limited by the API host's free memory.
