@@ -5,3 +5,6 @@ security_fixes:
 minor_changes:
   - The API's lists may now be 64 MiB instead of 8 MiB (``midonet_api_bytes``), and their timeout grows with ``midonet_host_deadline``.
     Responses are limited by the API host's free memory.
+bugfixes:
+  - The ``trace`` playbook no longer starts a JVM on a host that is short of memory.
+  - Semicolons in ``zookeeper_hosts`` are reported even if no other agent has a correct list.

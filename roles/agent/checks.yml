@@ -110,17 +110,24 @@ checks:
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the inventory has no agent host
-    fails_when: not same_zookeeper_servers or not (not known(same_root_key) or same_root_key) or (known(foreign_servers) and len(foreign_servers) > 0)
+    fails_when: >-
+      (known(semicolons) and semicolons) or not same_zookeeper_servers or not (not known(same_root_key) or same_root_key)
+      or (known(foreign_servers) and len(foreign_servers) > 0)
     warns_when: one_server and ensemble_size >= 3
     message:
       fail:
+        - when: semicolons
+          text: the agent's ZooKeeper servers are separated by semicolons instead of commas
         - when: not same_zookeeper_servers or not same_root_key
           text: the agent uses ZooKeeper at {zookeeper_servers} (root {root_key}), but most agents use {common_zookeeper_servers} (root {common_root_key})
         - when: not same_zookeeper_servers
           text: the agent uses ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}
         - the agent uses ZooKeeper at {zookeeper_servers}, but the ensemble does not include {foreign_servers}
       warn: the agent uses only one of the {ensemble_size} ZooKeeper servers ({zookeeper_servers}), and will stop if it fails
-    remedy: "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
+    remedy:
+      - when: semicolons
+        text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}, and restart the agent.
+      - "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
     unknown_reason: the agent's configuration does not name its ZooKeeper servers
 
   - id: agent.config.files

@@ -23,6 +23,7 @@ commands:
       legacy: path_flows --dump-dp
       v5: path_flows 'datapath --dump'
     lane: slow
+    java: true
     timeout: 27
     cap: 1048576
 

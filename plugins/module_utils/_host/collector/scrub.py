@@ -202,7 +202,7 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
             return (free_text.kernel if command.id == "underlay.kernel_log" else free_text.log)(text, self._context(others, text))
         if command.id in _CLI:
             return api_text.listing(text, self._context(others, text))
-        if command.java and command.settings is None:
+        if command.java and command.settings is None and command.id != "overlay.path":  # that one keeps only flows
             return free_text.tool(text, self._context(others, text))
         return _FILTERS.get(command.id, free_text.remarks)(text)
 

@@ -31,6 +31,7 @@ class FleetAgent(HostEntry):
     zone_types: Annotated[list[str] | None, "Types of these zones."]
     zone_count: Annotated[int | None, "Number of these zones."]
     zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."]
+    semicolons: Annotated[bool, "Whether semicolons separate them instead of commas."]
     common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."]
     same_zookeeper_servers: Annotated[bool | None, "Whether the agent has that list."]
     root_key: Annotated[str | None, "Root of NSDB in the agent's configuration."]
@@ -275,6 +276,7 @@ def _configured(fleet: Fleet, host: Host, config: Entry, common: Any, root: str 
         one_server = len(servers) == 1 and not others and None not in owners.values()
     return {
         "zookeeper_servers": servers,
+        "semicolons": ";" in "".join(servers or ()),
         "common_zookeeper_servers": list(common) if common else None,
         "same_zookeeper_servers": _same_servers(fleet, host, servers, common),
         "root_key": config["root_key"],

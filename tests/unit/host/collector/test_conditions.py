@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from support import Run, available_shells, item
+from test_needed import COMMANDS
 
 
 @pytest.mark.parametrize("shell", available_shells())
@@ -24,3 +27,8 @@ def test_without_the_earlier_one_there_is_no_condition():
         "then",
         "instead",
     }
+
+
+def test_every_command_that_starts_java_checks_the_memory():
+    java = re.compile(r"\b(?:mm-[a-z]+|mn-conf|nodetool|show_datapath|path_flows) ")
+    assert [one.id for one in COMMANDS.values() if java.search(" ".join(one.commands.values())) and not one.java] == []
