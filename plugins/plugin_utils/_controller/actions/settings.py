@@ -126,11 +126,12 @@ class Settings:
         }
 
     def rules_for(self, record: Record) -> tuple[dict[str, Any], str]:
-        """The rules for an existing record, and a note if its own rules are ignored.
+        """The rules for an existing record, and a note if its own rules differ from ours.
 
         A record's own waivers could hide findings, so its rules only apply with midonet_rules=record. Explicit options still override them.
         """
         then, ours = record.manifest, self.rules()
+        own = _own_rules(then, ours)
         if self.options["rules"] == "record":
             limits = then.get("limits")
             given = {**(limits if isinstance(limits, dict) else {}), **self.given_limits()}
@@ -138,8 +139,8 @@ class Settings:
             rules.update({name: ours[name] for name in ("waivers", "checks") if ours[name]})
             if ours["roles"] != list(layers.ROLES):
                 rules.update({name: ours[name] for name in ("roles", "options")})
-            return rules, ""
-        return ours, _left_out(then, ours)
+            return rules, f"used: {own} that came with the record" if own else ""
+        return ours, f"not used: {own} that came with the record; -e midonet_rules=record uses them" if own else ""
 
     def _of_the_exit_code(self) -> dict[str, Any]:
         """Exit code options, which are never taken from a record."""
@@ -150,7 +151,7 @@ def _list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else []
 
 
-def _left_out(then: Mapping[str, Any], ours: Mapping[str, Any]) -> str:
+def _own_rules(then: Mapping[str, Any], ours: Mapping[str, Any]) -> str:
     limits = then.get("limits")
     theirs = {name: value for name, value in (limits if isinstance(limits, dict) else {}).items() if name in ours["limits"]}
     several = {
@@ -158,5 +159,4 @@ def _left_out(then: Mapping[str, Any], ours: Mapping[str, Any]) -> str:
         "check": len([one for one in _list(then.get("checks")) if one not in ours["checks"]]),
         "threshold": len([name for name, value in theirs.items() if value != ours["limits"][name]]),
     }
-    told = ", ".join(count(number, word) for word, number in several.items() if number)
-    return f"not used: {told} that came with the record; -e midonet_rules=record uses them" if told else ""
+    return ", ".join(count(number, word) for word, number in several.items() if number)

@@ -1944,6 +1944,7 @@ sentences:
   "{0} already has 99 records named {1}": ""
   "--tags {0}: there is no such layer{1}": ""
   "{0}: waiver {1}: there is no check {2}{3}": ""
+  "used: {0} that came with the record": ""
   "not used: {0} that came with the record; -e midonet_rules=record uses them": ""
   "ANSIBLE_DEBUG prints all host output, including secrets: unset it, or replay a record": ""
   "async cannot be used here: output is read from the open connection": ""
