@@ -700,13 +700,17 @@ ansible_facts:
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
-            sent:
-              description: Transmit counters of the interfaces.
+            counters:
+              description: Packet counters of the interfaces.
               type: list
               elements: dict
               contains:
                 link: {description: The interface., type: str}
-                packets: {description: Number of packets sent over a period that spans both samples., type: int}
+                received: {description: 'Number of packets received, before any filter.', type: int}
+                sent: {description: Number of packets sent., type: int}
+                dropped_in: {description: Number of packets dropped by its ingress qdisc., type: int}
+                dropped_out: {description: Number of outgoing packets dropped by the device or its root qdisc., type: int}
+                filtered: {description: 'Number of packets dropped by its clsact qdisc, in either direction.', type: int}
             flows:
               description: Flows between the VMs, in both directions.
               type: list

@@ -22,7 +22,7 @@ try() {
   [ -z "$3" ] || on "$3" "$5"
 }
 
-restore='/opt/lab/nsdb restore' port='/opt/lab/nsdb change vm_ports address=10.0.0.44' works='and back\.'
+restore='/opt/lab/nsdb restore' port='/opt/lab/nsdb change vm_ports address=10.0.0.44' works='Packets get from|the replies leave the cloud'
 fdb='bridge fdb replace fa:16:3e:00:00:2c dev tnvxlan dst' forget='bridge fdb del fa:16:3e:00:00:2c dev tnvxlan'
 drop='FORWARD -p udp --dport 6677 -j DROP' deaf='vm sysctl net.ipv4.icmp_echo_ignore_all' arp='vm ip neigh replace 10.0.0.44 dev eth0 lladdr'
 
@@ -38,6 +38,9 @@ try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
 try way-back 'Only the way back.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
 try two-faults 'none comes out at compute4.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}; $deaf=1" "iptables -F INPUT; $deaf=0"
 try no-answer 'does not answer' compute4 "$deaf=1" "$deaf=0"
+try rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'vm iptables -F'
+try tap-filter 'before they enter the datapath' compute1 'tc qdisc add dev $tap clsact; tc filter add dev $tap ingress bpf da bytecode "1,6 0 0 2"' \
+  'tc qdisc del dev $tap clsact'
 try tap-down 'on compute4 is down' compute4 'ip link set $tap down' 'ip link set $tap up'
 try tap-queue 'but are dropped at tap' compute1 'tc qdisc add dev $tap root pfifo limit 0' 'tc qdisc del dev $tap root'
 try lossy '% of the packets from 10.0.0.41' spine1 "iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 2 --packet 0" 'iptables -F FORWARD'

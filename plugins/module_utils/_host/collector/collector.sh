@@ -1108,12 +1108,15 @@ tunnel_flows() {
 # addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port.
 path_flows() {
-  # Packets that each interface has sent. The two readings enclose both dumps, so they include all that the flows deliver.
-  c_sent() {
-    section sent
-    awk 'sub(/:/, " ") { print $1, $11 }' /proc/net/dev
+  # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
+  c_counters() {
+    section counters
+    awk 'sub(/:/, " ") { print $1, "received", $3; print $1, "sent", $11; print $1, "dropped_out", $13 }' /proc/net/dev
+    tc -s qdisc show 2>/dev/null | awk '
+      $1 == "qdisc" { link = $5; name = $2 == "ingress" ? "dropped_in" : $2 == "clsact" ? "filtered" : $6 == "root" ? "dropped_out" : "" }
+      $1 == "Sent" && name && sub(/,/, "", $7) { print link, name, $7 }'
   }
-  c_sent
+  c_counters
   for c_pause in 0 5; do
     sleep "$c_pause"
     c_now
@@ -1135,7 +1138,7 @@ path_flows() {
       { flow = flow $0 "\n" }
       END { finish() }' || return
   done
-  c_sent
+  c_counters
 }
 
 #:: undo_later

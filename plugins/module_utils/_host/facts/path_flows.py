@@ -34,16 +34,22 @@ class PathFlow(TypedDict):
     active: Annotated[bool, "A packet used one of the flows between the samples."]
 
 
-class Sent(TypedDict):
+class Counters(TypedDict):
+    """Growth from before the first sample of flows until after the second."""
+
     link: Annotated[str, "The interface."]
-    packets: Annotated[int, "Packets sent over a period that spans both samples (count)."]
+    received: Annotated[int, "Packets received, before any filter (count)."]
+    sent: Annotated[int, "Packets sent (count)."]
+    dropped_in: Annotated[int, "Packets dropped by its ingress qdisc (count)."]
+    dropped_out: Annotated[int, "Outgoing packets dropped by the device or its root qdisc (count)."]
+    filtered: Annotated[int, "Packets dropped by its clsact qdisc, in either direction (count)."]
 
 
 class PathFlows(TypedDict):
     """Flows between two virtual machines, in both directions."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
-    sent: Annotated[list[Sent], "Transmit counters of the interfaces."]
+    counters: Annotated[list[Counters], "Packet counters of the interfaces."]
     flows: Annotated[list[PathFlow], "Flows between the VMs, in both directions."]
 
 
@@ -54,6 +60,7 @@ _ITEM, _ROUND = "overlay.path", 2
 _PART = "flows "
 _NOBODY = "0.0.0.0"
 _ARP = 0x0806
+_COUNTERS = ("received", "sent", "dropped_in", "dropped_out", "filtered")
 _Key = Tuple[Any, ...]
 
 
@@ -74,16 +81,22 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     begin, end = (10 * int(part.name[len(_PART) :]) for part in parts)
     return {
         "seconds": round((end - begin) / 1000, 3),
-        "sent": _sent([part.text for part in sections(evidence.text(_ITEM, _ROUND)) if part.name == "sent"]),
+        "counters": _counters([part.text for part in sections(evidence.text(_ITEM, _ROUND)) if part.name == "counters"]),
         "flows": [_grown(before.get(key), flow, begin) for key, flow in sorted(after.items(), key=str)],
     }
 
 
-def _sent(readings: List[str]) -> List[Sent]:
+def _counters(readings: List[str]) -> List[Dict[str, Any]]:
+    """Leaves out interfaces that appeared, vanished or were reset between the readings."""
     if len(readings) != 2:
         return []
-    before, after = ({link: int(count) for link, count in re.findall(r"(?m)^(\S+) ([0-9]{1,20})$", text)} for text in readings)
-    return [{"link": link, "packets": after[link] - count} for link, count in before.items() if after.get(link, -1) >= count]
+    before, after = (re.findall(rf"(?m)^(\S+) ({'|'.join(_COUNTERS)}) ([0-9]{{1,20}})$", text) for text in readings)
+    grown = {link: dict.fromkeys(_COUNTERS, 0) for link in sorted({row[0] for row in before} & {row[0] for row in after})}
+    for sign, rows in ((-1, before), (1, after)):
+        for link, name, count in rows:
+            if link in grown:
+                grown[link][name] += sign * int(count)
+    return [{"link": link, **counts} for link, counts in grown.items() if min(counts.values()) >= 0]
 
 
 def _summed(part: Section) -> Dict[_Key, Dict[str, Any]]:

@@ -14,6 +14,7 @@ from typing import Any
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.facts.topology import Topology
 from .. import paths, pipeline
+from ..fleet.packet_filter import link_rule
 from ..host_facts import facts_of
 from ..record.record import Record, RecordError
 from ..report.html import path_html
@@ -129,7 +130,7 @@ class ActionModule(FleetAction):
         start, goal = ends
         both, service = [start[0], goal[0]], paths.Service(*(options["service"] or ()))
         tools = {host: paths.tools.read(record.outputs(host), both) for host in facts}
-        path, causes = paths.explained(paths.follow(topology, facts, start, goal, service, tools), diagnosis["causes"])
+        path, causes = paths.explained(paths.follow(topology, facts, start, goal, service, tools, link_rule), both, diagnosis["causes"])
         notes = _notes(tools)
         if service.protocol:
             notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))

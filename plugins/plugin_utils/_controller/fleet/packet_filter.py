@@ -100,6 +100,17 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
     return Verdict("undecidable", possible.rule, possible.packets, possible.outcome) if possible else passed
 
 
+def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
+    """The rule that may stop a packet at its link's own nftables hook (ingress or egress), and whether it certainly does.
+
+    `packet` has the fields of a Packet. The rule is empty if there is none.
+    """
+    ruleset = firewall.get("nftables") or {}
+    chains = [{**one, "hook": "ingress" if one["hook"] == hook else None} for one in ruleset.get("chains") or ()]
+    verdict = verdict_of({**ruleset, "chains": chains}, Packet(**packet))
+    return verdict.rule if verdict.stops else "", verdict.outcome == verdict.stops
+
+
 def is_open(firewall: Facts, outgoing: bool) -> bool:
     """Whether a packet in this direction meets no rule at all, and no policy other than ACCEPT."""
     chains = [one for rules in (firewall, firewall.get("nftables") or {}) for one in rules.get("chains") or ()]

@@ -12,7 +12,7 @@ from typing import Literal, TypedDict
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.datapath import Port as DatapathPort
 from ....module_utils._host.facts.links import Link
-from ....module_utils._host.facts.path_flows import PathFlow
+from ....module_utils._host.facts.path_flows import Counters, PathFlow
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
 from ..texts import t
 
@@ -98,10 +98,10 @@ class Site:
         return max(1.0, sampled["seconds"] if sampled else 0)
 
     @property
-    def transmitted(self) -> int | None:
-        """Packets that went out through the tap while flows were sampled."""
+    def counters(self) -> Counters | None:
+        """What the host's side of the tap counted while flows were sampled: it receives what the VM sends."""
         sampled = self.facts and self.facts["path_flows"]
-        return next((one["packets"] for one in (sampled["sent"] if sampled else ()) if one["link"] == self.end["interface"]), None)
+        return next((one for one in (sampled["counters"] if sampled else ()) if one["link"] == self.end["interface"]), None)
 
     @property
     def pinged(self) -> bool:

@@ -24,6 +24,9 @@ from . import security
 from .ends import End, Service, Site, Way, holds, sites
 from .tools import MOST_PACKETS, Results
 
+# (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.
+LinkRule = Callable[[Mapping[str, Any], str, Mapping[str, Any]], tuple[str, bool]]
+
 
 class Hop(TypedDict):
     way: Way
@@ -42,12 +45,14 @@ class Path(TypedDict):
     fix: str
     hosts: list[str]  # where packets end, or between which hosts
     hops: list[Hop]
+    checks: list[str]  # prefixes of the checks whose failures can explain it
 
 
 # Beginnings of the checks of what a VM's traffic needs on its own host.
 AGENT_CHECKS = ("agent.", "nsdb.", "topology.", "vm.", "overlay.datapath", "overlay.flow")
-_NETWORK = ("link", "mtu", "addr", "route", "neigh", "ping", "firewall", "kernel", "port", "conflict")
-_BETWEEN = (*(f"underlay.{one}" for one in _NETWORK), "overlay.")
+_NETWORK = ("link", "addr", "route", "neigh", "ping.peer", "ping.quality", "firewall", "kernel", "port", "conflict")
+_BETWEEN = (*(f"underlay.{one}" for one in _NETWORK), *(f"overlay.{one}" for one in ("zone", "host", "datapath", "tunnel", "flow")))
+_MTU = ("underlay.mtu", "overlay.mtu")
 _ROUTING = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
 
 # The places where packets can end, with the checks whose causes can explain each. The wording is in trace_answer and trace_fix of en.yml.
@@ -57,7 +62,8 @@ PLACES: dict[str, tuple[str, ...]] = {
     "tap_down": AGENT_CHECKS,
     "not_plugged": AGENT_CHECKS,
     "silent": (),
-    "never_left": (),
+    "never_left": ("agent.process.midolman", "overlay.datapath.lost"),
+    "tap_filter": (),
     "wrong_address": (),
     "wrong_mac": (),
     "no_agent": AGENT_CHECKS,
@@ -73,7 +79,12 @@ PLACES: dict[str, tuple[str, ...]] = {
     "tap_drops": ("vm.",),
     "tap_mtu": (),
     "no_answer": (),
+    "no_answer_seen": (),
     "few_answers": (),
+    "rejected": (),
+    "refused": (),
+    "lost_outside": (),
+    "some_lost": _BETWEEN,
     "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
     "uplink_down": _ROUTING + AGENT_CHECKS,
     "not_announced": _ROUTING,
@@ -85,8 +96,9 @@ PLACES: dict[str, tuple[str, ...]] = {
 # Packets get through, and a cause of the diagnosis tells that not all of them do.
 IMPAIRED = "impaired"
 
-# Those that are concluded from packets that are missing: whether there were any must have been seen.
-_CONCLUDED = ("silent", "lost_between", "no_answer", "never_came")
+# These follow from missing packets alone, so every earlier hop must have been seen.
+_CONCLUDED = ("silent", "lost_between", "never_came")
+_MUTE = ("silent", "never_left")
 
 _LARGE, _SMALL = 1200, 1000  # bytes of a packet
 _DATAPATH, _FLOWS, _LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
@@ -95,6 +107,11 @@ _ICMP, _TCP, _ANY = 1, 6, Service()
 _ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
 # Hosts don't sample at the same instant, so a smaller loss (share, packets) proves nothing.
 _LOSS, _FEW = 0.2, 5
+# One host's counts of requests and replies are taken together, so they prove a smaller loss (share, packets).
+_PING_LOSS, _SOME = 0.05, 3
+# Frame sizes in bytes. An ICMP error quotes the start of the packet (RFC 792), or as much as fits (RFC 1812).
+_QUOTE, _SHORTEST_ERROR, _LONGEST_ERROR = 28, 70, 590
+_SYN, _SHORT_SYN, _RESET = 74, 66, {54, 60}  # with and without timestamps; without and with padding
 
 
 @dataclass
@@ -108,6 +125,7 @@ class _Walk:
     topology: Topology
     service: Service
     tools: Mapping[str, Results]
+    link_rule: LinkRule | None
     hops: list[Hop] = field(default_factory=list)
     reason: str = ""
     wrong: str = ""
@@ -116,6 +134,7 @@ class _Walk:
     at_receiver: bool = False  # that is the tap of b
     entered: bool = False  # packets were seen on the host of a
     large: bool = False  # the packets that are lost could exceed an MTU
+    doubts: list[str] = field(default_factory=list)  # sentences about losses that are possible, but not proven
     sent: list[PathFlow] = field(default_factory=list)  # the flows that forward them there
     arrived: list[PathFlow] = field(default_factory=list)  # the flows that take them on the host of b
 
@@ -131,7 +150,58 @@ class _Walk:
         self.stop = self._tap(self.a) or self._leaves() or self._forwarded()
         if self.stop in ("dropped", "wrong_host", "dropped_there", "wrong_port") and self.misaddressed():
             self.stop, self.fix = "wrong_mac", ""
+        # A capture sees packets before the tap's filters do, a flow after them.
+        taken = any(flow["active"] and not flow["arp"] for flow in self.matching(self.a) or ())
+        missing = self.stop in ("never_left", "never_came", "dropped") or (self.stop == "lost_between" and not self.entered)
+        if missing and not taken and self.held_back(missing=True):
+            self.stop, self.fix = "tap_filter", ""
         return self
+
+    def held_back(self, missing: bool) -> bool:
+        """Whether the sender's tap drops its packets before the datapath. `missing`: none of them was seen there."""
+        counters = self.a.counters
+        if not counters or counters["received"] - _sum(self.sent) < (1 if missing else _SOME) or not self._filter(self.a, missing):
+            return False
+        del self.hops[2:]
+        return self.hop(self.a, t("hop.through", tap=self.a.end["interface"]), False, _FLOWS)
+
+    def _filter(self, site: Site, missing: bool) -> bool:
+        """Whether a rule or queue of a tap drops these packets. Notes the evidence in `reason`, or in `doubts` if it is weak."""
+        inbound, counters = site is self.a, site.counters
+        protocols = {flow["protocol"] for flow in self.sent} or {self.service.protocol}
+        port = self.service.port if self.way == "there" else None
+        source, destination = self._address(self.a, site), self._address(self.b, site)
+        packet = {"port": port, "source": source, "destination": destination, "link": site.end["interface"]}
+        firewall = site.facts and site.facts["firewall"]
+        rules = [
+            self.link_rule(firewall, "ingress" if inbound else "egress", {**packet, "protocol": name})
+            for number, (name, _alias) in security.PROTOCOLS.items()
+            if self.link_rule and firewall and protocols & {number, None}
+        ]
+        rule = next((text for text, _certain in rules if text), "")
+        evidence = rule and t("drop.rule", rule=rule)
+        proven = bool(rule) and all(certain for _text, certain in rules) and (missing or not inbound)
+        drops = offered = 0
+        if counters and inbound:
+            # clsact counts both directions together. No more came in than is missing from the flows.
+            offered = counters["received"]
+            drops = min(counters["dropped_in"] + counters["filtered"], offered - _sum(self.sent))
+        elif counters:
+            drops, offered = counters["dropped_out"], counters["dropped_out"] + counters["sent"]
+        if not proven and drops >= max(_SOME, _PING_LOSS * _sum(self.sent)):
+            proven = drops >= _LOSS * offered or (missing and 0 < _sum(self.arrived) <= drops)
+            evidence = t("drop.counted", n=drops, total=offered)
+        if proven:
+            self.reason = evidence
+        elif evidence:
+            self.doubts.append(t("trace_answer.maybe_tap", tap=site.end["interface"], x=site.where, reason=evidence))
+        return proven
+
+    def _address(self, of: Site, at: Site) -> str:
+        """The address that an end has in the packets on a tap or uplink; empty if it is not certain."""
+        untranslated = of is at or of.end["outside"] or self._is_bridged()
+        addresses = of.end["addresses"] if untranslated else of.end["floating"] if at.end["outside"] else []
+        return addresses[0] if len(addresses) == 1 else ""
 
     def misaddressed(self) -> bool:
         """Whether the sender uses another MAC address than the receiver's, although both are in one subnet."""
@@ -148,25 +218,35 @@ class _Walk:
 
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
-        link, port, passed = self.b.link, self.b.port, self.b.transmitted
+        link, port, passed = self.b.link, self.b.port, self.b.counters["sent"] if self.b.counters else None
         if link is None or port is None:
             return ""
         ours = _sum(flow for flow in self.arrived if port["number"] in flow["out_ports"])
         # Some network cards update their counters only every two seconds.
         lost = passed is not None and passed <= min(ours - 3, ours * (0.5 if self.b.end["outside"] else 1 - _LOSS))
+        if self._keeps_known_addresses() and ours >= _SOME and all(flow["sources"] for flow in self.arrived) and self.captured(self.a):
+            lost = lost or self.captured(self.b) == 0
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
         too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
-        if not (lost or too_large):
+        filtered = ours and self._filter(self.b, missing=not answered)
+        if not (lost or too_large or filtered):
             return ""
         self.hop(self.b, t("hop.through", tap=link["name"]), False, _FLOWS, passed)
         self.wrong = str(link["mtu"])
+        if self.b.end["outside"] and not too_large:
+            self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=link["name"])
         return "tap_mtu" if too_large else "tap_drops"
+
+    def is_delivered(self) -> bool:
+        """Whether packets provably pass the receiver's tap: they were captured there, or it sent little else."""
+        counters = self.b.counters
+        return bool(self.captured(self.b) or (counters and 0 < counters["sent"] <= 2 * _sum(self.arrived) + _SOME))
 
     def _forwarded(self) -> str:
         flows = self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
         if not any(flow["active"] and not flow["arp"] for flow in flows or ()):
-            captured = self._captured(self.a)
+            captured = self.captured(self.a)
             # Captures start moments apart, so another one may have missed a packet or two.
             if captured and captured > 2:
                 return self._by_capture(captured)
@@ -188,6 +268,10 @@ class _Walk:
         a, b = self.a.end, self.b.end
         return a["network"] == b["network"] and not any(end["asked"] in end["floating"] for end in (a, b))
 
+    def _keeps_known_addresses(self) -> bool:
+        """Whether packets match the captures' filter all the way. Behind a router's address they don't."""
+        return self._is_bridged() or all(end["floating"] or end["outside"] for end in (self.a.end, self.b.end))
+
     def _traced(self) -> str:
         return self.tools[self.a.host].dropped if self.way == "there" and self.a.host in self.tools else ""
 
@@ -195,7 +279,7 @@ class _Walk:
         captures = self.tools[site.host].captures if site.host in self.tools else {}
         return next((pairs for name, pairs in captures.items() if point in (name, name.partition(":")[0])), None)
 
-    def _captured(self, site: Site) -> int | None:
+    def captured(self, site: Site) -> int | None:
         """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell."""
         pairs = self._capture(site, f"port:{site.end['interface']}")
         if pairs is None or (site.end["outside"] and not (self.a.end["floating"] or self.b.end["floating"])):
@@ -207,7 +291,7 @@ class _Walk:
         """Follow packets that left no flow through the captures."""
         a, b, self.entered = self.a, self.b, True
         self.hop(a, t("hop.datapath_for", vm=b.name), True, _CAPTURE, sent)
-        delivered = self._captured(b)
+        delivered = self.captured(b)
         if delivered:
             self.hop(b, t("hop.to", vm=b.name), True, _CAPTURE, delivered)
             return ""
@@ -215,10 +299,8 @@ class _Walk:
             return stop
         out, into = (self._capture(site, "tunnel") for site in (a, b))
         peers = {goal: n for (source, goal), n in (out or {}).items() if source in a.tunnel_addresses}
-        # Behind a router's address the packets don't match the captures' filter.
-        comparable = self._is_bridged() or all(end["floating"] or end["outside"] for end in (a.end, b.end))
         watched = delivered == 0 if a.host == b.host else out is not None and bool(a.tunnel_addresses)
-        if not peers and ((comparable and watched) or self._traced()):
+        if not peers and ((self._keeps_known_addresses() and watched) or self._traced()):
             self.hop(a, t("hop.datapath_out"), False, _CAPTURE, 0)
             return self._dropped([self.service if self.service.protocol or a.flows() is None else Service(_ICMP)])
         if peers and (stop := self._into_tunnel(set(peers), _CAPTURE)):
@@ -260,11 +342,11 @@ class _Walk:
         """Whether the VM sends anything. The counters are those of the host's side: what it receives comes from the VM."""
         if self.a.port is None or self.a.end["outside"]:
             return ""
-        sent = self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
-        # The two readings may be too close together, or fall into a pause of the traffic. The flows then decide.
-        if sent is None or (sent == 0 and any(flow["more"] for flow in self.matching(self.a) or () if not flow["tunnel_from"])):
+        sent = self.a.counters["received"] if self.a.counters else self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
+        # The readings of the two rounds can be a second apart, which proves no silence.
+        if sent is None or (sent == 0 and not self.a.counters):
             return ""
-        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), sent > 0, _DATAPATH, sent) else ""
+        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), sent > 0, _FLOWS if self.a.counters else _DATAPATH, sent) else ""
 
     def _out(self, flows: list[PathFlow]) -> str:
         """What the host of the sender does with the packets."""
@@ -320,6 +402,10 @@ class _Walk:
             self.large = large and all(flow["mean_bytes"] >= _LARGE for flow in sent)
             if not come and not self.entered and replace(self, hops=[])._tap(self.b):
                 return self._tap(self.b)
+            # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
+            if not come and sent and abs(_total(sent) - _total(flows)) <= 1:
+                self.hop(self.b, t("hop.tunnel_from", host=self.a.where), None, _FLOWS, why=t("unseen.sparse"))
+                return self._tap(self.b)
             if self.hop(self.b, t("hop.tunnel_from", host=self.a.where), bool(come), _FLOWS, _sum(come)):
                 return (
                     "too_large"
@@ -333,6 +419,12 @@ class _Walk:
             if large and exact and 0 < _largest(come) < _SMALL:
                 self.hop(self.b, t("hop.large", host=self.a.where), False, _FLOWS)
                 return "too_large"
+            # Retransmissions are too rare to make the mean of a stalled connection large.
+            if 0 < 2 * _largest(come) < min(_largest(sent), _SMALL) and _bytes(sent) - _bytes(come) >= 2 * _LARGE:
+                if self.a.passes_small_only(self.b.tunnel_addresses):
+                    self.hop(self.b, t("hop.large", host=self.a.where), False, _FLOWS)
+                    return "too_large"
+                self.doubts.append(t("trace_answer.maybe_large", x=self.a.where, y=self.b.where))
         stop = self._tap(self.b)
         if stop or not come:
             return stop
@@ -380,6 +472,10 @@ class _Walk:
             if site.end["admin_up"] is False:
                 self.fix = t("trace_fix.port_down", port=site.end["port"])
                 return t("drop.port_down", vm=site.name)
+        for bridge in topology["bridges"] or ():
+            if bridge["id"] in (a["network"], b["network"]) and bridge["admin_up"] is False:
+                self.fix = t("trace_fix.network_down", network=bridge["id"])
+                return t("drop.network_down", network=bridge["name"] or bridge["id"])
         # Security groups let replies through.
         verdicts = [security.verdict(topology, a, b, service) for service in services if self.way == "there"]
         refused = verdicts[0][1] if verdicts and all(allowed is False for allowed, _words in verdicts) else ""
@@ -397,6 +493,9 @@ class _Walk:
         ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
         if ports and b["port"] not in ports:
             return t("drop.unknown_mac", vm=self.b.name)
+        macs = {flow["to_mac"] for flow in self.matching(self.a) or () if flow["active"] and flow["to_mac"] and not flow["arp"]}
+        if macs - {b["mac"]} and not self._is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
+            self.doubts.append(t("trace_answer.no_router_mac", a=self.a.name, mac=min(macs)))
         return t("drop.unknown")
 
     def _is_of(self, addresses: list[str], end: End) -> bool:
@@ -415,71 +514,168 @@ def follow(
     goal: tuple[End, str | None],
     service: Service = _ANY,
     tools: Mapping[str, Results] | None = None,
+    link_rule: LinkRule | None = None,
 ) -> Path:
     """Where packets from one VM to another end, and where the replies do.
 
     facts        of the hosts that answered, by inventory name
     start, goal  the ends, each with the inventory name of its host; an outside address is behind any uplink, each way behind its own
     tools        results of the opt-in tools, by inventory name
+    link_rule    evaluates the firewall rules on taps; without it they are ignored
     """
     starts, goals, owners = sites(topology, facts, *start), sites(topology, facts, *goal), _owners(topology, facts)
     if not starts or not goals:
         return _unknown(t("trace_answer.no_uplink"), [])
-    hops: list[Hop] = []
-    walks: list[_Walk] = []
-    ways: dict[Way, tuple[list[Site], list[Site]]] = {"there": (starts, goals), "back": (goals, starts)}
-    for way, (senders, receivers) in ways.items():
-        walk = _taken([_Walk(way, a, b, owners, topology, service, tools or {}).run() for a in senders for b in receivers])
-        hops += walk.hops
-        walks.append(walk)
-        mute, there = walk.stop in ("silent", "never_left"), walks[0]
-        if way == "back" and (kind := "wrong_mac" if mute and there.misaddressed() else there.undelivered(answered=not mute)):
-            return _broken(kind, there.a, there.b, there, there.hops)
-        if mute and any(one.probed for one in (tools or {}).values()):
-            answer = t("trace_answer.no_reply", a=walk.a.name)
-            return _unknown(answer, hops)
-        if walk.stop:
-            # The receiver has the packets, so it was asked to send.
-            kind = "no_answer" if way == "back" and mute else walk.stop
-            if kind in _CONCLUDED and any(hop["seen"] is None for hop in hops):
-                kind = (
-                    "no_replies"
-                    if way == "back" and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
-                    else "hidden"
-                )
-            return _broken(kind, *((walk.b, walk.a) if kind == "no_answer" else (walk.a, walk.b)), walk, hops)
-    if kind := walk.undelivered(answered=True):
-        return _broken(kind, walk.a, walk.b, walk, [*there.hops, *walk.hops])
-    for part in _parts(there) if service == _ANY else ():
-        path = follow(topology, facts, start, goal, part, tools)
-        # Only TCP always has an answer.
-        if path["outcome"] == "broken" and (part.protocol == _TCP or path["hops"][-1]["way"] == "there") and path["kind"] != "hidden":
+
+    def walk(way: Way, senders: list[Site], receivers: list[Site]) -> _Walk:
+        return _taken([_Walk(way, a, b, owners, topology, service, tools or {}, link_rule).run() for a in senders for b in receivers])
+
+    there = walk("there", starts, goals)
+    if there.stop:
+        return _stopped(there, there)
+    back = walk("back", goals, starts)
+    back.doubts = there.doubts = there.doubts + back.doubts
+    mute = back.stop in _MUTE
+    if kind := "wrong_mac" if mute and there.misaddressed() else there.undelivered(answered=back.entered or not back.stop):
+        return _broken(kind, there, there.hops)
+    if _rejected(there, back):
+        return _broken("rejected", there, there.hops)
+    if back.stop:
+        return _stopped(there, back)
+    if kind := back.undelivered(answered=True):
+        return _broken(kind, back, there.hops + back.hops)
+    for part in _parts(there, back) if service == _ANY else ():
+        path = follow(topology, facts, start, goal, part, tools, link_rule)
+        # UDP need not have an answer.
+        if (
+            path["outcome"] == "broken"
+            and (part.protocol in (_TCP, _ICMP) or path["hops"][-1]["way"] == "there")
+            and path["kind"] != "hidden"
+        ):
             return {**path, "answer": t("trace_answer.one_service", traffic=security.traffic(part), answer=path["answer"])}
-    if lossy := _lossy(there, walk):
-        return _broken(lossy.stop, lossy.a, lossy.b, lossy, hops)
-    only_pings = all(flow["protocol"] == _ICMP for flow in (*there.arrived, *walk.sent))
-    if only_pings and not there.b.end["outside"] and 0 < _sum(walk.sent) <= (1 - _LOSS) * _sum(there.arrived) - 2:
-        return _broken("few_answers", there.a, there.b, there, there.hops)
+    return _partly(there, back) or _unbroken(there, back)
+
+
+def _stopped(there: _Walk, walk: _Walk) -> Path:
+    """The answer when no packets get beyond a hop. `walk` is the direction in which they stop."""
+    hops = there.hops if walk is there else there.hops + walk.hops
+    mute = walk.stop in _MUTE
+    if mute and any(one.probed for one in walk.tools.values()):
+        return _unknown(" ".join([t("trace_answer.no_reply", a=walk.a.name), *walk.doubts]), hops)
+    unanswered = mute and walk is not there
+    if (unanswered or walk.stop in _CONCLUDED) and any(hop["seen"] is None for hop in hops):
+        undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
+        return _broken("no_replies" if undecided else "hidden", walk, hops)
+    if not unanswered:
+        return _broken(walk.stop, walk, hops)
+    sent, arrived, counters = _sum(there.sent), _sum(there.arrived), there.b.counters
+    if sent - arrived >= _FEW and _bytes(there.arrived) / there.b.seconds < (1 - _LOSS) * _bytes(there.sent) / there.a.seconds:
+        there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
+    if there.sent and all(flow["protocol"] not in (None, _ICMP, _TCP) for flow in there.sent):
+        there.doubts.append(t("trace_answer.one_way"))
+    # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
+    proven = there.is_delivered() and (walk.captured(walk.a) == 0 or (counters and counters["received"] <= arrived / 2))
+    return _broken("no_answer" if proven else "no_answer_seen", there, hops)
+
+
+def _rejected(there: _Walk, back: _Walk) -> bool:
+    """Whether all answers are ICMP errors. Flows often match any ICMP type, but an echo reply is exactly as long as its request."""
+    if any(flow["protocol"] != _ICMP for flow in back.sent):
+        return False
+    requests = {flow["mean_bytes"] for flow in there.sent if flow["more"]}
+    errors = {size for one in requests for size in (_SHORTEST_ERROR, min(one + _QUOTE, _LONGEST_ERROR))}
+    answers = _icmp_sizes(back)
+    return bool(answers) and answers <= errors - _icmp_sizes(there)
+
+
+def _icmp_sizes(walk: _Walk) -> set[int]:
+    """The mean frame size of each ICMP flow in use in this direction, whichever service is traced."""
+    flows = replace(walk, service=_ANY).matching(walk.a) or ()
+    return {flow["mean_bytes"] for flow in flows if flow["more"] and flow["protocol"] == _ICMP and not flow["arp"]}
+
+
+def _partly(there: _Walk, back: _Walk) -> Path | None:
+    """The answer when only some of the packets are lost."""
+    for walk in (there, back):
+        if walk.held_back(missing=False):
+            return _broken("tap_filter", walk, there.hops if walk is there else there.hops + back.hops)
+    hops = there.hops + back.hops
+    if lossy := _lossy(there, back):
+        return _broken(lossy.stop, lossy, hops)
+    near, far = (_pings(there, back, at_sender) for at_sender in (True, False))
+    if near and far and near[0] - near[1] < 2 * (far[0] - far[1]):
+        near = None
+    if not (counts := near or far):
+        return None
+    there.wrong = t("trace_answer.replies", n=counts[1], total=counts[0])
+    if near:
+        return _broken("some_lost", there, hops)
+    return _broken("lost_outside" if there.b.end["outside"] else "few_answers", there, there.hops)
+
+
+def _pings(there: _Walk, back: _Walk, at_sender: bool) -> tuple[int, int] | None:
+    """The numbers of pings and replies that one host counted, if replies are missing."""
+    at, back_at = (there.a, back.b) if at_sender else (there.b, back.a)
+    requests, replies = (there.sent, back.arrived) if at_sender else (there.arrived, back.sent)
+    if requests and replies and all(flow["protocol"] == _ICMP for flow in requests + replies):
+        asked, answered = _sum(requests), _sum(replies)
+    elif not there.sent and not back.sent and at.flows() is not None and there.service.protocol in (None, _ICMP):
+        asked, answered = there.captured(at) or 0, back.captured(back_at) or 0
+    else:
+        return None
+    return (asked, answered) if at.host == back_at.host and 0 < answered <= asked - max(_SOME, _PING_LOSS * asked) else None
+
+
+def _unbroken(there: _Walk, back: _Walk) -> Path:
+    """The answer when no loss is proven."""
+    a, b, hops = there.a, there.b, there.hops + back.hops
+    doubts = there.doubts + [t("trace_answer.old_flows", x=site.where) for site in (a, b) if site.end["alive"] is False][:1]
+    words = {"a": a.name, "b": b.name, "tap": back.b.end["interface"], "x": back.b.where}
+    probed = any(one.probed for one in there.tools.values())
+    asked, answered = ({flow["mean_bytes"] for flow in walk.sent if flow["protocol"] == _TCP and flow["more"]} for walk in (there, back))
+    refused = answered and answered <= _RESET and (probed or (asked and asked <= {_SYN, _SHORT_SYN}))
+    if refused and there.service.port:
+        return _broken("refused", there, hops)
+    if asked == answered == {_SYN}:
+        doubts.append(t("trace_answer.no_handshake", **words))
+    if there.sent and _icmp_sizes(back) and not _icmp_sizes(there):
+        doubts.append(t("trace_answer.maybe_rejected", **words))
     if blind := [hop for hop in hops if hop["seen"] is None]:
-        return _unknown(t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), hops)
-    answer = t("trace_answer.works", a=starts[0].name, b=goals[0].name)
+        return _unknown(" ".join([t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), *doubts]), hops)
+    if doubts:
+        return _unknown(" ".join([t("trace_answer.some_work", **words), *doubts]), hops)
+    # Say where the evidence ends.
+    if refused:
+        answer = t("trace_answer.refused", **words)
+    elif a.end["outside"]:
+        answer = t("trace_answer.works_inside", **words)
+    elif probed:
+        answer = t("trace_answer.works_probed", **words)
+    else:
+        answer = t("trace_answer.works", **words) if back.is_delivered() else t("trace_answer.works_busy", **words)
+    hosts = list(dict.fromkeys(hop["host"] for hop in hops))
     return {
         "outcome": "works",
         "kind": "",
         "answer": answer,
         "fix": "",
-        "hosts": list(dict.fromkeys(hop["host"] for hop in hops)),
+        "hosts": hosts,
         "hops": hops,
+        "checks": [*_BETWEEN, *_MTU],
     }
 
 
-def _parts(walk: _Walk) -> list[Service]:
+def _parts(walk: _Walk, back: _Walk) -> list[Service]:
     """The kinds of traffic to follow one by one, so that a ping that works does not hide a connection that fails."""
     packets: Counter[Service] = Counter()
     for flow in walk.matching(walk.a) or ():
         if flow["active"] and flow["protocol"] and not flow["arp"] and not flow["tunnel_from"]:
             packets[Service(flow["protocol"], flow["to_port"])] += max(1, flow["more"])
-    return [part for part, count in packets.most_common(10) if count > 2 and len(packets) > 1]
+    # Nobody answers the sender's own ICMP errors.
+    if _rejected(back, replace(walk, sent=[])):
+        del packets[Service(_ICMP)]
+    kinds = {*packets, *(Service(flow["protocol"], flow["from_port"]) for flow in back.sent)}
+    return [part for part, count in packets.most_common(10) if count >= _SOME and len(kinds) > 1]
 
 
 def _lossy(there: _Walk, back: _Walk) -> _Walk | None:
@@ -512,6 +708,7 @@ def _unknown(answer: str, hops: list[Hop]) -> Path:
         "fix": "",
         "hosts": [hop["host"] for hop in hops if not hop["seen"]][:1],
         "hops": hops,
+        "checks": [],
     }
 
 
@@ -571,19 +768,28 @@ def _best_route(topology: Topology, uplink: Site) -> tuple[bool, str] | None:
     return best["type"] not in ("blackhole", "reject"), t("hop.route", network=best["destination"], gateway=best["gateway"])
 
 
-def explained(path: Path, causes: Iterable[Mapping[str, Any]]) -> tuple[Path, list[Mapping[str, Any]]]:
-    """The path with those causes of a diagnosis that may be why packets end where they do: of the right kind, and about these hosts.
+def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any]]) -> tuple[Path, list[Mapping[str, Any]]]:
+    """The path, and the causes of a diagnosis that can explain it: of the right kind, and about these hosts, taps and this direction.
 
-    Where packets get through, a cause that is about both hosts tells that not all of them do.
+    If packets get through, a cause that is about both hosts means that not all of them do.
     """
     works, hosts = path["outcome"] == "works", set(path["hosts"])
-    checks = _BETWEEN if works else PLACES[path["kind"]] if path["kind"] else ()
-    if any(hop["evidence"] == _BGP and hop["seen"] for hop in path["hops"]):
-        checks = tuple(one for one in checks if one != "bgp.")
+    on_path, taps = {"", *(hop["host"] for hop in path["hops"])}, {end["interface"] for end in ends}
+
+    def fits(finding: Mapping[str, Any]) -> bool:
+        check, subject = finding["check"], finding["subject"]
+        if check.startswith("underlay.firewall"):
+            side = path["hosts"][:1] if subject["key"].endswith(" out") else path["hosts"][-1:]
+            if subject["name"] != "tunnel" or (path["kind"] == "lost_between" and subject["host"] not in side):
+                return False
+        other_vm = subject["name"].startswith("tap") and subject["name"] not in taps
+        other_peer = subject["kind"] in ("pair", "route") and not on_path >= {subject["host"], subject["peer"]}
+        return check.startswith(tuple(path["checks"])) and not other_vm and not other_peer
+
     fitting = []
     for cause in causes:
-        about = {host for one in cause["findings"] for host in (one["subject"]["host"], one["subject"]["peer"]) if host}
-        if any(one["check"].startswith(checks) for one in cause["findings"]) and (hosts <= about if works else hosts & about):
+        about = {one["subject"][side] for one in cause["findings"] if fits(one) for side in ("host", "peer")}
+        if hosts <= about if works else hosts & about:
             fitting.append(cause)
     if works and fitting and len(hosts) > 1:
         answer = t("trace_answer.impaired", x=path["hosts"][0], y=path["hosts"][1])
@@ -591,9 +797,9 @@ def explained(path: Path, causes: Iterable[Mapping[str, Any]]) -> tuple[Path, li
     return path, [] if works else fitting
 
 
-def _broken(kind: str, a: Site, b: Site, walk: _Walk, hops: list[Hop]) -> Path:
-    last, before = hops[-1]["host"], []
-    if walk.way == "back" and kind != "no_answer" and all(hop["seen"] for hop in hops if hop["way"] == "there"):
+def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
+    a, b, last, before = walk.a, walk.b, hops[-1]["host"], []
+    if walk.way == "back" and all(hop["seen"] for hop in hops if hop["way"] == "there"):
         before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
         if kind not in ("never_came", "hidden", "lossy"):
             before.append(t("trace_answer.way_back"))
@@ -601,23 +807,33 @@ def _broken(kind: str, a: Site, b: Site, walk: _Walk, hops: list[Hop]) -> Path:
         if any(hop["evidence"] == _FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops):
             before.append(t("trace_answer.reaches", a=a.name, b=b.where))
         a, b = b, a
-    datapath = a.facts and a.facts["datapath"]
     words = {
         "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
         "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
-        "seconds": round(datapath["delta"]["seconds"]) if datapath and datapath["delta"] else 0,
+        "seconds": round(a.seconds),
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
-    after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not a.pinged else []
+    after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
     if kind == "lost_between":
         after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
+        stack = b.facts and b.facts["stack"]
+        if stack and stack["delta"] and stack["delta"]["reverse_path_drops"]:
+            after.append(t("trace_answer.rp_filter", x=a.where, y=b.where))
+    announced = any(hop["evidence"] == _BGP and hop["seen"] for hop in hops)
+    # An exact fix means that the reason is known already.
+    checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
+    if PLACES[kind] is _BETWEEN and (kind != "lost_between" or not 0 < _largest(walk.sent) < _SMALL / 2):
+        checks += _MTU
     return {
         "outcome": "broken",
         "kind": kind,
-        "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after]),
+        "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after, *walk.doubts]),
         "fix": walk.fix or t(f"trace_fix.{kind}", **words),
-        "hosts": list(dict.fromkeys([a.where, b.where])) if PLACES[kind] is _BETWEEN else [a.where if kind == "wrong_mac" else last],
+        "hosts": list(dict.fromkeys([a.where, b.where]))
+        if PLACES[kind] is _BETWEEN
+        else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],
         "hops": hops,
+        "checks": checks,
     }
 
 
@@ -630,6 +846,11 @@ def _owners(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str, str
 
 def _sum(flows: Iterable[PathFlow]) -> int:
     return sum(flow["more"] for flow in flows)
+
+
+def _total(flows: Iterable[PathFlow]) -> int:
+    """Packets since the flows were created. The packet that creates a flow may not be counted."""
+    return sum(max(1, flow["packets"]) for flow in flows if not flow["arp"])
 
 
 def _largest(flows: Iterable[PathFlow]) -> int:

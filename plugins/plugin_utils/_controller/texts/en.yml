@@ -292,7 +292,7 @@ trace_answer:
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
   not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
   silent: '{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds} s.'
-  never_left: '{a} sends packets, but none to {b}.'
+  never_left: '{a} sends packets, but none to {b} enters the datapath of {x}.'
   wrong_address: '{a} sends packets for {b} with the address {wrong}, which does not belong to its port.'
   no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
   no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
@@ -313,9 +313,13 @@ trace_answer:
   reaches: Packets from {a} reach {b}.
   way_back: Only the way back is broken.
   no_uplink: 'The virtual topology has no uplink: no router port is bound to a host.'
-  no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they were not sent.'
+  no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.'
   unknown: 'Nothing is known to be broken, but {n} of {total} places could not be looked at: {why}.'
-  works: Packets get from {a} to {b} and back.
+  works: Packets get from {a} to {b} and back. If {a} still sees no replies, check its own firewall.
+  works_busy: Packets get from {a} to {b} and back as far as {tap} on {x}, which also carries other traffic. If {a} still sees no replies,
+    check for a filter on that tap (-e midonet_capture=true), then its own firewall.
+  works_probed: Packets get from {a} to {b} and back. This includes probes; if your own traffic still fails, check the firewalls inside the
+    VMs, or trace it without probes.
   impaired: 'Packets get there and back, but not all of them: something is wrong between {x} and {y}.'
   summary:
     - '{answer} Because: {cause}'
@@ -323,11 +327,34 @@ trace_answer:
   no_replies: 'No replies from {a} are seen on {last}. It is unknown whether the packets from {b} arrive: {why}.'
   lossy: About {wrong}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}.
   large: The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that.
-  tap_drops: Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
+  tap_drops:
+    - 'Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}: {reason}.'
+    - Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
+  tap_filter: 'Packets from {a} are dropped at {tap} on {x}, before they enter the datapath: {reason}.'
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
   wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which is not that of its port.'
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
-  few_answers: Pings from {a} are handed to {b}, which answers only some of them.
+  few_answers: 'Pings from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
+  lost_outside: 'Pings from {a} leave the cloud through {y}, but some are lost outside: {wrong}.'
+  some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {wrong}.'
+  replies: '{total} went out and {n} came back'
+  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: all its answers have the size of ICMP errors.'
+  no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Probably {b} does not answer, though the
+    tap's counters cannot rule out a filter on the tap.
+  works_inside: Packets from {a} reach {b}, and the replies leave the cloud through {tap} of {x}. If they don't arrive, they are lost outside
+    the cloud; start at the upstream router.
+  some_work: Some packets get from {a} to {b} and back, but possibly not all.
+  refused: 'Packets from {a} reach {b}, which seems to refuse the connection: all its TCP replies have the size of resets.'
+  no_handshake: 'All TCP packets have the size of a SYN, so no connection is established: {a} ignores the replies, or they are lost after
+    {tap} on {x}.'
+  maybe_rejected: '{b} also sends ICMP packets that answer no ping, so its firewall may be rejecting some of the traffic.'
+  one_way: That is normal if this traffic only goes one way.
+  old_flows: The agent on {x} has no session with NSDB, so new connections may fail.
+  maybe_tap: '{tap} on {x} may be dropping them: {reason}.'
+  maybe_large: '{x} sends larger packets than {y} receives, so the path MTU may be too low; -e midonet_probe=true tests that.'
+  maybe_lossy: 'The tunnel may be losing packets: {x} sent {total}, and {y} received {n} in about the same time.'
+  no_router_mac: '{a} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway.'
+  rp_filter: The reverse path filter (rp_filter) of {y} is dropping packets; check its route back to {x}.
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
@@ -338,7 +365,7 @@ trace_fix:
   silent: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, look at the VM's console, its interface,
     its address and its routes.
   never_left: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, check the address, routes and firewall
-    inside the VM.
+    inside the VM. With -e midonet_capture=true, trace sees what really passes the tap.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
     ip-address={wrong} {port}.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
@@ -363,13 +390,23 @@ trace_fix:
   no_replies: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
-  few_answers: Look for a rate limit or high load inside {b}.
-  tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). A paused or overloaded VM also causes this.
+  few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
+  lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
+  some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.
+  rejected: Check that the firewall of {b} lets {a} in, and that the service listens.
+  no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
+  tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
+  network_down: 'Enable the network: openstack network set --enable {network}.'
+  tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). The VM may also be paused or overloaded, or have a
+    lower MTU.
+  uplink_drops: Look for a rate limit, a filter or congestion on {x} (tc -s qdisc show dev {tap}).
+  refused: Check that the service listens on {b}, and that its firewall does not reject {a}.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
 
 # Why a hop could not be looked at.
 unseen:
+  sparse: too few packets were sent to tell; send at least one a second
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
   capture: a capture is missing, or a router changes the addresses
   zone: '{host} has no address in a tunnel zone'
@@ -402,8 +439,11 @@ hop:
   outside: the outside
   unknown_host: an unknown host
 
-# Why an agent drops packets.
+# Why an agent or a tap drops packets.
 drop:
+  rule: nftables has `{rule}`
+  counted: it dropped {n} of {total} packets
+  network_down: the network {network} is administratively down
   port_down: the port of {vm} is administratively down
   no_route: the edge router has no route there
   no_router: no router joins their networks
@@ -2620,6 +2660,8 @@ facts:
   "driver_version": ""
   "drop_ratio": ""
   "dropped": ""
+  "dropped_in": ""
+  "dropped_out": ""
   "dropped_packets": ""
   "drops": ""
   "dst_port": ""

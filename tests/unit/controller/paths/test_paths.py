@@ -11,8 +11,10 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
@@ -29,11 +31,11 @@ def topology() -> Topology:
     told: Any = blank(Topology)
     told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
     told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
-    port = {"kind": "bridge", "device": "net", "peer": None, "vif": None, "admin_up": True, "active": True}
+    port = {"kind": "bridge", "device": "net", "peer": None, "vif": None, "mac": None, "admin_up": True, "active": True}
     told["all_ports"] = [
         {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
     ]
-    told["bridges"] = [{"id": "net", "name": "blue"}]
+    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True}]
     told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24"}]
     told["leases"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
@@ -70,6 +72,8 @@ def healthy() -> dict[str, Any]:
         counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
         facts[host] = {
             "about": {},
+            "firewall": None,
+            "stack": None,
             "routes": [],
             "neighbours": [],
             "probes": {"ping": [], "ping_full_size": []},
@@ -78,7 +82,7 @@ def healthy() -> dict[str, Any]:
             "datapath": {"exists": True, "delta": {"seconds": 9.0}, "ports": [{"name": f"tap-{host}", "number": TAP, "delta": counters}]},
             "path_flows": {
                 "seconds": 5.0,
-                "sent": [{"link": f"tap-{host}", "packets": 50}],
+                "counters": [{"link": f"tap-{host}", "received": 50, "sent": 50, "dropped_in": 0, "dropped_out": 0, "filtered": 0}],
                 "flows": [
                     flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{peer[1]}"]),
                     flow(other, own, TUNNEL, [TAP], tunnel_from=f"172.16.0.{peer[1]}"),
@@ -90,12 +94,14 @@ def healthy() -> dict[str, Any]:
 
 def trace(facts: dict[str, Any]) -> paths.Path:
     told = topology()
-    return paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
+    a, b = both(told)
+    return paths.follow(told, facts, a, b, link_rule=link_rule)
 
 
 def test_what_works_is_followed_there_and_back() -> None:
     path = trace(healthy())
-    assert (path["outcome"], path["answer"]) == ("works", "Packets get from 10.0.0.1 to 10.0.0.2 and back.")
+    assert path["outcome"] == "works"
+    assert path["answer"].startswith("Packets get from 10.0.0.1 to 10.0.0.2 and back as far as tap-c1")
     assert {hop["seen"] for hop in path["hops"]} == {True}
     assert list(dict.fromkeys(hop["host"] for hop in path["hops"] if hop["way"] == "there")) == ["c1", "c2"]
 
@@ -104,12 +110,16 @@ def _flows(facts: Any, host: str) -> list[dict[str, Any]]:
     return facts[host]["path_flows"]["flows"]  # type: ignore[no-any-return]
 
 
+def _count(facts: Any, host: str, **counters: int) -> None:
+    facts[host]["path_flows"]["counters"][0].update(counters)
+
+
 BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "no_tap": (lambda facts: facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
     "not_plugged": (lambda facts: facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
     "tap_down": (lambda facts: facts["c1"]["links"][0].update(carrier=False), ["c1"], "no VM behind it"),
     "silent": (
-        lambda facts: (facts["c1"]["datapath"]["ports"][0]["delta"].update(rx_packets=0), _flows(facts, "c1")[0].update(more=0)),
+        lambda facts: (_count(facts, "c1", received=0), _flows(facts, "c1")[0].update(more=0)),
         ["c1"],
         "sends nothing at all",
     ),
@@ -125,11 +135,14 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "lost_between": (lambda facts: _flows(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
     "too_large": (lambda facts: _flows(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
     "lossy": (lambda facts: _flows(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
-    "tap_drops": (lambda facts: facts["c2"]["path_flows"]["sent"][0].update(packets=2), ["c2"], "dropped at tap-c2"),
+    "tap_drops": (lambda facts: _count(facts, "c2", sent=2), ["c2"], "dropped at tap-c2"),
     "wrong_mac": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
     "dropped_there": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
     "wrong_port": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
-    "no_answer": (lambda facts: _flows(facts, "c2").pop(0), ["c2"], "does not answer"),
+    "no_answer": (lambda facts: (_flows(facts, "c2").pop(0), _count(facts, "c2", sent=5, received=0)), ["c2"], "which does not answer"),
+    "no_answer_seen": (lambda facts: _flows(facts, "c2").pop(0), ["c2"], "cannot rule out a filter"),
+    "tap_filter": (lambda facts: _count(facts, "c1", dropped_in=45), ["c1"], "dropped 45 of 50"),
+    "rejected": (lambda facts: _flows(facts, "c2")[0].update(mean_bytes=126), ["c2"], "rejects them"),
 }
 
 
@@ -157,6 +170,8 @@ def test_a_longer_interval_or_offload_is_not_loss() -> None:
     for one in _flows(facts, "c1"):
         one["more"] = 20
     assert trace(facts)["outcome"] == "works"
+    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+        one["protocol"] = 6
     _flows(facts, "c1")[0].update(more=40, mean_bytes=49)
     assert trace(facts)["outcome"] == "works"
 
@@ -170,7 +185,7 @@ def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None
 
 def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> None:
     facts = healthy()
-    facts["c1"]["path_flows"]["sent"][0]["packets"] = 0
+    _count(facts, "c1", sent=0)
     assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("tap_drops", ["c1"])
 
 
@@ -178,6 +193,54 @@ def test_a_vm_that_answers_some_pings() -> None:
     facts = healthy()
     _flows(facts, "c1")[0]["more"] = _flows(facts, "c2")[1]["more"] = 20
     assert trace(facts)["kind"] == "few_answers"
+
+
+def test_a_small_loss_of_pings_is_reported_without_a_direction() -> None:
+    facts = healthy()
+    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+        one["more"] = 36
+    _flows(facts, "c1")[0]["more"] = 40
+    assert trace(facts)["kind"] == "some_lost"
+
+
+def test_a_burst_before_the_receivers_first_sample_is_not_lost() -> None:
+    facts = healthy()
+    _flows(facts, "c2")[1].update(more=0, active=False)
+    assert trace(facts)["outcome"] == "unknown"
+
+
+def test_other_traffic_from_the_receiver_is_not_an_answer() -> None:
+    facts = healthy()
+    _flows(facts, "c2")[0]["protocol"] = _flows(facts, "c1")[1]["protocol"] = 17
+    assert trace(facts)["kind"] == "no_answer_seen"
+
+
+@pytest.mark.parametrize(
+    ("hook", "match", "kind", "quoted"),
+    [
+        ('egress device "tap-c2"', "ip saddr 10.0.0.1", "tap_drops", True),
+        ('ingress device "tap-c2"', "ip daddr 10.0.0.1", "tap_filter", True),
+        ('egress device "tap-c2"', "limit rate over 9/second", "no_answer_seen", True),
+        ('egress device "tap-c2"', "ip saddr 10.0.0.9", "no_answer_seen", False),
+        ('egress device "tap-other"', "ip saddr 10.0.0.1", "no_answer_seen", False),
+    ],
+)
+def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop(0)
+    text = f"table netdev x {{\nchain c {{\ntype filter hook {hook} priority filter; policy accept;\n{match} drop\n}}\n}}\n"
+    facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
+    path = trace(facts)
+    assert (path["kind"], match in path["answer"]) == (kind, quoted)
+
+
+@pytest.mark.parametrize(("reply", "outcome"), [(54, "broken"), (74, "unknown"), (200, "works")])
+def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, outcome: str) -> None:
+    facts, told = healthy(), topology()
+    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+        one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
+    a, b = both(told)
+    assert paths.follow(told, facts, a, b, paths.Service(6, 22))["outcome"] == outcome
 
 
 def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
@@ -215,7 +278,7 @@ def test_one_service_of_many() -> None:
     one, other = ((paths.find(told, address), host) for address, host in MACHINES.items())
     assert paths.follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
     assert paths.follow(told, facts, one, other, paths.Service(1))["outcome"] == "works"
-    assert paths.follow(told, facts, one, other, paths.Service(6, 22))["kind"] == "no_answer"
+    assert paths.follow(told, facts, one, other, paths.Service(6, 22))["kind"] == "no_answer_seen"
     assert paths.follow(told, facts, one, other, paths.Service(6, 23))["kind"] == "never_left"
 
 
@@ -238,7 +301,7 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
         else:
             facts[host][lost] = None
         path = trace(facts)
-        assert path["kind"] in (kind, "hidden", "no_replies", ""), kind
+        assert path["kind"] in (kind, "hidden", "no_replies", "some_lost" if kind == "lossy" else "", ""), kind
         assert path["outcome"] != "works" or all(hop["seen"] for hop in path["hops"]), kind
         assert path["outcome"] == "broken" or kind == "" or any(hop["seen"] is None for hop in path["hops"]) or lost == "links", kind
 
@@ -297,17 +360,29 @@ def test_the_security_group_that_drops(rules: list[dict[str, Any]], more: dict[s
 
 
 def test_causes_that_explain_a_path() -> None:
-    def cause(check: str, host: str, peer: str = "") -> dict[str, Any]:
-        return {"title": check, "findings": [{"check": check, "subject": {"host": host, "peer": peer}}]}
+    def cause(check: str, host: str, peer: str = "", name: str = "", key: str = "") -> dict[str, Any]:
+        subject = {"kind": "pair" if peer else "host", "host": host, "peer": peer, "name": name, "key": key}
+        return {"title": check, "findings": [{"check": check, "subject": subject}]}
 
+    ends = [end for end, _host in both(topology())]
     causes = [cause("underlay.ping.quality", "c1", "c2"), cause("underlay.time.sources", "c1"), cause("agent.process.midolman", "c2")]
-    path, why = paths.explained(trace(healthy()), causes)
+    path, why = paths.explained(trace(healthy()), ends, causes)
     assert (path["outcome"], why) == ("broken", causes[:1])
     assert "not all of them" in path["answer"]
-    assert paths.explained(trace(healthy()), causes[1:])[0]["outcome"] == "works"
+    assert paths.explained(trace(healthy()), ends, causes[1:])[0]["outcome"] == "works"
     facts = healthy()
     _flows(facts, "c2")[1].update(out_ports=[])
-    assert paths.explained(trace(facts), causes)[1] == causes[2:]
+    assert paths.explained(trace(facts), ends, causes)[1] == causes[2:]
+    _flows(facts, "c2").pop()
+    firewall = cause("underlay.firewall.ports", "c2", name="tunnel", key="udp/6677")
+    unrelated = [
+        cause("underlay.firewall.ports", "c1", name="tunnel", key="udp/6677"),
+        cause("underlay.firewall.ports", "c1", name="cassandra", key="tcp/9042 out"),
+        cause("underlay.mtu.consistent", "c2"),
+        cause("underlay.ping.peer", "c1", "c3"),
+        cause("overlay.datapath.bound_ports", "c2", name="tap-other"),
+    ]
+    assert paths.explained(trace(facts), ends, [*unrelated, firewall])[1] == [firewall]
 
 
 def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
@@ -433,7 +508,10 @@ def test_pings_under_security_groups_leave_no_flow() -> None:
 def test_a_shared_flow_counts_only_for_its_own_port() -> None:
     facts = healthy()
     _flows(facts, "c1")[0].update(mean_bytes=1400)
-    _flows(facts, "c2")[1].update(sources=[], destinations=[])
+    _flows(facts, "c2")[1].update(sources=[], destinations=[], protocol=None)
+    assert "MTU may be too low" in trace(facts)["answer"]
+    _flows(facts, "c2")[1].update(more=200)
+    _count(facts, "c2", sent=200)
     assert trace(facts)["outcome"] == "works"
     _flows(facts, "c2")[1].update(out_ports=[9])
     assert trace(facts)["kind"] == "lost_between"

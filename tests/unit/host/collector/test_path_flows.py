@@ -24,6 +24,11 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     dump = ROOT / "tests/golden/data" / generation / "dump-06.txt"
     (tmp_path / "mm-dpctl").write_text(f"#!/bin/sh\ncat '{dump}'\n")
     (tmp_path / "mm-dpctl").chmod(0o755)
+    # One more drop at each call. A child qdisc's drops are also counted by its parent.
+    qdiscs = ("htb 1: dev lo root refcnt 2", "pfifo 2: dev lo parent 1:1", "clsact ffff: dev lo parent ffff:fff1")
+    listing = "".join(f"qdisc {one}\n Sent 0 bytes 0 pkt (dropped $n, overlimits 0 requeues 0)\n" for one in qdiscs)
+    (tmp_path / "tc").write_text(f'#!/bin/sh\necho >>"$0.calls"\nn=$(wc -l <"$0.calls")\necho "{listing}"\n')
+    (tmp_path / "tc").chmod(0o755)
     # The pause between the samples is left out.
     (tmp_path / "sleep").write_text(f'#!/bin/sh\n[ "$1" = 5 ] || exec {shutil.which("sleep")} "$@"\n')
     (tmp_path / "sleep").chmod(0o755)
@@ -46,6 +51,7 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     expected = {(one, other), (other, one)}
     assert sum(flow["packets"] for flow in told["flows"]) == sum(packets for *end, packets in ends if tuple(end) in expected)
     assert {flow["more"] for flow in told["flows"]} == {0}
+    assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in told["counters"] if one["link"] == "lo"] == [(0, 1, 1)]
 
 
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
