@@ -1,5 +1,5 @@
 ---
-# Say in the record that everything was collected.
+# Mark the record as complete.
 
 - name: Close the record
   hosts: localhost:all

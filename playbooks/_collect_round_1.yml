@@ -20,6 +20,6 @@
         round: 1
         commands: "{{ midonet_run_commands | default([]) }}"
       register: midonet_collected
-      # What Ansible itself cannot do for a host (undefined variables, an unknown connection) is reported, too.
+      # Ansible's own errors for a host (undefined variables, an unknown connection) are reported too.
       ignore_errors: true
       ignore_unreachable: true

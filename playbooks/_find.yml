@@ -1,5 +1,5 @@
 ---
-# Ask the API for the machines that midonet_vm, or midonet_from and midonet_to, name; then the hosts that they are on.
+# Look up the VMs (midonet_vm, or midonet_from and midonet_to) in the API, then query their hosts.
 #
 # midonet_run_kind  locate or trace
 

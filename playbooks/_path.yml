@@ -1,5 +1,5 @@
 ---
-# Close the record, show what was found of the machines, and set the exit code.
+# Close the record, show the results for the VMs, and set the exit code.
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

@@ -1,7 +1,7 @@
 ---
 # Name the causes, write the report and set the exit code.
 #
-# With --limit, Ansible knows no localhost, and a failed task counts for a host of the inventory: it is one that the diagnosis is about.
+# With --limit, localhost is excluded and the failure counts against an inventory host, so choose an affected one.
 
 - name: Report
   hosts: localhost:all
@@ -16,7 +16,7 @@
       delegate_to: localhost
       delegate_facts: true
       register: midonet_diagnosed
-      # What Ansible itself cannot do: the verdict misses the diagnosis then, and ends with another code than that of findings.
+      # If Ansible itself fails here, the verdict task finds no diagnosis and exits with a code other than 2.
       ignore_errors: true
 
     - name: Once is enough

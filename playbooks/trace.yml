@@ -1,10 +1,10 @@
 ---
-# Why can't A reach B? Follows the traffic between two virtual machines hop by hop, there and back, and names the place where it ends.
+# Why can't A reach B? Follows the traffic between two virtual machines hop by hop, in both directions, and shows where it is lost.
 # Keep traffic running between them meanwhile, or add -e midonet_probe=true.
 #
 #   ansible-playbook midonet.diagnostics.trace -i INVENTORY -e midonet_from=10.0.0.41 -e midonet_to=10.0.0.44
 #
-# Machines are named as for locate; "external" is any address outside. With midonet_record nobody is asked.
+# Name VMs as for locate; "external" is any outside address. With midonet_record, no host is contacted.
 
 - name: Find the VMs and query their hosts
   ansible.builtin.import_playbook: _find.yml

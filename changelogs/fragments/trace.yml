@@ -1,7 +1,7 @@
 ---
 major_changes:
   - The playbook ``locate`` finds a virtual machine by address, floating address, MAC address, port, tap or name.
-  - The playbook ``trace`` follows the traffic between two virtual machines hop by hop, there and back, and names the place where it ends.
+  - The playbook ``trace`` follows the traffic between two virtual machines hop by hop, in both directions, and shows where it is lost.
 minor_changes:
   - >-
     ``trace`` has opt-in tools that undo themselves even when the run is killed: ``midonet_probe``, ``midonet_capture``, ``midonet_mm_trace`` and

@@ -1,5 +1,5 @@
 ---
-# A recorded fleet: nothing is connected to. The evidence of each host is read from ../demo-record, whose README tells where each
+# A recorded fleet, so no host is contacted. Each host's evidence is read from ../demo-record, whose README says where each
 # text comes from. Edit that text, run the playbook again, and see what the diagnosis makes of it.
 all:
   children:

@@ -6,7 +6,7 @@
   delegate_to: localhost
   become: false
   register: report_diagnosed
-  # What Ansible itself cannot do: the verdict misses the diagnosis then, and ends with another code than that of findings.
+  # If Ansible itself fails here, the verdict task finds no diagnosis and exits with a code other than 2.
   ignore_errors: true
 
 - name: Set the exit code

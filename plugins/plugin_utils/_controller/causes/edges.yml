@@ -1,6 +1,6 @@
-# Why one failed check makes another fail. The only place that knows.
+# Cause edges: which failed check explains which others.
 #
-# Grouped by cause. Each entry says which effects, under which join, and why, in a sentence that a report can show.
+# Grouped by cause. Each entry lists its effects, the join, and a one-sentence reason for the report.
 #
 #   explains       ids of the checks that fail as a consequence
 #   through        instead of explains and join: names of `mechanisms`, whose effects all follow, from a warning too
@@ -12,9 +12,9 @@
 #                    all     the whole fleet
 #                    port, peer, zone   the same object
 #   because        the reason
-#   when           all of these must hold, else the edge does not apply (conditions.py); a value that is missing does not agree
+#   when           all of these must hold, else the edge does not apply (conditions.py); a missing value fails a condition
 #   always         true: while the cause lasts, none of its effects under this join can pass. So when one passes, a cause that was not
-#                  judged is no longer a possible explanation of the others
+#                  checked is no longer a possible explanation of the others
 #   from_warning   true: a cause that only warns explains a failure, too, when no failure explains it. Without it a warning explains
 #                  warnings only: most warnings say that something may fail one day
 #   stands_in_for  the check that lies between the two and is not built yet; remove the entry when it is
@@ -22,7 +22,7 @@
 version: 1
 
 rules:
-  # May fail without being anybody's fault: a root only when others confirm it.
+  # These can fail without a fault, so they only become roots if other findings confirm them.
   gates:
     meta.host.answered:
       witnesses:                      # failures towards the host, seen by others
@@ -30,9 +30,9 @@ rules:
         nsdb.zookeeper.connect: {result: [timeout, unreachable]}
         nsdb.cassandra.connect: {result: [timeout, unreachable]}
       at_least: 2                     # different observers
-      confirms: overlay.host.alive    # must not pass; when it was not judged the cause is inferred
+      confirms: overlay.host.alive    # must not pass; if it is unknown, the cause is inferred
       title: "{host} is down: it does not answer, and {witnesses} cannot reach it"
-  # What was not judged cannot be the explanation when one of these passes on the same host (and link): it would have failed, too.
+  # An unknown check is ruled out if one of these passes on the same host (and link): it would have failed, too.
   refuted_by:
     meta.host.answered: [overlay.host.alive]
     underlay.link.admin_up: [underlay.link.carrier, underlay.link.oper_up]
