@@ -54,9 +54,9 @@ datapath:
     name: {description: Its name., type: str}
     index: {description: Its interface index., type: int}
     flows: {description: Number of installed flows., type: int}
-    hits: {description: 'Number of packets that matched a flow, since the datapath was created.', type: int}
+    hits: {description: Number of packets that matched a flow since the datapath was created., type: int}
     lost: {description: Number of upcalls that did not reach the agent since the datapath was created., type: int}
-    misses: {description: 'Number of packets that matched no flow, since the datapath was created.', type: int}
+    misses: {description: Number of packets that matched no flow since the datapath was created., type: int}
     linux_bridges:
       description: Linux bridges; null if not requested or brctl is missing.
       type: list

@@ -127,7 +127,7 @@ class Evidence:
         accept: Optional[Collection[int]] = (0,),
         empty_is_known: bool = True,
     ) -> T:
-        """text() and take() in one: the usual way to learn something."""
+        """Read and parse a command's output: text() followed by take()."""
         parsed = parse(self.text(item, number, accept))
         return parsed.data if parsed.state == OK and not parsed.unread else self.take(item, parsed, empty_is_known)
 

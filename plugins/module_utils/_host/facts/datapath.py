@@ -84,9 +84,9 @@ class Datapath(TypedDict):
     name: Annotated[str | None, "Its name."]
     index: Annotated[int | None, "Its interface index."]
     flows: Annotated[int | None, "Installed flows (count)."]
-    hits: Annotated[int | None, "Packets that matched a flow, since the datapath was created (count)."]
+    hits: Annotated[int | None, "Packets that matched a flow since the datapath was created (count)."]
     lost: Annotated[int | None, "Upcalls that did not reach the agent since the datapath was created (count)."]
-    misses: Annotated[int | None, "Packets that matched no flow, since the datapath was created (count)."]
+    misses: Annotated[int | None, "Packets that matched no flow since the datapath was created (count)."]
     linux_bridges: Annotated[
         list[LinuxBridge] | None,
         "Linux bridges; null if not requested or brctl is missing.",

@@ -10,8 +10,8 @@ from __future__ import annotations
 import re
 from typing import Optional, Sequence
 
-# strerror() of Linux, and what shells say of a command that there is none of. A host's LANG is nobody's choice: the commands are run with
-# LC_ALL=C, but a record may hold what a person's shell printed.
+# Linux strerror() messages, and the shells' "command not found". We run commands with LC_ALL=C, but a handmade record may be in any
+# language.
 REASONS = (
     # English
     "No such file or directory|Permission denied|Operation not permitted|Input/output error|Connection refused|Connection timed out"

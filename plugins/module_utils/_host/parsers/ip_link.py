@@ -211,7 +211,7 @@ def _named(text: str) -> Optional[Tuple[int, str, Optional[str]]]:
 def _attributes(text: str) -> Optional[Tuple[List[str], Dict[str, str]]]:
     """Flags and attributes from "UP> mtu 1500 …", which many interfaces have in common."""
     flags, closed, tail = text.partition(">")
-    # Words and values take turns: a bridge may be called "state".
+    # Keywords and values alternate: a bridge may be named "state".
     words = tail.split()
     if words[2:3] and words[2].startswith("xdp"):  # follows the MTU, and has no value
         del words[2]
@@ -310,7 +310,7 @@ def _columns(line: str) -> Optional[List[str]]:
 
 
 def _detail(link: Link, line: str) -> bool:
-    """Read a detail line; False when it is none."""
+    """Parse a detail line. Returns False if it is not one."""
     found = line.split(None, 2)
     first = found[0]
     if first.startswith("link/"):
@@ -319,7 +319,7 @@ def _detail(link: Link, line: str) -> bool:
         return True
     if first in _DETAIL or first.startswith("prog/"):
         return True
-    # A kind that is not in the list is told by what iproute2 prints after every kind, or by standing alone (3.x).
+    # Recognise an unlisted type by the text that follows every type, or by being alone on its line (3.x).
     if first in _KINDS or (_WORD.fullmatch(first) and (len(found) == 1 or " addrgenmode " in line or " numtxqueues " in line)):
         link["kind"] = first
         if first in _OVER_UDP:
@@ -337,7 +337,7 @@ def is_detail(line: str) -> bool:
 def _hardware(link: Link, kind: str, found: List[str], detailed: bool) -> None:
     if len(found) > 1 and kind in ("ether", "loopback", "infiniband"):
         link["mac"] = found[1].lower()
-    # "promiscuity" is printed with -d: only then would another kind be told on a line of its own.
+    # "promiscuity" is only printed with -d, as is the line with the type.
     if kind != "ether" or detailed:
         link["kind"] = kind
 

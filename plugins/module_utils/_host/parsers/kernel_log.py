@@ -85,7 +85,7 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ("selinux_denied", r'avc: {1,2}denied .{0,400}? comm="([^"]{1,32})"'),
 )
 _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
-# One of these must be in a message for a signature to be; most messages have none.
+# A quick filter: every signature contains one of these, and most messages don't.
 _HINTS = (
     "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
     '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'

@@ -88,7 +88,7 @@ class Fleet:
         return self._on_host[check].get(host, ())
 
     def failed(self, check: str, host: str) -> bool:
-        """Whether the check failed (not: warned) about the host itself."""
+        """Whether the check failed on the host itself. Warnings don't count."""
         if check not in self._failed:
             findings = self.of_check(check, quiet=False)
             self._failed[check] = {one.subject.host for one in findings if one.status == "fail" and not is_historic(one)}

@@ -25,7 +25,7 @@ Side = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
 class Step(NamedTuple):
-    """One finding that was reached from a root, and the edge over which."""
+    """A finding reached from a root, and the edge that led to it."""
 
     node: int
     edge: Edge
@@ -210,7 +210,7 @@ class Graph:
 
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:
-    """The failed findings in the fixed order on which every result of this room rests."""
+    """The failed findings in a deterministic order, on which this package's results depend."""
     identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than order()
     ties = (list(same) for _key, same in groupby(sorted((one for one in findings if one.status in FAILED), key=identity), identity))
     return [one for same in ties for one in (sorted(same, key=order) if len(same) > 1 else same)]

@@ -184,7 +184,7 @@ def _common_servers(fleet: Fleet, configs: Iterable[Entry], ensemble: set[str] |
 
 
 def _why(fleet: Fleet, host: Host, known: Any) -> str | None:
-    """Why something of an agent is not known: its own part first, then that of the virtual topology."""
+    """Why an agent's data is missing: the host's reason first, then the topology's."""
     reasons = [host.why("agent")] if not host.host_id and host.get("agent") is None else _of_config(host)
     if known is None or fleet.rows("members") is None or fleet.rows("zones") is None:
         reasons.append(fleet.topology_reason)

@@ -70,7 +70,7 @@ def build(fleet: Fleet, endpoints: list[Entry], pairs: Mapping[str, list[str]], 
         for host in fleet.hosts:
             unfiltered = [outgoing for outgoing in (False, True) if is_open(host.section("firewall"), outgoing)]
             yield from (_entry(host, service, traffic, unfiltered) for service in _received(fleet, host, ends, pairs, traffic))
-            # A server by itself is not told apart, the rule tells it.
+            # Servers are not listed separately, because the rule names them.
             for services in _sent(host, alike=True in unfiltered):
                 yield _worst([_entry(host, one, traffic, unfiltered) for one in services])
 
@@ -268,7 +268,7 @@ def _entry(host: Host, service: Service, traffic: Traffic, unfiltered: list[bool
         told = {"verdict": verdict.outcome, "rule": verdict.rule, "packets": verdict.packets, "measured": seen}
         entries.append({**blank, **told, "source": packet.source or None})
     entry = _worst(entries)
-    # By which address and interface a packet comes is not known of a host that told but some of them.
+    # The ingress address and interface are unknown if the host listed only some of them.
     doubt = service.doubt or ("" if host.is_complete("addresses") else host.why("addresses"))
     if entry["verdict"] == "undecidable" and host.get("addresses") is None:
         # The verdict depends on the source and destination addresses.

@@ -49,7 +49,7 @@ class Packet(NamedTuple):
     forwarded_by: str | None = None  # the interface by which it leaves again after DNAT
 
     def turned(self) -> Packet:
-        """The packet that the host sends in turn."""
+        """The corresponding outgoing packet."""
         return Packet(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 

@@ -184,7 +184,7 @@ def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> Tunne
 
 
 def _overlap(host: Host, other: Host, ends: _Ends) -> bool:
-    """Whether some moment lies between the samples of both: always in one run, not always in a record made of several."""
+    """Whether the two hosts' sampling periods overlap. They may not in a merged record."""
     (began, seconds), (theirs, their_seconds) = ends.samples[host.name], ends.samples[other.name]
     return began is None or theirs is None or -(their_seconds or 0) - _SLACK_S <= theirs - began <= (seconds or 0) + _SLACK_S
 
@@ -215,7 +215,7 @@ def _why_not(host: Host, there: Host | None, peer: str, ends: _Ends) -> str:
 
 
 def _bounded(entries: list[TunnelTraffic], sampled: list[str]) -> list[TunnelTraffic]:
-    """Those with sampled peers, and of the others the first few of each host, what did not arrive before what did."""
+    """Keep the entries for sampled peers, plus a few others per host, with lost traffic first."""
     if len(entries) > _MOST:
         entries = sorted(entries, key=lambda one: (one["arrived"] is not False and not one["dropped"], one["peer"]))
         entries = [one for one in entries if one["peer"] in sampled] + [one for one in entries if one["peer"] not in sampled][:_MOST]

@@ -32,7 +32,7 @@ from .names import is_safe, name_of, safe_name
 
 FORMAT = 1
 
-# Above what an honest record holds, below what hurts: bytes read of one file.
+# The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 256 * 1024 * 1024
 JSON_CAP = 512 * 1024 * 1024
 MOST_PROBLEMS = 200

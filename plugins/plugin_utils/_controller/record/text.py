@@ -51,7 +51,7 @@ _WRITTEN_HEADER = re.compile(
 
 
 class EvidenceText(NamedTuple):
-    """What an evidence file says: the outputs in their order, the host it names ("" when it does not), what could not be read."""
+    """A parsed evidence file: its outputs in order, its host name (or ""), and any parse errors."""
 
     outputs: tuple[Output, ...]
     host: str = ""

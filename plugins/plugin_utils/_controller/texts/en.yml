@@ -11,6 +11,7 @@ nouns:
   cause: ["# cause", "# causes"]
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
+  command: ["# command", "# commands"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
@@ -28,7 +29,9 @@ nouns:
   packet: ["# packet", "# packets"]
   prefix: ["# prefix", "# prefixes"]
   symptom: ["# symptom", "# symptoms"]
+  threshold: ["# threshold", "# thresholds"]
   unchanged cause: ["# unchanged cause", "# unchanged causes"]
+  waiver: ["# waiver", "# waivers"]
   warning: ["# warning", "# warnings"]
 
 word:

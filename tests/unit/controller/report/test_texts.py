@@ -138,6 +138,13 @@ def test_every_check_has_a_label_of_its_own() -> None:
     assert len({*labels.values()}) == len(labels)
 
 
+def test_every_noun_that_is_counted_is_listed() -> None:
+    files = [path for path in (COLLECTION / "plugins").rglob("*") if path.suffix in (".py", ".j2")]
+    used = {noun for path in files for noun in re.findall(r"""(?<![\w.])count\([^,\n]+, ["']([a-z ]+)["']\)""", path.read_text())}
+    used |= {*re.findall(r"{\w+:([a-z ]+)}", str(texts.catalogue()))}
+    assert {"host", "command"} <= used <= texts.catalogue()["nouns"].keys()
+
+
 def test_every_text_that_is_used_exists() -> None:
     files = [path for path in (COLLECTION / "plugins" / "plugin_utils").rglob("*") if path.suffix in (".py", ".j2")]
     used = {key for path in files for key in re.findall(r"""\bt\(["'](\w+)\.(\w*[a-z])["']""", path.read_text())}
