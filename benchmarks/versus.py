@@ -21,6 +21,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Mapping
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -109,6 +110,8 @@ def _analyse(path: str, live: bool) -> None:
         if prepared:
             _in_a_process(lambda: _receive(pipeline, Record.open(path), *prepared))
         before = _usage()[0] if prepared else 0
+        if prepared:
+            _in_a_process(lambda: import_module(".record.numbers", pipeline.__package__).number_secrets(Record.open(path)))
         for role in pipeline.roles():
             _in_a_process(lambda role=role: pipeline.judge(Record.open(path), role, *prepared))
     _in_a_process(report)

@@ -98,6 +98,9 @@ def _parse_sections(text: str) -> Parsed[List[Ping]]:
     for part in sections(text):
         if " " in part.name:
             continue
+        if usual := _parse_usual(f"### {part.name}\n{part.text}"):
+            found += usual.data
+            continue
         parsed = parse_one(part.text)
         ping = parsed.data
         ping["peer"] = part.name or ping["peer"]

@@ -495,16 +495,16 @@ class Fleet:
 
         Each prefix length gets an index on first use, because scanning the fleet for every host would be quadratic.
         """
-        asked = ip.network(network)
-        if asked is None or asked.version != 4:
+        address, _slash, prefix = network.partition("/")
+        asked, length = ip.ipv4(address), int(prefix) if prefix.isdecimal() else -1
+        if asked is None or not 0 <= length <= 32:
             return []
-        length = asked.prefixlen
         if length not in self._inside:
             index: dict[int, list[tuple[int, Host, str]]] = {}
             for number, (host, source) in enumerate((one, own) for one in self.hosts for own in one.sources):
                 index.setdefault(source[2] >> (32 - length), []).append((number, host, source[0]))
             self._inside[length] = index
-        return self._inside[length].get(int(asked.network_address) >> (32 - length), [])
+        return self._inside[length].get(asked >> (32 - length), [])
 
     def named(self, address: str) -> str:
         """The inventory host that has an address or name; empty when none or several have it."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Annotated, Any, Literal, TypedDict
 
 from .hosts import Entry, Facts, Fleet, Host, Lists, about
@@ -146,6 +147,7 @@ def _may_explain(age: float, up: float | None) -> bool:
     return age <= (_DAY_S if up is None else _HOUR_S) or (up is not None and up - _HOUR_S / 6 <= age <= up + _NOW_S)
 
 
+@lru_cache(maxsize=64)
 def remedy_for(message: str) -> str | None:
     """The remedy for an error, or None if there is no known one."""
     return next((remedy for words, remedy in _REMEDIES if re.search(words, message)), None)

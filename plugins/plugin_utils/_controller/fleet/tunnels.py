@@ -206,12 +206,11 @@ def _most_agree(mtus: list[int]) -> tuple[int, int] | None:
 
 def _below_its_network(host: Host, most: Mapping[str, tuple[int, int] | None]) -> Entry:
     """The interface towards NSDB, if its MTU is smaller than that of more than half of its network."""
-    towards = _towards_zookeeper(host)
     for row in host.rows("addresses"):
         mtu, network = _mtu(host, row), _subnet(row.get("address"), row.get("prefix_length"))
         others = most.get(network)
-        if row.get("link") == towards and mtu is not None and others is not None and mtu < others[0]:
-            return {"link": towards, "mtu": mtu, "common_mtu": others[0], "members": others[1], "common_subnet": network}
+        if mtu is not None and others is not None and mtu < others[0] and row["link"] == _towards_zookeeper(host):
+            return {"link": row["link"], "mtu": mtu, "common_mtu": others[0], "members": others[1], "common_subnet": network}
     return {}
 
 

@@ -38,7 +38,7 @@ def number_secrets(record: Record) -> None:
     if record.manifest.get("kind") == _SLICE or record.manifest.get("secrets") == "numbered":
         return
     numbers = Numbers()
-    with contextlib.suppress(RecordError):
+    with contextlib.suppress(RecordError), record.files.holding("hosts"):
         for host in record.hosts():
             directory = record.directory(host)
             with record.files.holding("hosts", directory):

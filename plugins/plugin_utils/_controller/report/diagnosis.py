@@ -10,10 +10,9 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
 from typing import Any
 
-from ..model import LAYERS, STATUSES, Cause, Evidence, Finding, Status, Subject, Symptom
+from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
 from ..texts import t, translated, translated_fields
 from . import verdict
 from .confirm import on_host, prove, rerun, trace
@@ -30,7 +29,6 @@ from .types import (
     Note,
     NumberedCause,
     PossibleCause,
-    Source,
     SymptomGroup,
     Threshold,
     Times,
@@ -48,6 +46,7 @@ _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 REACHABILITY = ("underlay.ping.peer", "overlay.tunnel.reachable")
 
 _MOST_EVIDENCE = 20  # places named per finding
+_WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
 _VERDICTS = ("pass", "info", "warn", "fail")
 
 
@@ -150,17 +149,7 @@ def identity(finding: Finding) -> tuple[str, Subject]:
     return finding.check, finding.subject
 
 
-@lru_cache(maxsize=50_000)  # when a fault affects the whole fleet, copies of these would be half of the diagnosis
-def _sources(evidence: tuple[Evidence, ...]) -> list[Source]:
-    return list(map(_source, evidence))
-
-
-@lru_cache(maxsize=256)
-def _source(evidence: Evidence) -> Source:
-    return {"host": evidence.host, "item": evidence.item}
-
-
-def finding_dict(finding: Finding) -> FindingEntry:
+def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
     return {
@@ -179,7 +168,7 @@ def finding_dict(finding: Finding) -> FindingEntry:
         "remedy": finding.remedy,
         "reason": finding.reason,
         "values": finding.values,
-        "evidence": _sources(finding.evidence[:_MOST_EVIDENCE]),
+        "evidence": [{"host": host, "item": item} for host, item in finding.evidence[:_MOST_EVIDENCE]] if with_evidence else [],
         "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
     }
 
@@ -374,6 +363,7 @@ def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
     groups: list[SymptomGroup] = []
     for check, found in by_check.items():
         ways = [way for several in found.values() for way in several]
+        findings = _in_order(several[0].finding for several in found.values())
         groups.append(
             {
                 "check": check,
@@ -382,7 +372,7 @@ def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
                 "hosts": sorted({way.finding.subject.host for way in ways if way.finding.subject.host}, key=natural),
                 "explained_by": sorted({way.explained_by for way in ways}),
                 "because": sorted(map(translated, {way.because for way in ways})),
-                "findings": [finding_dict(one) for one in _in_order(several[0].finding for several in found.values())],
+                "findings": [finding_dict(one, number < _WITH_EVIDENCE) for number, one in enumerate(findings)],
             }
         )
     return sorted(groups, key=lambda group: (-group["count"], group["check"]))

@@ -181,7 +181,7 @@ class SymptomGroup(TypedDict):
     hosts: Annotated[list[str], "The hosts on which they were observed."]
     explained_by: Annotated[list[str], "IDs of the checks that explain them directly."]
     because: Annotated[list[str], "How the cause leads to them."]
-    findings: Annotated[list[FindingEntry], "The findings in full."]
+    findings: Annotated[list[FindingEntry], "The findings in full. Only the first 300 list their evidence."]
 
 
 class DifferenceEntry(TypedDict):
