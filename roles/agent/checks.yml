@@ -274,6 +274,6 @@ checks:
     subjects: facts.agent
     subject: {kind: host}
     warns_when: log.errors_last_hour > limit('agent_log_errors_warn')
-    message: the agent logged {log.errors_last_hour} errors and {log.warnings_last_hour} warnings in the last hour
+    message: "the agent logged errors in the last hour (errors: {log.errors_last_hour}, warnings: {log.warnings_last_hour})"
     remedy: Read the errors in the record (agent.log of {host}), starting with the newest.
     unknown_reason: the agent's log was not read

@@ -284,7 +284,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         row["address"] for row, link in rows if row["scope"] == "global" and (row["link"] == "lo" or link.get("kind") == "dummy")
     ]
     if packer:
-        host.facts = cast(Share, packer.pack(share, plain=("about", "flows", "has_nftables", "tunnel_seconds")))
+        host.facts = cast(Share, packer.pack(share, plain=("about", "topology", "flows", "has_nftables", "tunnel_seconds")))
     return host
 
 
