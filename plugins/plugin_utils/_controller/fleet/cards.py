@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
 from . import ip
@@ -58,7 +58,7 @@ def build(fleet: Fleet, used_links: Iterable[Entry]) -> Lists:
     }
 
 
-def _cards(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry]:
+def _cards(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> Iterator[Entry]:
     entries: list[Entry] = []
     by_use: dict[str, list[Entry]] = defaultdict(list)
     for host in fleet.hosts:
@@ -71,7 +71,7 @@ def _cards(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry]:
         common = most_common(card["speed_mbps"] for card in alike if card["speed_mbps"])
         for card in alike:
             card["common_speed_mbps"] = common
-    return entries
+    yield from entries
 
 
 def _lowest(host: Host, used: dict[str, list[str]]) -> dict[str, set[str]]:
@@ -114,7 +114,7 @@ def _card(host: Host, name: str, uses: set[str]) -> Entry:
     }
 
 
-def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry]:
+def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> Iterator[Entry]:
     entries: list[Entry] = []
     numbered: list[tuple[int, int, Entry]] = []
     users: Counter[str] = Counter()
@@ -140,7 +140,7 @@ def _netmasks(fleet: Fleet, used: dict[str, dict[str, list[str]]]) -> list[Entry
         unread = {"odd_routes": None, "reason": host.why("routes")} if host.get("routes") is None else {}
         entry.update({"common_prefix_length": common, "odd_routes": odd, **unread})
         entries.append(entry)
-    return entries
+    yield from entries
 
 
 def _way(route: Facts) -> str:

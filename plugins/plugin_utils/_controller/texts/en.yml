@@ -849,7 +849,7 @@ sentences:
   "trace {name} ({device_kind} {device}) has been enabled for {age_s:.0f} s, and agents log all traffic that matches it": ""
   "If it is no longer needed, disable it: `midonet-cli -e trace {key} set enabled false`.": ""
   "The agent logs no errors.": ""
-  "the agent logged {log.errors_last_hour} errors and {log.warnings_last_hour} warnings in the last hour": ""
+  "the agent logged errors in the last hour (errors: {log.errors_last_hour}, warnings: {log.warnings_last_hour})": ""
   "Read the errors in the record (agent.log of {host}), starting with the newest.": ""
   "the agent's log was not read": ""
   "The API server is running.": ""
