@@ -35,7 +35,7 @@ try never-left '10.0.0.41 sends nothing|but none to' compute1 'vm iptables -I OU
 try port-down 'compute1 drops.*administratively down' compute1 "$port state=down; $forget" "$restore; $fdb 172.16.2.44"
 try unknown-mac 'compute1 drops.*MAC address' compute1 "$port state=unlearned; $forget" "$restore; $fdb 172.16.2.44"
 try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
-try way-back 'Only the way back.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
+try way-back 'Only the return path.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
 try two-faults 'none comes out at compute4.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}; $deaf=1" "iptables -F INPUT; $deaf=0"
 try no-answer 'does not answer' compute4 "$deaf=1" "$deaf=0"
 try rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'vm iptables -F'
@@ -45,7 +45,7 @@ try tap-down 'on compute4 is down' compute4 'ip link set $tap down' 'ip link set
 try tap-queue 'but are dropped at tap' compute1 'tc qdisc add dev $tap root pfifo limit 0' 'tc qdisc del dev $tap root'
 try lossy '% of the packets from 10.0.0.41' spine1 "iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 2 --packet 0" 'iptables -F FORWARD'
 try stale-arp 'to the MAC address' compute1 "$arp fa:16:3e:99:99:99" "$arp fa:16:3e:00:00:2c"
-try withheld 'could not be looked at' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
+try withheld 'could not be checked' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
 pings -s 1400 $to
 try maybe-too-large 'MTU may be too low' spine1 'iptables -I FORWARD -d 172.16.2.44 -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
 try tap-mtu 'too large for tap' compute4 'ip link set $tap mtu 1000' 'ip link set $tap mtu 1450'

@@ -272,13 +272,13 @@ tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, fine: reac
 
 trace:
   title: Trace
-  there: The way there
-  back: The way back
+  there: Forward path
+  back: Return path
   details: Details
   because: because
   seen: seen
   unseen: not seen
-  no_host: Its host was not asked or did not answer, so the VM's location is not confirmed.
+  no_host: Its host was not queried or did not answer, so the VM's location is not confirmed.
   agree: MidoNet and the host agree on the VM's location.
   outside: It is outside the cloud.
   disabled: administratively down
@@ -300,7 +300,7 @@ trace_answer:
   no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
   no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
   no_answer_to_arp: '{a} sends ARP requests for {b}, but gets no reply.'
-  dropped: 'The agent of {x} drops what {a} sends to {b}: {reason}.'
+  dropped: 'The agent on {x} drops packets from {a} to {b}: {reason}.'
   wrong_host: '{x} sends the packets for {b} to {wrong}, but {b} is on {y}.'
   lost_between: '{x} sends packets from {a} to {b} into the tunnel, and none comes out at {y}.'
   too_large: 'Small packets get from {x} to {y}, but large ones from {a} to {b} do not: the path MTU is too low.'
@@ -314,16 +314,16 @@ trace_answer:
   hidden: 'Packets from {a} to {b} are not seen on {last}, but the exact point of loss is unknown: {why}.'
   leaves: Packets from {a} leave the cloud for {b}.
   reaches: Packets from {a} reach {b}.
-  way_back: Only the way back is broken.
+  way_back: Only the return path is broken.
   no_uplink: 'The virtual topology has no uplink: no router port is bound to a host.'
   no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.'
-  unknown: 'Nothing is known to be broken, but {n} of {total} places could not be looked at: {why}.'
+  unknown: 'Nothing is known to be broken, but {n} of {total} hops could not be checked: {why}.'
   works: Packets get from {a} to {b} and back. If {a} still sees no replies, check its own firewall.
   works_busy: Packets get from {a} to {b} and back as far as {tap} on {x}, which also carries other traffic. If {a} still sees no replies,
     check for a filter on that tap (-e midonet_capture=true), then its own firewall.
   works_probed: Packets get from {a} to {b} and back. This includes probes; if your own traffic still fails, check the firewalls inside the
     VMs, or trace it without probes.
-  impaired: 'Packets get there and back, but not all of them: something is wrong between {x} and {y}.'
+  impaired: 'Only some packets get there and back: something is wrong between {x} and {y}.'
   summary:
     - '{answer} Because: {cause}'
     - '{answer}'
@@ -335,22 +335,22 @@ trace_answer:
     - Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
   tap_filter: 'Packets from {a} are dropped at {tap} on {x}, before they enter the datapath: {reason}.'
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
-  wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which is not that of its port.'
+  wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which does not belong to its port.'
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
   few_answers: 'Pings from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
   lost_outside: 'Pings from {a} leave the cloud through {y}, but some are lost outside: {wrong}.'
   some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {wrong}.'
   replies: '{total} went out and {n} came back'
-  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: all its answers have the size of ICMP errors.'
-  no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Probably {b} does not answer, though the
+  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: all its replies are the size of ICMP errors.'
+  no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Most likely {b} is not answering, though the
     tap's counters cannot rule out a filter on the tap.
   works_inside: Packets from {a} reach {b}, and the replies leave the cloud through {tap} of {x}. If they don't arrive, they are lost outside
     the cloud; start at the upstream router.
   some_work: Some packets get from {a} to {b} and back, but possibly not all.
-  refused: 'Packets from {a} reach {b}, which seems to refuse the connection: all its TCP replies have the size of resets.'
-  no_handshake: 'All TCP packets have the size of a SYN, so no connection is established: {a} ignores the replies, or they are lost after
+  refused: 'Packets from {a} reach {b}, which seems to refuse the connection: all its TCP replies are the size of resets.'
+  no_handshake: 'All TCP packets are the size of a SYN, so no connection is established: {a} ignores the replies, or they are lost after
     {tap} on {x}.'
-  maybe_rejected: '{b} also sends ICMP packets that answer no ping, so its firewall may be rejecting some of the traffic.'
+  maybe_rejected: '{b} also sends ICMP packets other than ping replies, so its firewall may be rejecting some of the traffic.'
   one_way: That is normal if this traffic only goes one way.
   old_flows: The agent on {x} has no session with NSDB, so new connections may fail.
   maybe_tap: '{tap} on {x} may be dropping them: {reason}.'
@@ -379,31 +379,31 @@ trace_fix:
   wrong_host: Correct the binding of port {other_port} or the tunnel address of {y} in NSDB, then restart the agent on {x}.
   lost_between: Check the routes between {x} and {y}, and that firewalls allow the tunnel port.
   too_large: Use the same MTU along the whole path between {x} and {y}, or lower the MTU of the VMs' networks.
-  dropped_there: Look at the security groups of {b} (openstack port show {other_port}), and at the log of the agent of {y}.
-  wrong_port: Compare the port's MAC address with that of the VM; restart the agent of {y} when both are the same.
-  no_answer: 'Look inside {b}: does the service listen, does its firewall let {a} in, does it have a route back?'
-  not_delivered: Check that the firewall of {y} accepts tunnel packets, then look at the log of its agent.
+  dropped_there: Check the security groups of {b} (openstack port show {other_port}) and the agent log on {y}.
+  wrong_port: Compare the MAC addresses of the port and the VM. If they match, restart the agent on {y}.
+  no_answer: 'On {b}, check that the service is listening, that the firewall allows {a}, and that there is a route back.'
+  not_delivered: Check that the firewall of {y} accepts tunnel packets, then read its agent log.
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
   not_announced: Bring the BGP sessions up, and add the network of {wrong} to those that the edge router announces.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
-  hidden: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
+  hidden: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
   port_down: 'Enable the port: openstack port set --enable {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
-  no_replies: Run again with what is missing (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
+  no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
   few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.
-  rejected: Check that the firewall of {b} lets {a} in, and that the service listens.
+  rejected: Check that the firewall of {b} lets {a} in, and that the service is listening.
   no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
   tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
   network_down: 'Enable the network: openstack network set --enable {network}.'
   tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). The VM may also be paused or overloaded, or have a
     lower MTU.
   uplink_drops: Look for a rate limit, a filter or congestion on {x} (tc -s qdisc show dev {tap}).
-  refused: Check that the service listens on {b}, and that its firewall does not reject {a}.
+  refused: Check that the service is listening on {b}, and that its firewall does not reject {a}.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
 
@@ -413,7 +413,7 @@ unseen:
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
   capture: a capture is missing, or a router changes the addresses
   zone: '{host} has no address in a tunnel zone'
-  nat: '{vm} goes out with the address of a router'
+  nat: '{vm} is behind source NAT'
   silent: '{host} did not answer'
   inventory: '{host} is not in the inventory, or outside --limit'
   flows: 'the flows of {host} ({n}) were not read: too many, skipped, or not a trace record'
@@ -449,41 +449,41 @@ drop:
   network_down: the network {network} is administratively down
   port_down: the port of {vm} is administratively down
   no_route: the edge router has no route there
-  no_router: no router joins their networks
+  no_router: no router connects their networks
   unknown_mac: probably because the MAC address of {vm} is unknown to its network
   unknown: the flow does not say why; -e midonet_mm_trace=true does
-  foreign_mac: probably because it sends from the MAC address {mac}, which is not that of its port
+  foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
 
 locate:
   candidate: port {port} in network {network}
-  ambiguous: '{vm} is {n} VMs: name one by its port: {ports}'
+  ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
-  no_port: no virtual port has {vm} as name, address, MAC address, tap or UUID
+  no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID
   no_address:
     - no VM has the address {vm} in {network}
     - no VM has the address {vm}
   port_down: The port is administratively down
-  unbound: MidoNet has the port bound to no host
-  no_session: The agent of {host} has no session with NSDB
-  not_plugged: The agent of its host has not plugged the port
-  other_mac: Neutron has the MAC address {neutron}, MidoNet {midonet}
-  other_address: Neutron gives it {neutron}, MidoNet's DHCP {midonet}
-  active_in_neutron: Neutron has the port as active, but MidoNet has it bound to no host
-  down_in_neutron: Neutron has the port as down, but MidoNet as active
+  unbound: The port is not bound to any host in MidoNet
+  no_session: The agent on {host} has no session with NSDB
+  not_plugged: The agent on its host has not activated the port
+  other_mac: Its MAC address is {neutron} in Neutron but {midonet} in MidoNet
+  other_address: Its address is {neutron} in Neutron but {midonet} in MidoNet's DHCP
+  active_in_neutron: The port is active in Neutron but unbound in MidoNet
+  down_in_neutron: The port is down in Neutron but active in MidoNet
   no_ports: the API returned no ports
   no_leases: addresses of VMs are not in this record
   no_neutron: Neutron, which knows names and floating addresses, was not asked
   summary:
     - '{vm} is on {host}'
-    - '{vm} is on no host'
+    - '{vm} is not on any host'
 
 groups:
   unknown: the security groups are not known
   none: '{vm} has no security group'
   allow_ingress: a rule of {vm} ({groups}) lets {traffic} in
-  deny_ingress: no rule of the security groups of {vm} ({groups}) lets {traffic} in
+  deny_ingress: no rule in the security groups of {vm} ({groups}) lets {traffic} in
   allow_egress: a rule of {vm} ({groups}) lets {traffic} out
-  deny_egress: no rule of the security groups of {vm} ({groups}) lets {traffic} out
+  deny_egress: no rule in the security groups of {vm} ({groups}) lets {traffic} out
   title: security groups
 
 stage:

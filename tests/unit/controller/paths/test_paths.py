@@ -126,7 +126,7 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "never_left": (lambda facts: _flows(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
     "no_answer_to_arp": (lambda facts: _flows(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
     "wrong_address": (lambda facts: _flows(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
-    "dropped": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[]), ["c1"], "The agent of c1 drops"),
+    "dropped": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[]), ["c1"], "The agent on c1 drops"),
     "wrong_host": (
         lambda facts: _flows(facts, "c1")[0].update(tunnel_to=["172.16.0.3"]),
         ["c1"],
@@ -287,7 +287,7 @@ def test_only_the_way_back_is_broken() -> None:
     _flows(facts, "c1").pop()
     path = trace(facts)
     assert path["kind"] == "lost_between"
-    assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2. Only the way back is broken. c2 sends packets")
+    assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2. Only the return path is broken. c2 sends packets")
 
 
 @pytest.mark.parametrize("host", ["c1", "c2"])
@@ -329,8 +329,8 @@ OUT = {**RULE, "direction": "egress"}
 @pytest.mark.parametrize(
     ("rules", "more", "says"),
     [
-        ([OUT], {}, "no rule of the security groups of 10.0.0.2 (web) lets icmp in"),
-        ([RULE], {}, "no rule of the security groups of 10.0.0.1 (web) lets icmp out"),
+        ([OUT], {}, "no rule in the security groups of 10.0.0.2 (web) lets icmp in"),
+        ([RULE], {}, "no rule in the security groups of 10.0.0.1 (web) lets icmp out"),
         ([OUT, {**RULE, "protocol": "tcp", "ports": "22:23"}], {"protocol": 6, "to_port": 24}, "(web) lets tcp/24 in"),
         ([OUT, {**RULE, "remote": "10.9.0.0/16"}], {}, "(web) lets icmp in"),
         ([OUT, {**RULE, "remote_group": "g-db"}], {}, "(web) lets icmp in"),
@@ -368,7 +368,7 @@ def test_causes_that_explain_a_path() -> None:
     causes = [cause("underlay.ping.quality", "c1", "c2"), cause("underlay.time.sources", "c1"), cause("agent.process.midolman", "c2")]
     path, why = paths.explained(trace(healthy()), ends, causes)
     assert (path["outcome"], why) == ("broken", causes[:1])
-    assert "not all of them" in path["answer"]
+    assert "Only some packets" in path["answer"]
     assert paths.explained(trace(healthy()), ends, causes[1:])[0]["outcome"] == "works"
     facts = healthy()
     _flows(facts, "c2")[1].update(out_ports=[])
@@ -421,9 +421,9 @@ def test_what_neutron_says_otherwise() -> None:
     assert paths.find(told, "db")["troubles"] == []
     port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
     assert [text.split()[0:4] for text in paths.find(told, "tap-c2")["troubles"]] == [
-        ["Neutron", "has", "the", "MAC"],
-        ["Neutron", "gives", "it", "10.0.0.3,"],
-        ["Neutron", "has", "the", "port"],
+        ["Its", "MAC", "address", "is"],
+        ["Its", "address", "is", "10.0.0.3"],
+        ["The", "port", "is", "down"],
     ]
     with pytest.raises(paths.NotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
         paths.find(told, "10.0.0.9")
@@ -432,9 +432,9 @@ def test_what_neutron_says_otherwise() -> None:
 def test_why_a_machine_has_no_network() -> None:
     told: Any = topology()
     told["hosts"][1]["alive"] = False
-    assert paths.find(told, "10.0.0.2")["troubles"] == ["The agent of c2.example.org has no session with NSDB"]
+    assert paths.find(told, "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
     told["all_ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert paths.find(told, "10.0.0.2")["troubles"] == ["The port is administratively down", "MidoNet has the port bound to no host"]
+    assert paths.find(told, "10.0.0.2")["troubles"] == ["The port is administratively down", "The port is not bound to any host in MidoNet"]
 
 
 def test_what_is_not_found() -> None:
@@ -446,7 +446,7 @@ def test_what_is_not_found() -> None:
     assert paths.find(told, "198.51.100.7")["port"] == ""
     assert told["leases"] is not None
     told["leases"][0]["address"] = "10.0.0.2"
-    with pytest.raises(paths.NotFound, match="is 2 VMs"):
+    with pytest.raises(paths.NotFound, match="matches 2 VMs"):
         paths.find(told, "10.0.0.2")
 
 
