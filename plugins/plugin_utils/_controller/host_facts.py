@@ -13,7 +13,6 @@ import fcntl
 import json
 import os
 import pickle
-import tempfile
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -23,6 +22,7 @@ from ...module_utils._host import facts as host_facts
 from . import fleet
 from .model import crash_text
 from .packed import LARGE_FLEET, PackedList, Packer
+from .record.names import safe_name
 from .record.record import Record, RecordError
 
 _BATCH = 100
@@ -72,11 +72,14 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
     left = dict.fromkeys(record.hosts())
     pack = len(left) > LARGE_FLEET
     # API hosts go first, because reading their answers takes the most memory.
-    yield from _prepared(record, parts, prepared.glob("*.api") if prepared else (), left)
-    apis = [host for host in left if "api" in record.planned_groups(host)]
-    yield _batch(record, apis, parts, pack, together=1)
-    for host in apis:
-        del left[host]
+    topology = True
+    for host in [host for host in left if "api" in record.planned_groups(host)]:
+        ready = _prepared(record, parts, [prepared / f"{safe_name(host)}.api"] if prepared and topology else [], left)
+        batch = next((one for one in ready if one.hosts), None) or _batch(record, [host], parts, pack, 1, topology)
+        left.pop(host, None)
+        # The fleet uses only the first complete topology, but an operator's check may want each of them.
+        topology = "topology" in parts or (topology and not any(one.state("topology") == "known" for one in batch.hosts))
+        yield batch
     yield from _prepared(record, parts, prepared.glob("*.facts") if prepared else (), left)
     hosts = list(left)
     work = [hosts[start : start + _BATCH] for start in range(0, len(hosts), _BATCH)]
@@ -85,6 +88,8 @@ def batches(record: Record, parts: Collection[str] = (), prepared: Path | None =
         others = [_in_a_child((_batch(record, some, parts, pack) for some in work[number::shares]), stack) for number in range(1, shares)]
         for number, some in enumerate(work):
             yield (_next(others[number % shares - 1]) if number % shares else None) or _batch(record, some, parts, pack)
+    if pack:
+        host_facts.forget()
 
 
 def _prepared(record: Record, parts: Collection[str], paths: Iterable[Path], left: dict[str, None]) -> Iterator[Batch]:
@@ -122,15 +127,16 @@ def prepare(path: Path, host: str, parts: Collection[str], directory: Path, alon
         hosts = sorted(set(map(json.loads, lines)))
     record = Record.open(path)
     stamps = {name: record.stamp(name) for name in hosts}
-    with tempfile.NamedTemporaryFile(dir=directory, suffix=".api" if alone else ".facts", delete=False) as stream:
+    with (directory / f"{safe_name(host)}.{'api' if alone else 'facts'}").open("wb") as stream:
         pickle.dump((parts, stamps, _batch(record, hosts, parts, pack=True)), stream)
 
 
-def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: bool, together: int = _TOGETHER) -> Batch:
+def _batch(
+    record: Record, names: Sequence[str], parts: Collection[str], pack: bool, together: int = _TOGETHER, topology: bool = True
+) -> Batch:
     packer, errors = Packer() if pack else None, []
     hosts: list[fleet.Host] = []
-    # The fleet uses only the first complete topology, but an operator's check may want each of them, unpacked.
-    topology, for_checks = True, "topology" in parts
+    for_checks = "topology" in parts  # they cannot read packed lists
     for start in range(0, len(names), together):
         try:
             some = names[start : start + together]
@@ -143,8 +149,6 @@ def _batch(record: Record, names: Sequence[str], parts: Collection[str], pack: b
             if together > 1:
                 return _batch(record, names, parts, pack, together=1)
             errors.append(f"facts of {names[start]}: {crash_text(error)}")
-        else:
-            topology = for_checks or (topology and not (hosts[-1].is_in("api") and hosts[-1].state("topology") == "known"))
     return Batch(hosts, errors, record.problems)
 
 

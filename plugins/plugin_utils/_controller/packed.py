@@ -109,6 +109,6 @@ class Packer:
         if (name, data) not in self._seen:
             place, sample = self._columns[name]
             self._columns[name] = place, (sample := sample or data[: 2**-_WINDOW])
-            deflate = zlib.compressobj(4, wbits=_WINDOW, memLevel=5, zdict=sample)
+            deflate = zlib.compressobj(2, wbits=_WINDOW, memLevel=5, zdict=sample)
             self._seen[name, data] = deflate.compress(data) + deflate.flush()
         return self._seen[name, data]

@@ -98,6 +98,23 @@ def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp
     assert read == ["compute1"]
 
 
+@pytest.mark.parametrize("prepare", [False, True])
+def test_only_one_topology_is_kept(tmp_path: Path, prepare: bool) -> None:
+    write.write(generate.fleet(100, "v5", 1, (), ())[0], tmp_path / "record")
+    record = Record.open(tmp_path / "record")
+    apis = [host for host in record.hosts() if "api" in record.planned_groups(host)]
+    for host in apis if prepare else ():
+        host_facts.prepare(record.path, host, (), tmp_path, alone=True)
+    hosts = [host for batch in host_facts.batches(record, (), tmp_path) for host in batch.hosts]
+    assert sorted(host.name for host in hosts) == record.hosts()
+    assert [host.name for host in hosts if host.facts["topology"]] == apis[:1] != apis
+
+
+def test_json_in_pieces_is_the_same_json() -> None:
+    value = {"long": [{"n": number} for number in range(1001)], "short": [[], {}, {"b": None, "a": "é"}], "empty": {}}
+    assert "".join(pipeline.stored.json_pieces(value)) == json.dumps(value, sort_keys=True, separators=(",", ":"))
+
+
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
     for role in pipeline.roles():  # as a live run does: one role at a time, each with a record of its own
         pipeline.judge(Record.open(record.path), role)

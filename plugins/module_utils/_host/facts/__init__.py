@@ -127,7 +127,7 @@ class HostFacts(TypedDict):
 SUBSYSTEMS: Dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
 _KEYS = {module: [(item, number) for item in module.ITEMS for number in (1, 2)] for module in SUBSYSTEMS.values()}
 
-__all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "build_each", "not_collected"]
+__all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "build_each", "forget", "not_collected"]
 
 
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:

@@ -4,17 +4,22 @@
 
 from __future__ import annotations
 
-from typing import Callable, Dict, TypeVar
+from typing import Any, Callable, Dict, List, TypeVar
 
 T = TypeVar("T")
 
 _MOST_CHARACTERS = 200_000  # of the texts that one function remembers
+_MEMOS: List[_Memo[Any]] = []
 
 
 class _Memo(Dict[str, T]):
     def __init__(self, read: Callable[[str], T]) -> None:
         super().__init__()
         self._read, self._characters = read, 0
+
+    def clear(self) -> None:
+        super().clear()
+        self._characters = 0
 
     def __missing__(self, text: str) -> T:
         if self._characters > _MOST_CHARACTERS:
@@ -31,4 +36,11 @@ def memoised(read: Callable[[str], T]) -> Callable[[str], T]:
 
     Unlike functools.lru_cache it is bounded by the length of the texts, which hosts decide.
     """
-    return _Memo(read).__getitem__
+    _MEMOS.append(_Memo(read))
+    return _MEMOS[-1].__getitem__
+
+
+def forget() -> None:
+    """Free the memory of all memoised functions."""
+    for memo in _MEMOS:
+        memo.clear()

@@ -20,7 +20,7 @@ def address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return None
 
 
-@lru_cache(maxsize=8 * _KEPT)
+@lru_cache(maxsize=_KEPT)
 def ipv4(text: str) -> int | None:
     """An IPv4 address as a number; None for anything else."""
     try:

@@ -107,8 +107,7 @@ Target = tuple[str, str, str]  # an address that a host must reach, the purpose,
 
 def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traffic: Traffic) -> Lists:
     ends: dict[str, Entry] = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    used, ways, neighbours = (fleet.new_list() for _unused in range(3))
-    routing: list[Entry] = []
+    used, ways, neighbours, routing = (fleet.new_list() for _unused in range(4))
     uplinks = _uplinks(fleet)
     callers, macs = _callers(plan), cache(lambda: _actual_macs(fleet))
     for host in fleet.hosts:
@@ -116,16 +115,16 @@ def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]], traf
         targets = list(_targets(fleet, host, ends, plan))
         to, further = _ways(host, targets, _further_peers(fleet, host, ends, callers), own, traffic)
         ways.extend([*to, *(way for way in further if not _is_usual(way))])
-        routing.append(_routing(host))
+        routing.extend([_routing(host)])
         neighbours.extend(_neighbours(host, to, macs))
         used.extend(_used_links(host, [*to, *further], own, uplinks.get(host.name, ())))
     without = sum(entry["default_routes"] == 0 for entry in routing)
-    for entry in routing:
-        entry["default_expected"] = 2 * without <= len(routing) and not fleet.by_name[entry["host"]].is_plain_router
+    usual = 2 * without <= len(fleet.hosts)
+    defaults = ({**entry, "default_expected": usual and not fleet.by_name[entry["host"]].is_plain_router} for entry in routing)
     shared = fleet.shared("overlay.tunnel_zones")
     return {
         "used_links": (used, about("known", "", ("underlay.ip_link", "underlay.ip_route"), shared)),
-        "routing": (routing, about("known", "", ("underlay.ip_route", "underlay.ip_link"))),
+        "routing": (defaults, about("known", "", ("underlay.ip_route", "underlay.ip_link"))),
         "routes_to": (ways, about("known", "", ("underlay.ip_route",), shared)),
         "neighbours": (neighbours, about("known", "", ("underlay.ip_neigh", "underlay.ip_route"), shared)),
         "uplinks": (

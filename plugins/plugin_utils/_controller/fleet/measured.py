@@ -60,6 +60,8 @@ class Traffic:
             for row in host.section("zookeeper").get("peers") or ():
                 self._try(host.name, fleet.named(host_of(str(row.get("server")))), str(row.get("server")), str(row.get("result")))
             self._sessions(host)
+        alike: dict[object, dict[str, str]] = {}  # most clients have the same results, and can share them
+        self._attempts = {client: alike.setdefault((*tried.items(),), tried) for client, tried in self._attempts.items()}
         self._filtered = {peer for host, peer in self.unanswered if self._tunnels_from(peer).get(host) == "open"}
 
     def _try(self, client: str, host: str, server: str, result: str) -> None:
