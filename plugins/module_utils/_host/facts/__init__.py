@@ -24,6 +24,7 @@ from importlib import import_module
 from typing import Any, Dict, List, Literal, Mapping, Sequence, Tuple, TypedDict, cast
 
 from ..annotated import Annotated
+from ..parsers._memo import forget
 from ._agent_presence import groups_without_agent
 from ._context import Evidence, Missing, NotApplicable, Outputs, not_collected
 from .addresses import Address
