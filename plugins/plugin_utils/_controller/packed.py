@@ -72,7 +72,7 @@ class PackedDict(Mapping[str, Any]):
     def __getitem__(self, name: str) -> Any:
         place, sample = self._columns[name]
         value = self._values[place]
-        return _unpack(value, sample) if type(value) is bytes else value
+        return _unpack(value, sample) if isinstance(value, bytes) else value
 
     def get(self, key: str, default: Any = None) -> Any:  # twice as fast as the inherited one
         return self[key] if key in self._columns else default
