@@ -57,19 +57,19 @@ _TOKEN = re.compile(
     rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_PHRASES}|{_errors.REASONS})(?:(?<!\w)|(?!\w))"
     r"|(?<![\w/])(?P<path>/(?:var|etc|usr|opt|srv|mnt|data\d?|run|tmp|proc|sys|dev|lib|bin|root|home|midonet|midonet-api)(?!\w)[\w./-]*)"
     r"|\x1b\[[\d;]*m|openstack(?=: )"
-    r"|UnknownHostException: [\w.-]+|(?i:session(?:id)?|zxid|sid|id|epoch)(?: is)?[ :=]{1,3}0x[0-9a-f]{1,16}\b"
+    r"|(?:UnknownHostException: |No module named '?)[\w.-]+|(?i:session(?:id)?|zxid|sid|id|epoch)(?: is)?[ :=]{1,3}0x[0-9a-f]{1,16}\b"
     r"|\d{1,3}(?:\.\d{1,3}){3}(?::\d{1,5})?\b|[0-9a-f]{1,4}(?:::?[0-9a-f]{1,4}){2,7}\b|-X(?:m[sxn]|ss)\d+\w{0,2}|-XX:[+-]?\w+"
     r"|(?P<word>\w(?:(?:[\w.$!#%^+~?-]|@(?!\d+\.|[0-9a-f]{6,8}\b)|&(?!\w+;)|\*(?!\*))*\w)?)"
 )
 _PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
 # Forms that are safe anywhere: tiny words, small numbers, dates, versions, devices, hosts named for their role, and classes.
 _HARMLESS = re.compile(
-    r"..?|\d{3}|\d{4}-\d\d-\d\d(?:T\d\d)?|v?\d{1,3}(?:\.\d{1,3})+|log4j|SLF4J|base64|sha256sum|python[23]|[Ii][Pp]v[46]"
+    r"..?|\d{3}|\d{4}-\d\d-\d\d(?:T\d\d)?|v?\d{1,3}(?:\.\d{1,3})+|log4j|SLF4J|base64|sha256sum|python[23]|auth[_-]url|[Ii][Pp]v[46]"
     r"|(?:eth|en[ops]|em|bond|br|vlan|zk|gw|sw|api|cas|node|compute|rack|dc)-?\d{1,3}(?:[a-z.]\d+)*"
     r"|(?:javax?|jdk|sun|scala|akka|rx|org|com|io|net|ch)\.[a-z]\w*\.[\w$.-]+|[A-Z][\w$]*(?:Exception|Error|Filter|Client|\.java|\.scala)"
 )
 _TECHNICAL = re.compile(
-    r"...|[0-9a-f]{4}|v?\d{1,5}(?:[.-]\d{1,6})*(?i:[kmg]i?b?|[mnu]?s|sec)?|0x[0-9a-fA-F]{1,10}"
+    r"...|[0-9a-f]{4}|v?\d{1,5}(?:[.-]\d{1,6})*(?i:[kmg]i?b?|[mnu]?s|sec)?|0x[0-9a-fA-F]{1,10}|lib[\w+-]+\.so[.\d]*"
     r"|(?:[a-z][a-z0-9-]*\.){2,}(?:[a-z]{2,3}|local|internal|example)"
 )
 _IDENTIFIER = re.compile(r"(?:len)?[\d.-]+(?i:[kmg]i?b?|[mnu]?s)?|(?:tap|bgp-)[0-9a-f-]{7,11}|[0-9a-f]{8}(?:-[0-9a-f]{4,12}){4}")
@@ -99,10 +99,11 @@ _REMARK_WORDS = ("comment", "prefix", "esc", "alias", "remark", "/* ")
 _FROM_PEER = re.compile(r'("lastShutdownDescription":|^ +(?:Message|Shutdown message): )(.*)', re.MULTILINE)
 # All options of iptables, except those that take an address, number, keyword or the name of a set; text matches in `iptables -L`.
 _RULE_OPTION = re.compile(
-    r"( --(?!comment |(?:to|set|limit|hashlimit|connlimit|physdev|ct|tcp|queue|zone|ttl|reject|log-level|algo|from|pol|dir|prob|mode)"
+    r"( --comment | --(?!(?:tos?\b|set|(?:hash|conn)?limit|physdev|ct|tcp|queue|zone|ttl|reject|log-level|algo|from|pol|dir|prob|mode)"
     r"|[\w-]{0,30}(?:ports?|state|range|type|mark|mask|set|source|length|mss|seconds|count|owner|group) )[\w-]+ (?![-!])|STRING match +)"
     r'("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\S+)'
 )
+_SAVED_RULE = re.compile(r"(?:\[\d+:\d+\] )?-A ")
 # Statements of a routing daemon that take only names, addresses and numbers.
 _ROUTING = re.compile(
     r"###.*|\w+=(?:yes|no)|(?:Building|Current) configuration.*|(?!.* (?:description|remark|message) ) *(?:no )?"
@@ -141,7 +142,9 @@ def remarks(text: str) -> str:
 
 def firewall(text: str) -> str:
     """Firewall rules without free text."""
-    return _RULE_OPTION.sub(lambda found: found[1] + comment(found[2]), remarks(text))
+    # A saved rule is read option by option, so that nothing within quotes can start a comment.
+    lines = (line if _SAVED_RULE.match(line) else remarks(line) for line in text.split("\n"))
+    return _RULE_OPTION.sub(lambda found: found[1] + comment(found[2]), "\n".join(lines))
 
 
 def sessions(text: str) -> str:

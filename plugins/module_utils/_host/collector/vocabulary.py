@@ -10,16 +10,16 @@ from __future__ import annotations
 
 # The only words that stay where a password is likely: in comments, and in lines about logging in.
 BASIC = """
-accept address after again all allow already and another any api are attempt auth authenticate authentication authorization authorized bad
-because been before bgp block but can cannot caused certificate chain client close code command config configuration connect connection
-could credentials creds denied deny dhcp did disabled dns does down drop dropped during empty error establish exception exist expired failed
-failure file find for forbidden forward found from gre group has have header holds host http https icmp incorrect input interface invalid
-invoke isp its jaas jump key keystore line link log logged login made main maintenance make match md5 message mismatch missing must name
-neighbor neither new nor not ntp null old only open output packet passed password peer permission port project provided provider read reason
-received refused reject request required response retried returned role rule sasl section see sent service session set should socket source
-specified ssh ssl status string sudo tcp tenant that the this time timeout tls token too traffic tunnel udp unable unauthorized unavailable
-unexpected unknown until uplink upstream url use user username using valid validate value via vpn vxlan warning was were when while will
-with without wrapped wrong you
+accept address after again all allow already and another any api are askpass attempt auth authenticate authentication authorization
+authorized bad because been before bgp block but can cannot caused certificate chain changed client close code command config configuration
+connect connection could credentials creds denied deny dhcp did disabled dns does down drop dropped during empty error establish exception
+exist expired failed failure file find for forbidden forward found from gre group has have header holds host http https icmp incorrect input
+interface invalid invoke isp its jaas jump key keystore line link locked log logged login made main maintenance make match md5 message
+mismatch missing must name needs neighbor neither new nor not ntp null old only open output packet passed password peer permission plugin
+port present program project provided provider read reason received refused reject request required response retried returned role rule sasl
+section see sent service session set should socket source specified ssh ssl status string sudo tampered tcp tenant terminal that the this
+time timeout tls token too traffic tty tunnel udp unable unauthorized unavailable unexpected unknown until uplink upstream url use user
+username using valid validate value via vpn vxlan warning was were when while will with without wrapped wrong you
 """
 
 WORDS = """
@@ -133,11 +133,11 @@ malform mallinfo malloc manag management manager mandatory manifest manipulation
 markup marshall martian mask master match matcher material materializ math matter mawk max maxbuffer maxdev maximum maxm maxpathlen
 maxpfxexce may mayb mbean mbp mcast mcount mean meaningless meant measur measurement mebibyt mechanism med media medium meet megabit
 megaflow mem member membership memlock memory memtabl mention merchantability merg merkl mesg mesh messag messenger met metadata metatdata
-meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet midonetrc midpoint might migrat
-migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign miscellaneou misconfiguration misformatt mismatch
-misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model modern modifiabl modification modifier modify modinfo
-modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month montor mor most motd mount mov movement mpath mpl
-mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn multihop multipart multipath multipl multiplex
+meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet midonetclient midonetrc midpoint might
+migrat migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign miscellaneou misconfiguration misformatt
+mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model modern modifiabl modification modifier modify
+modinfo modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month montor mor most motd mount mov movement mpath
+mpl mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn multihop multipart multipath multipl multiplex
 multipoint multiprotocol must mutabl mutat mutation mutex mutual myid myself mysql nack nam namespac nanosecond nascent nat nativ naw ncat
 ndzh neccesary neccessary necessary need negat negation negativ negative negato negligenc negotiabl negotiat negotiation nei neigh neighbor
 neighbour neighor neither nelink nest net netcat netconf netdev netlink netmask netn netrc netstat netty network neutral neutron never new
@@ -196,13 +196,13 @@ shouldn show shown shut shutdown shutt sid sig sigar sigchld sighup sign signal 
 sigterm silenc silent similar similarity simonsen simp simpl simplify simport simulat simulation simultaneous sinc singl singleton sit
 situation six siz sizeof skew skip skipp skt slab slabel slash sleep slic slot slow small smallbin smaller smallint snap snappy snapshot
 snapshott snat snexthop sni snitch snmp snpa soap sock socket socketchannel sockopt sockunion soft softwar solinger solo som somehow someth
-somewher soo soon sort sourc spac span spanish spann spars spawn spe speaker spec special specializ specif specific specification specifier
-specifiy specify speculat speculativ specy spent spf spi spinn splic split splitt spoof spool spread sql squar squeez src srd srgb srt srv
-ssh ssid ssl sso sstabl sstablescrub sstablewriter stabl stack stackmap stacktrac stag stal stalepath stall standalon standard stap stapl
-start startup starvation stat stateful stateless statement static statical statistic statu stay stc stderr stdin stdio stdout stemmer step
-still stm stop stopp stor storag str strategy stream strength strict string stringify strip stripp strong struct structur structural stty
-stub stuck styl styp sub subclass subcod subdirectory subgroup subject submission submit submitt submod submodul subnet subnetwork subprim
-subprocess subscrib subscriber subscript subscription subsecond subset substitut substitution substraction subsystem subtlv subtract
+somewher soo soon sorry sort sourc spac span spanish spann spars spawn spe speaker spec special specializ specif specific specification
+specifier specifiy specify speculat speculativ specy spent spf spi spinn splic split splitt spoof spool spread sql squar squeez src srd srgb
+srt srv ssh ssid ssl sso sstabl sstablescrub sstablewriter stabl stack stackmap stacktrac stag stal stalepath stall standalon standard stap
+stapl start startup starvation stat stateful stateless statement static statical statistic statu stay stc stderr stdin stdio stdout stemmer
+step still stm stop stopp stor storag str strategy stream strength strict string stringify strip stripp strong struct structur structural
+stty stub stuck styl styp sub subclass subcod subdirectory subgroup subject submission submit submitt submod submodul subnet subnetwork
+subprim subprocess subscrib subscriber subscript subscription subsecond subset substitut substitution substraction subsystem subtlv subtract
 subtraction subtre subtyp succe succeed success successful successiv such sudo sudoer suffer sufficient suffix suggest suit suitabl summariz
 summarization summary sun super superclass supersed superset supertyp superuser supervisor supp supplier supply support supporter suppos
 suppress suppression sur survey suspect suspend suspiciou svi swap swapp sweep switch switchback symbol symbolic symlink syn sync synchroniz
@@ -235,6 +235,6 @@ vrfnam vsctl vta vtep vtpm vty vtysh vulnerabl vxgw vxlan wait wakeup walk walke
 was wasn wat watch watchdog watcher watermark way wcb wdog weak web websocket week weigh weight well went wer wget what when wher wherea
 whether which whil whilst whit whitelist whitespac who whol whos why wid widen width wil wildcard will window wir wis wish with withdraw
 withdrawal withdrawn within without wlen won word work workaround worker workflow workload workqueu would wrap wrapp wrapper writ writabl
-writeabl writer writev written wrong wrot wrt wsdl xdh xenix xid xlog xml xof xpath xrun xsl xss xxx yaml yang year yes yet yield yin you
-young your yum yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
+writeabl writer writev written wrong wrot wrt wsdl xdh xenix xid xlog xml xof xpath xrun xsl xss xtabl xxx yaml yang year yes yet yield yin
+you young your yum yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
 """

@@ -105,3 +105,14 @@ def test_real_logs_mean_the_same(path: Path) -> None:
         return [{**one, "message": remedy_for(one["message"]), "stack": remedy_for(str(one["stack"]))} for one in records]
 
     assert meaning(scrubbed(path.read_text())) == meaning(path.read_text())
+
+
+@pytest.mark.parametrize("option", ['--string "/* "', '--comment "use --all "', "--token marmalade"])
+def test_masking_an_option_leaves_the_rest_of_the_rule(option: str) -> None:
+    rule = f"-A INPUT -m other {option} -m udp --dport 6677 -j MARZIPAN"
+    assert scrubbed(rule, "underlay.firewall") == rule.replace("marmalade", "***")
+
+
+@pytest.mark.parametrize("error", ["cannot load libjli.so", "Missing value auth-url required for auth plugin", "holding the xtables lock"])
+def test_errors_of_tools_stay_readable(error: str) -> None:
+    assert scrubbed(error) == error
