@@ -8,3 +8,5 @@ minor_changes:
 bugfixes:
   - The ``trace`` playbook no longer starts a JVM on a host that is short of memory.
   - Semicolons in ``zookeeper_hosts`` are reported even if no other agent has a correct list.
+  - Quoted text in an iptables rule can no longer mask the options that follow it.
+  - Expressions in checks are limited in length, nesting and format width, so a record's own checks cannot exhaust time or memory.

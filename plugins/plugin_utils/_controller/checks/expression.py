@@ -51,6 +51,7 @@ class Scope:
 
     names: Mapping[str, Shape]
     limits: Mapping[str, Any]
+    item: str = ""  # the variable of the enclosing loop
 
 
 @dataclass(frozen=True)
@@ -72,6 +73,7 @@ class Expression:
     types: frozenset[str]
 
 
+_LONGEST = 2000  # characters
 _NUMBER = frozenset({"number"})
 _STRING = frozenset({"string"})
 _BOOLEAN = frozenset({"boolean"})
@@ -84,7 +86,7 @@ _ORDER: dict[type[ast.cmpop], Callable[[Any, Any], Any]] = {
 _ARITHMETIC: dict[type[ast.operator], Callable[[Any, Any], Any]] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,
-    ast.Mult: operator.mul,
+    ast.Mult: lambda left, right: +left * +right,  # the signs raise TypeError for text and lists, which would be repeated
     ast.Div: lambda left, right: left / right if right else None,
 }
 _NAMES_OF_TYPES = {"number": "a number", "string": "text", "boolean": "true or false", "array": "a list", "object": "a group of fields"}
@@ -101,6 +103,8 @@ def compile_condition(text: str, scope: Scope) -> Expression:
 def compile_value(text: str, scope: Scope) -> Expression:
     """An expression of any type. Raises ExpressionError with the column of the offending word."""
     source = " ".join(text.split())
+    if len(source) > _LONGEST:
+        raise ExpressionError(f"cannot be read: longer than {_LONGEST} characters", 1)
     try:
         tree = ast.parse(source, mode="eval")
         typed = _compile(tree.body, scope)
@@ -255,6 +259,9 @@ def _strict(compute: Callable[[Any, Any], Any], left: Closure, right: Closure) -
 def _compare(node: ast.Compare, scope: Scope) -> Typed:
     nodes = [node.left, *node.comparators]
     parts = [_compile(part, scope) for part in nodes]
+    # A middle operand is evaluated twice, so each level of nesting would double the time.
+    if any(isinstance(inner, ast.Compare) and len(inner.ops) > 1 for middle in nodes[1:-1] for inner in ast.walk(middle)):
+        raise _error(node, "chained comparisons cannot be nested")
     runs = [_comparison(kind, parts[index], parts[index + 1], (nodes[index], nodes[index + 1])) for index, kind in enumerate(node.ops)]
     return Typed(runs[0] if len(runs) == 1 else _settling(runs, False), _BOOLEAN)
 
@@ -404,7 +411,9 @@ def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str]) -> 
         items = source.shape.items() if source.shape else None
         if items is None:
             raise _error(loop.iter, f"{ast.unparse(loop.iter)} is not a list of fields")
-        inner = Scope({**scope.names, loop.target.id: items}, scope.limits)
+        if scope.item and _parts(loop.iter)[0][0] != scope.item:  # each level would multiply the time
+            raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.item}")
+        inner = Scope({**scope.names, loop.target.id: items}, scope.limits, loop.target.id)
         conditions = [_compile(condition, inner) for condition in (*loop.ifs, generator.elt)]
         for part, place in zip(conditions, (*loop.ifs, generator.elt), strict=True):
             _require(part, _BOOLEAN, place)

@@ -12,6 +12,7 @@ one is the fallback. In a remedy, backticks mark a command to paste.
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -91,6 +92,8 @@ def _pieces(text: str, scope: Scope) -> tuple[tuple[str, Expression | None, str]
 def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
     if not spec or spec == WORDS_FORMAT:
         return
+    if re.search(r"\d{3}", spec):
+        raise ExpressionError(f"the width and precision of {source} must be below 100")
     try:
         format(1.5 if "number" in types else "", spec)
     except ValueError:

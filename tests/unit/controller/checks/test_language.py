@@ -460,3 +460,16 @@ def test_explain(tmp_path: Path) -> None:
 )
 def test_problem(value: Any, schema: dict[str, Any], says: str | None) -> None:
     assert problem(value, schema) == says
+
+
+@pytest.mark.parametrize(
+    "field", ["any(any(b.alive for b in peers) for a in peers)", "up == (up == up == up) == up", "mtu:1000", "up or " * 400 + "up"], ids=len
+)
+def test_expressions_that_could_exhaust_time_or_memory_are_refused(field: str) -> None:
+    with pytest.raises(ExpressionError, match=r"nested|below 100|longer than"):
+        compile_template("{" + field + "}", SCOPE)
+
+
+def test_text_cannot_be_multiplied() -> None:
+    with pytest.raises(TypeError):
+        run("(name if up else 1) * 9", name="x", up=True)
