@@ -356,7 +356,7 @@ checks:
     skip_reason: the neighbour table has no entry, so nothing was sent there recently
     fails_when: state in ['failed', 'incomplete']
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
-    remedy: Check that {address} is up and in the same VLAN as {link} on {host}.
+    remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
 
   - id: underlay.neigh.static
     asserts: Permanent ARP entries for next hops are up to date.

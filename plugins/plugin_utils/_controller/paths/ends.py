@@ -13,6 +13,7 @@ from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.datapath import Port as DatapathPort
 from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import Counters, PathFlow
+from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
 from ..texts import t
 
@@ -119,11 +120,22 @@ class Site:
         full = [one["received"] for one in (probes and probes["ping_full_size"]) or () if one["peer"] in peers]
         return any(small) and bool(full) and not any(full)
 
+    def _routes(self, peers: frozenset[str]) -> list[Route]:
+        routes = (self.facts and self.facts["routes"]) or ()
+        return [one for one in routes for peer in peers if one["destination"] == "default" or holds(one["destination"], peer)]
+
+    def route_to(self, other: Site) -> Route | None:
+        """The host's route to the other's tunnel address; None if it has no unicast route, or policy rules may choose another."""
+        if not self.facts or len(other.tunnel_addresses) != 1 or not all(one["usual"] for one in self.facts["routing_rules"] or ()):
+            return None
+        routes = self._routes(other.tunnel_addresses)
+        best = max(routes, key=lambda one: (int(one["destination"].partition("/")[2] or 0), -one["metric"]), default=None)
+        return best if best and best["type"] == "unicast" else None
+
     def static_neighbours(self, peers: frozenset[str]) -> list[str]:
         """The peers, and the routers towards them, for which the host has a permanent ARP entry."""
-        routes, neighbours = (self.facts["routes"], self.facts["neighbours"]) if self.facts else (None, None)
-        towards = [one for one in routes or () for peer in peers if one["destination"] == "default" or holds(one["destination"], peer)]
-        hops = {*peers, *(one["gateway"] for one in towards)}
+        neighbours = self.facts["neighbours"] if self.facts else None
+        hops = {*peers, *(one["gateway"] for one in self._routes(peers))}
         return [one["address"] for one in neighbours or () if one["state"] == "PERMANENT" and one["address"] in hops]
 
     def why(self, subsystem: str) -> str:

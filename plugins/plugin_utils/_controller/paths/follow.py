@@ -563,7 +563,10 @@ def _stopped(there: _Walk, walk: _Walk) -> Path:
     if mute and any(one.probed for one in walk.tools.values()):
         return _unknown(" ".join([t("trace_answer.no_reply", a=walk.a.name), *walk.doubts]), hops)
     unanswered = mute and walk is not there
-    if (unanswered or walk.stop in _CONCLUDED) and any(hop["seen"] is None for hop in hops):
+    # Once flows show packets entering the tunnel, the state of the taps no longer matters.
+    in_tunnel = walk.stop == "lost_between" and bool(walk.sent)
+    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == _LINKS) for hop in hops)
+    if (unanswered or walk.stop in _CONCLUDED) and blind:
         undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
         return _broken("no_replies" if undecided else "hidden", walk, hops)
     if not unanswered:
@@ -730,6 +733,7 @@ def _taken(walks: list[_Walk]) -> _Walk:
         missing = set(states.values()) == {False} and not walk.entered and walk.stop in ("never_came", "lost_between")
         if missing:
             walk.hops, walk.stop, walk.wrong = [], "not_announced", address
+            walk.doubts += [t("trace_answer.bgp_shutdown", x=host, peer=peer) for host, peer in _shut_down(one.a for one in walks)]
         if missing or states[walk.a.where]:
             walk.hop(walk.a, t("hop.announced", address=address), not missing, _BGP)
             walk.hops.insert(0, walk.hops.pop())
@@ -747,6 +751,12 @@ def _announces(gateway: Site, address: str) -> bool | None:
         for router in (bgp["routers"] if bgp else ())
     }
     return True if True in states else False if states == {False} else None
+
+
+def _shut_down(gateways: Iterable[Site]) -> list[tuple[str, str]]:
+    """The gateway and peer address of each BGP session that is administratively shut down."""
+    routers = [(one.where, router) for one in gateways if one.facts and (bgp := one.facts.get("bgp")) for router in bgp["routers"]]
+    return sorted({(host, peer["address"]) for host, router in routers for peer in router["peers"] or () if peer["state"] == "idle_admin"})
 
 
 def _best_route(topology: Topology, uplink: Site) -> tuple[bool, str] | None:
@@ -816,6 +826,9 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
     after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
     if kind == "lost_between":
         after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
+        out, home = a.route_to(b), b.route_to(a)
+        if out and home and not out["gateway"] and home["gateway"]:
+            after.append(t("trace_answer.on_link", x=a.where, y=b.where, network=out["destination"], link=out["link"]))
         stack = b.facts and b.facts["stack"]
         if stack and stack["delta"] and stack["delta"]["reverse_path_drops"]:
             after.append(t("trace_answer.rp_filter", x=a.where, y=b.where))

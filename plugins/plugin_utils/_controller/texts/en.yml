@@ -336,6 +336,8 @@ trace_answer:
   tap_filter: 'Packets from {a} are dropped at {tap} on {x}, before they enter the datapath: {reason}.'
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
   wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which does not belong to its port.'
+  on_link: '{x} treats {y} as directly connected ({network} dev {link}), but {y} reaches {x} through a router; check that route and the netmask.'
+  bgp_shutdown: The BGP session of {x} with {peer} is administratively shut down.
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
   few_answers: 'Pings from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
   lost_outside: 'Pings from {a} leave the cloud through {y}, but some are lost outside: {wrong}.'
@@ -400,9 +402,9 @@ trace_fix:
   no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
   tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
   network_down: 'Enable the network: openstack network set --enable {network}.'
-  tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}). The VM may also be paused or overloaded, or have a
-    lower MTU.
-  uplink_drops: Look for a rate limit, a filter or congestion on {x} (tc -s qdisc show dev {tap}).
+  tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}; nft list ruleset netdev). The VM may also be paused or
+    overloaded, or have a lower MTU.
+  uplink_drops: Look for a rate limit, a filter or congestion on {x} (tc -s qdisc show dev {tap}; nft list ruleset netdev).
   refused: Check that the service is listening on {b}, and that its firewall does not reject {a}.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
@@ -1293,7 +1295,7 @@ sentences:
   "Next hops on the local link resolve.": ""
   "the neighbour table has no entry, so nothing was sent there recently": ""
   "{address} ({purpose:words}) does not answer ARP on {link}: {state}": ""
-  "Check that {address} is up and in the same VLAN as {link} on {host}.": ""
+  "Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.": ""
   "Permanent ARP entries for next hops are up to date.": ""
   "the neighbour table has no entry": ""
   "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}": ""

@@ -75,6 +75,7 @@ def healthy() -> dict[str, Any]:
             "firewall": None,
             "stack": None,
             "routes": [],
+            "routing_rules": [],
             "neighbours": [],
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
@@ -163,6 +164,24 @@ def test_the_receivers_tap_is_looked_at_when_packets_have_come() -> None:
     path = trace(facts)
     assert (path["kind"], path["hosts"]) == ("tap_down", ["c2"])
     assert path["answer"] == "Packets from 10.0.0.1 reach c2. tap-c2 of 10.0.0.2 on c2 is down, or has no VM behind it."
+
+
+def test_loss_in_the_tunnel_is_named_without_the_state_of_the_taps() -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop()
+    facts["c1"]["links"] = None
+    assert trace(facts)["kind"] == "lost_between"
+    facts["c1"]["path_flows"] = None
+    assert trace(facts)["kind"] == "hidden"
+
+
+@pytest.mark.parametrize("gateway", ["172.16.0.9", None])
+def test_a_route_that_bypasses_the_router_in_one_direction(gateway: str | None) -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop()
+    route = {"destination": "172.16.0.0/16", "type": "unicast", "gateway": None, "link": "eth1", "metric": 0}
+    facts["c1"]["routes"], facts["c2"]["routes"] = [route], [{**route, "gateway": gateway}]
+    assert ("c1 treats c2 as directly connected (172.16.0.0/16 dev eth1)" in trace(facts)["answer"]) == bool(gateway)
 
 
 def test_a_longer_interval_or_offload_is_not_loss() -> None:
@@ -401,6 +420,21 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     assert (path["outcome"], path["kind"]) == ("unknown", "")
     machine["floating"] = ["198.51.100.7"]
     assert paths.follow(told, facts, (machine, "c1"), (outside, None))["kind"] == "lost_between"
+
+
+@pytest.mark.parametrize(("state", "kind"), [("established", "never_came"), ("active", "not_announced"), ("idle_admin", "not_announced")])
+def test_a_floating_address_needs_a_bgp_session(state: str, kind: str) -> None:
+    told: Any = topology()
+    told["all_ports"][1]["kind"] = "router"
+    facts = healthy()
+    _flows(facts, "c2").clear()
+    routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
+    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [{"address": "203.0.113.2", "state": state}]}]}
+    machine = paths.find(told, "10.0.0.1")
+    machine["floating"] = ["198.51.100.7"]
+    path = paths.follow(told, facts, (paths.find(told, "external"), None), (machine, "c1"), paths.Service(6, 22))
+    assert path["kind"] == kind
+    assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
 
 
 def test_what_neutron_says_otherwise() -> None:
