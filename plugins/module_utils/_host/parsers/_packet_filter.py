@@ -55,8 +55,10 @@ class Chain(TypedDict):
 
 
 def match(field: Optional[str], values: List[str], negated: bool = False) -> Match:
-    """A condition, with protocols by name."""
-    if field == "protocol":
+    """A condition, with protocols by name. A masked value may or may not match, so its field is None."""
+    if "***" in " ".join(values):
+        field = None
+    elif field == "protocol":
         values = [PROTOCOLS.get(value, value.lower()) for value in values]
     elif field in ("in_link", "out_link"):
         values = [value[:-1] + "+" if value.endswith("*") else value for value in values]

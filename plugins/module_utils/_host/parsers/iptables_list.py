@@ -124,5 +124,5 @@ def _match(part: str) -> Match:
         whole = all(_RANGE.fullmatch(value) for value in values)
         return Match(field="port" if whole else None, one_of=values, negated=ports.group(1) == "!")
     if state:
-        return Match(field="state", one_of=[name for name in state.group(2).split(",") if name], negated=state.group(1) == "!")
+        return match("state", [name for name in state.group(2).split(",") if name], negated=state.group(1) == "!")
     return match(None, [part])

@@ -198,7 +198,7 @@ def _match(word: str, value: str, second: str) -> Tuple[int, Optional[Match]]:
         return 1, match(*_FLAGS[word])
     if word == "--tcp-flags":
         return 3, match("flags", [f"{second}/{value}"])
-    if word not in _FIELDS or not value or "***" in value:  # a masked value may match or not
+    if word not in _FIELDS or not value:
         return (1 if not value or value.startswith("-") else 2), match(None, [word])
     field, values = _FIELDS[word], [part for part in value.split(",") if part]
     if field == "protocol" and value in ("all", "0"):

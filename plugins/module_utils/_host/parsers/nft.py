@@ -44,7 +44,7 @@ _HOOK = re.compile(r"type \S+ hook (\S+)(?: devices? (?:= )?(.*?))? priority ([^
 _TABLE = re.compile(r"table ([a-z0-9]{2,8}) (\S{1,128}) \{")
 _OBJECT = re.compile(r"([a-z]+) (\S{1,128}) \{")
 _ELEMENTS = re.compile(r'elements = \{((?:"[^"]*"|[^}"])*)\}')
-_TOKEN = re.compile(r'"[^"]*"|[{},:()|&]|[^\s{},":()|&]+(?::[^\s{},":()|&]+)*')
+_TOKEN = re.compile(r'"[^"]*"|\*{3}REDACTED\([\w=,]+\)\*{3}|[{},:()|&]|[^\s{},":()|&]+(?::[^\s{},":()|&]+)*')
 _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
@@ -418,7 +418,7 @@ class _Reader:
         """One rule per entry of a verdict map, or one per possible verdict if the entries are unknown."""
         name = self._peek()
         entries = self._braced() if name == "{" else self._sets.get(name[1:])
-        if entries is None or len(entries) > _MOST_ELEMENTS:
+        if entries is None or len(entries) > _MOST_ELEMENTS or any("***" in word for entry in entries for word in entry[1]):
             for target in ("ACCEPT", "DROP"):
                 yield self._rule(target, also=match(None, ["vmap"]))
             return

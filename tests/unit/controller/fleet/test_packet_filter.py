@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save, nft
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_list, iptables_save, nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import Packet, verdict_of
 
 TUNNEL = Packet("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
@@ -157,3 +157,29 @@ def test_a_packet_must_pass_iptables_and_nftables() -> None:
 def test_many_marks_take_no_time() -> None:
     marks = "\n".join(f"-A INPUT -m set --match-set s{n} src -j MARK --set-xmark {1 << n:#x}/{1 << n:#x}" for n in range(30))
     assert verdict_of(iptables(f"{marks}\n-A INPUT -m mark --mark 0x1/0x1 -j DROP"), TUNNEL).outcome == "undecidable"
+
+
+def listed(rule: str) -> dict[str, Any]:
+    parsed = iptables_list.parse(f"Chain INPUT (policy ACCEPT)\ntarget prot opt in out source destination\n{rule}\n")
+    assert (parsed.state, parsed.unread) == ("ok", [])
+    return {**parsed.data, "nftables": None}
+
+
+@pytest.mark.parametrize("mask", ["***", "***REDACTED(7)***", "***REDACTED(len=9,sha8=1a2b3c4d)***"])
+@pytest.mark.parametrize(
+    ("parse", "rule"),
+    [
+        (iptables, "-A INPUT -i MASK -j DROP"),
+        (iptables, "-A INPUT -m state ! --state MASK -j DROP"),
+        (listed, "DROP all -- MASK * 0.0.0.0/0 0.0.0.0/0"),
+        (listed, "DROP all -- * * 0.0.0.0/0 0.0.0.0/0 state !MASK"),
+        (listed, "DROP udp -- * * 0.0.0.0/0 0.0.0.0/0 udp dpt:MASK"),
+        (nftables, 'iifname != "MASK" drop'),
+        (nftables, "udp dport MASK drop"),
+        (nftables, "udp dport { 53, MASK } drop"),
+        (nftables, "ct state vmap { MASK : drop }"),
+        (nftables, 'iifname vmap { "eth1" : "MASK" }'),
+    ],
+)
+def test_a_masked_value_is_undecidable(parse: Any, rule: str, mask: str) -> None:
+    assert verdict_of(parse(rule.replace("MASK", mask)), TUNNEL).outcome == "undecidable"
