@@ -126,7 +126,8 @@ _IN_PROSE = re.compile(
 # Structured lines that contain user-chosen names or comments. Values are scrubbed one by one to keep the structure.
 _STRUCTURED = re.compile(
     r'^(?:(?<!:\n)(?P<json>[ \t\[\]{},]*".*)'
-    r'|(?P<rule>(?:\[\d+:\d+\] )?-A .*|\t\t.*\b(?:comment|prefix) ".*)'
+    r'|(?P<rule>(?:\[\d+:\d+\] )?-A .*|\t\t.*\b(?:(?:comment|prefix) "|vmap \{).*)'
+    r"|(?P<listed>(?=.{0,80} -- )(?:(?!/\* ).)*/\* )(?P<comment>.*?)(?P<options> \*/.*)"  # iptables -L
     r"|(?P<head>(?:midonet> )*[a-z]+ \S+ name )(?P<name>.*)(?P<rest> (?:state|alive|type) .*))",
     re.MULTILINE,
 )
@@ -285,6 +286,8 @@ class Pseudonymiser:
         for line in _STRUCTURED.finditer(text):
             if line["rule"]:
                 clean = _RULE_WORD.sub(self._value, line[0])
+            elif line["listed"]:
+                clean = "".join(map(self._plain, line.group("listed", "comment", "options")))
             elif line["head"]:
                 clean = line["head"] + self._plain(line["name"]) + line["rest"]
             elif not _regions(line[0]):

@@ -116,3 +116,14 @@ def test_masking_an_option_leaves_the_rest_of_the_rule(option: str) -> None:
 @pytest.mark.parametrize("error", ["cannot load libjli.so", "Missing value auth-url required for auth plugin", "holding the xtables lock"])
 def test_errors_of_tools_stay_readable(error: str) -> None:
     assert scrubbed(error) == error
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [
+        "DROP       udp  --  0.0.0.0/0            0.0.0.0/0            /* password: */ udp dpt:6677",
+        '\t\tiifname vmap { "pass" : drop, "lo" : accept }',
+    ],
+)
+def test_a_keyword_does_not_take_the_next_part_of_a_rule(rule: str) -> None:
+    assert scrubbed(rule, "underlay.firewall") == rule
