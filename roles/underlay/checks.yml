@@ -459,7 +459,7 @@ checks:
       - when: startswith(key, 'udp/') and service == 'tunnel' and not outgoing
         text: >-
           Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j
-          ACCEPT` (add -s for your tunnel network). Don't disable the firewall.
+          ACCEPT` (add -s for your tunnel network). With nftables, allow it in the chain that blocks it. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
 
   - id: underlay.access.selinux

@@ -1322,7 +1322,7 @@ sentences:
   "the firewall drops {key} ({service:words}): {rule}": ""
   "the firewall rejects {key} ({service:words}): {rule}": ""
   "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}": ""
-  "Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j ACCEPT` (add -s for your tunnel network). Don't disable the firewall.": ""
+  "Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j ACCEPT` (add -s for your tunnel network). With nftables, allow it in the chain that blocks it. Don't disable the firewall.": ""
   "Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.": ""
   "SELinux has logged no recent denials for the cloud's services.": ""
   "SELinux denies {refused}": ""
