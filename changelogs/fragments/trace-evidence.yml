@@ -3,3 +3,4 @@ bugfixes:
   - trace - a filter or rate limit on a tap is no longer blamed on the VM, and causes that concern other VMs, peers or ports are left out.
   - trace - ICMP errors, resets of the traced port and lost pings no longer count as a working path, and the answer says how far replies were seen.
   - trace - names a route that bypasses the router, a BGP session that is shut down, and loss in the tunnel when interface states are missing.
+  - trace - a loss rate comes with its sample size, and the advice for missing replies covers the guest's address and the upstream router.

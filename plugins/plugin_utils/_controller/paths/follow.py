@@ -820,7 +820,7 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
     words = {
         "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
         "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
-        "seconds": round(a.seconds),
+        "seconds": round(a.seconds), "total": _sum(walk.sent),
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
     after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
@@ -837,11 +837,12 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
     checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
     if PLACES[kind] is _BETWEEN and (kind != "lost_between" or not 0 < _largest(walk.sent) < _SMALL / 2):
         checks += _MTU
+    maybe_outside = kind == "hidden" and a.end["outside"] and words["why"] == t("unseen.no_flow")
     return {
         "outcome": "broken",
         "kind": kind,
         "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after, *walk.doubts]),
-        "fix": walk.fix or t(f"trace_fix.{kind}", **words),
+        "fix": walk.fix or t("trace_fix.hidden_outside" if maybe_outside else f"trace_fix.{kind}", **words),
         "hosts": list(dict.fromkeys([a.where, b.where]))
         if PLACES[kind] is _BETWEEN
         else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],

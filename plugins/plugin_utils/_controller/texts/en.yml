@@ -328,7 +328,7 @@ trace_answer:
     - '{answer} Because: {cause}'
     - '{answer}'
   no_replies: 'No replies from {a} are seen on {last}. It is unknown whether the packets from {b} arrive: {why}.'
-  lossy: About {wrong}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}.
+  lossy: About {wrong}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}, in a sample of {total}.
   large: The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that.
   tap_drops:
     - 'Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}: {reason}.'
@@ -383,12 +383,14 @@ trace_fix:
   too_large: Use the same MTU along the whole path between {x} and {y}, or lower the MTU of the VMs' networks.
   dropped_there: Check the security groups of {b} (openstack port show {other_port}) and the agent log on {y}.
   wrong_port: Compare the MAC addresses of the port and the VM. If they match, restart the agent on {y}.
-  no_answer: 'On {b}, check that the service is listening, that the firewall allows {a}, and that there is a route back.'
+  no_answer: Check that {b} is running and has its address, that the service is listening, that its firewall allows {a}, and that it has a route back.
   not_delivered: Check that the firewall of {y} accepts tunnel packets, then read its agent log.
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
   not_announced: Bring the BGP sessions up, and add the network of {wrong} to those that the edge router announces.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
   hidden: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
+  hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
+    If none do, check routes and firewalls outside the cloud, starting at the upstream router.
   port_down: 'Enable the port: openstack port set --enable {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.

@@ -208,6 +208,25 @@ def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> Non
     assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("tap_drops", ["c1"])
 
 
+def test_a_loss_rate_comes_with_its_sample_size() -> None:
+    facts = healthy()
+    _flows(facts, "c1")[0]["more"] = 14
+    assert "in a sample of 14." in trace(facts)["answer"]
+
+
+def test_pings_unanswered_from_outside_point_to_the_upstream_router() -> None:
+    told: Any = topology()
+    told["all_ports"][1]["kind"] = "router"
+    told["subnets"][0]["network"] = "10.0.0.0/31"
+    facts = healthy()
+    del _flows(facts, "c1")[1], _flows(facts, "c2")[0]
+    machine = paths.find(told, "10.0.0.1")
+    machine["floating"] = ["198.51.100.7"]
+    path = paths.follow(told, facts, (machine, "c1"), (paths.find(told, "external"), None))
+    assert path["kind"] == "hidden"
+    assert "upstream router" in path["fix"]
+
+
 def test_a_vm_that_answers_some_pings() -> None:
     facts = healthy()
     _flows(facts, "c1")[0]["more"] = _flows(facts, "c2")[1]["more"] = 20
