@@ -41,12 +41,12 @@ class Batch(NamedTuple):
     problems: list[str]
 
 
-def facts_of(record: Record, host: str, topology: bool = True) -> host_facts.HostFacts:
-    """The facts of one host. topology: include the virtual topology, which is as large as the cloud."""
-    return host_facts.build(*_answer(record, host, topology, pack=False))
+def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> host_facts.HostFacts:
+    """The facts of one host. skip: subsystems to leave unknown."""
+    return host_facts.build(*_answer(record, host, skip, pack=False))
 
 
-def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any, dict[str, Any]]:
+def _answer(record: Record, host: str, skip: Collection[str], pack: bool) -> tuple[Any, dict[str, Any]]:
     with record.files.holding("hosts", record.directory(host)):
         entry, outputs = record.host(host), record.outputs(host)
     about = {
@@ -57,7 +57,7 @@ def _answer(record: Record, host: str, topology: bool, pack: bool) -> tuple[Any,
         "reason": entry.reason,
         "clock": dict(entry.clock),
         "generation": entry.generation,
-        "skip": () if topology else ("topology",),
+        "skip": skip,
         "pack": PackedList if pack else list,
     }
     return outputs, about
@@ -137,11 +137,14 @@ def _batch(
     packer, errors = Packer() if pack else None, []
     hosts: list[fleet.Host] = []
     for_checks = "topology" in parts  # they cannot read packed lists
+    skip = [] if topology else ["topology"]
+    if "links" not in parts and "datapath.ports" not in parts:
+        skip.append("tap counters")
     for start in range(0, len(names), together):
         try:
             some = names[start : start + together]
             with record.files.holding("hosts"):
-                made = host_facts.build_each([_answer(record, name, topology, pack and not for_checks) for name in some])
+                made = host_facts.build_each([_answer(record, name, skip, pack and not for_checks) for name in some])
             hosts += [fleet.read_host(facts, parts, packer) for facts in made]
         except RecordError:
             raise

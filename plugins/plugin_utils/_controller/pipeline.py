@@ -250,6 +250,8 @@ def _without_collector() -> Iterator[None]:
         yield
     finally:
         if enabled:
+            gc.freeze()  # together, these two move what was made to the oldest generation, unexamined
+            gc.unfreeze()
             gc.enable()
 
 
@@ -342,8 +344,10 @@ def checks_for(record: Record) -> list[Check]:
 
 
 @lru_cache(maxsize=1)
+@_without_collector()
 def collection_checks() -> tuple[Check, ...]:
     """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
+    causes.load_edges()  # cached too
     return tuple(load_checks(_check_files()))
 
 
@@ -543,7 +547,10 @@ def _with_differences(
 
     def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
         outputs = source.outputs(host) if with_evidence else {}
-        return causes.features(facts_of(source, host, topology=False), {item: output.stdout for (item, _round), output in outputs.items()})
+        return causes.features(
+            facts_of(source, host, skip=("topology", "probes", "tunnels", "neighbours")),
+            {item: output.stdout for (item, _round), output in outputs.items()},
+        )
 
     earlier = _last_healthy(record)
 

@@ -136,7 +136,7 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 
     outputs  its command outputs, by (item id, round)
     host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
-             optionally "skip" (subsystems to leave unknown) and "pack" (makes the topology's long lists)
+             optionally "skip" (subsystems to leave unknown, and "tap counters") and "pack" (makes the topology's long lists)
     """
     return build_each([(outputs, host)])[0]
 
@@ -157,9 +157,9 @@ def _as_found(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
     """(data or None, about) of one subsystem."""
+    if module.GROUPS and _not_asked(module, outputs, host):
+        return None, _shared_about("not_applicable", f"only collected from hosts in {', '.join(module.GROUPS)}", (), (), 0, None)
     evidence = Evidence(outputs, host)
-    if module.GROUPS and _not_asked(module, outputs, evidence):
-        return None, _about(evidence, "not_applicable", f"only collected from hosts in {', '.join(module.GROUPS)}")
     try:
         data = module.build(evidence)
     except NotApplicable as why:
@@ -181,10 +181,10 @@ def _shared_about(state: str, reason: str, items: Tuple[str, ...], cut: Tuple[st
     return {"state": state, "reason": reason, "evidence": sorted(items), "cut": sorted(cut), "unread": unread, "crash": crash}
 
 
-def _not_asked(module: Any, outputs: Outputs, evidence: Evidence) -> bool:
+def _not_asked(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> bool:
     """Whether the subsystem was skipped because the host is in none of its groups."""
-    groups = evidence.groups
-    if not (groups or evidence.host.get("without_agent")) or not set(groups).isdisjoint(module.GROUPS):
+    groups = host.get("groups") or ()
+    if not (groups or host.get("without_agent")) or not set(groups).isdisjoint(module.GROUPS):
         return False
     return outputs.keys().isdisjoint(_KEYS[module])
 

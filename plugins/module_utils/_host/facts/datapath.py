@@ -126,12 +126,14 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
     seconds = evidence.seconds_between("overlay.datapath")
+    with_taps = "tap counters" not in evidence.host.get("skip", ())
+    later = [port for port in second["ports"] if with_taps or not port["name"].startswith("tap")] if second else []
     return {
         "exists": True,
         "name": first["name"],
         "index": first["index"],
         **first["stats"],
-        "ports": _ports(first["ports"], second["ports"] if second else [], seconds),
+        "ports": _ports(first["ports"], later, seconds),
         "delta": _grown(first["stats"], second["stats"] if second else None, seconds),
         **_other_switches(evidence),
     }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
@@ -37,9 +38,12 @@ GROWING = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "
 
 def build(evidence: Evidence) -> List[Dict[str, Any]]:
     """One object per interface."""
-    first = evidence.read("underlay.ip_link", ip_link.parse, empty_is_known=False)
+    with_taps = "tap counters" not in evidence.host.get("skip", ())
+    parse = partial(ip_link.parse, tap_counters=with_taps)
+    first = evidence.read("underlay.ip_link", parse, empty_is_known=False)
     # A recreated interface has a new index.
-    second = {(link["name"], link["index"]): link for link in evidence.read_second_sample("underlay.ip_link", ip_link.parse) or []}
+    second = {(link["name"], link["index"]): link for link in evidence.read_second_sample("underlay.ip_link", parse) or []}
+    second = second if with_taps else {key: link for key, link in second.items() if not key[0].startswith("tap")}
     seconds = evidence.seconds_between("underlay.ip_link")
     return [{**link, "delta": growth(link, second.get((link["name"], link["index"])), seconds)} for link in first]
 

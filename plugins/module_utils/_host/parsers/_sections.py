@@ -40,7 +40,7 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
 def spans(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Iterator[Tuple[str, int, int, int]]:
     """Like sections(), without copying: (name, first line, start, end) of each part of a text that has no colour codes."""
     name, start, first_line = "", 0, 1
-    for match in _HEADER.finditer(text):
+    for match in _HEADER.finditer(text, first) if (first := text.find("#")) >= 0 else ():
         heading, end = match[1].rstrip(" \t\r"), match.start()
         if is_name is None or is_name(heading):
             if name or start < end:

@@ -91,7 +91,7 @@ def _entry(line: str, block_bytes: Optional[int], typed: bool) -> Optional[FileS
         return None
     numbers = row.group(1, 2, 3)
     rounded = "".join(numbers).isupper()
-    total, used, available = map(_size if rounded else maybe_integer, numbers)
+    total, used, available = map(_size, numbers) if rounded or "-" in numbers else map(int, numbers)
     return {
         "device": line[: row.start()].lstrip(),
         "mount": line[row.end() :].rstrip(),

@@ -125,12 +125,12 @@ class Header(NamedTuple):
 _BLANK = blank(Link)
 
 
-def parse(text: str) -> Parsed[List[Link]]:
-    """The interfaces in the tool's order."""
-    return _parse_usual(text) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
+def parse(text: str, tap_counters: bool = True) -> Parsed[List[Link]]:
+    """The interfaces in the tool's order. With tap_counters=False, those of taps may be left null, which is faster."""
+    return _parse_usual(text, tap_counters) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
 
 
-def _parse_usual(text: str) -> Optional[Parsed[List[Link]]]:
+def _parse_usual(text: str, tap_counters: bool = True) -> Optional[Parsed[List[Link]]]:
     """Read the usual output of `ip -s link` three times as fast as _parse_plain(); None for anything else."""
     links: List[Any] = []
     at = 0
@@ -138,7 +138,8 @@ def _parse_usual(text: str) -> Optional[Parsed[List[Link]]]:
         block = _USUAL.match(text, at)
         if block is None or "\x1b" in block[1]:
             return None
-        at, link, counters = block.end(), _described(block[1]), _counters(block[2])
+        at, link = block.end(), _described(block[1])
+        counters = {} if link and not tap_counters and link["name"].startswith("tap") else _counters(block[2])
         if link is None or counters is None:
             return None
         links.append({**link, **counters})

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from contextlib import suppress
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
 
 from . import _numbers as n
@@ -214,6 +215,12 @@ def _row(text: str, start: int, listing: _Listing) -> Tuple[Optional[Row], int]:
     if head != listing.word or not name or len(name) > _LONGEST_ID:
         return None, start + 1
     row: Row = {listing.first: name}
+    words = rest.split(" ")
+    if len(words) % 2 and words[1::2] == [field[0] for field in listing.fields] and all(words) and words[1:]:  # one word per value
+        with suppress(ValueError):
+            values = {field: convert(word) for (_label, field, convert), word in zip(listing.fields, words[2::2])}
+            if None not in values.values():
+                return {**row, **values}, 0
     row.update({field: None for _label, field, _convert in listing.fields})
     at, strange = start + len(head) + 1 + len(name), 0
     wanted = {label: (field, convert) for label, field, convert in listing.fields}

@@ -227,6 +227,11 @@ def _compared(path: str, before: str, *keys: str) -> list[tuple[str, str, str]]:
     return [one for one in named if kind_of(one[2]) not in ("identity", "name")]
 
 
+@lru_cache(maxsize=1024)
+def _naming(path: str, *keys: str) -> list[str]:
+    return [key for key in sorted(keys) if kind_of(f"{path}.{key}") == "name"]
+
+
 def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
     """All comparable values of a host. `evidence` maps command IDs to their output."""
     found: Features = {}
@@ -246,7 +251,7 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
                 found[Place(key)] = True
                 add_values(value, key, "")
             else:
-                place = Place(path, row, name)
+                place = tuple.__new__(Place, (path, row, name))
                 known = shared(value) if isinstance(value, str) else round(100 * value, 1) if name.endswith("_ratio") else value
                 # Rows that share their names count as one, with the largest number.
                 found[place] = max(known, found[place]) if place in found and _is_number(known) else known
@@ -254,8 +259,8 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
     def add_rows(rows: Iterable[Any], path: str, around: str) -> None:
         found[Place(path)] = True
         for row in rows:
-            values = dict(sorted(row.items())) if isinstance(row, dict) else {}
-            names = [str(one) for key, one in values.items() if one is not None and kind_of(f"{path}.{key}") == "name"]
+            values = row if isinstance(row, dict) else {}
+            names = [str(values[key]) for key in _naming(path, *values) if values[key] is not None]
             names += [] if values else [str(row)]
             if not idle.intersection(names):
                 label = shared(" ".join([around, *names]).strip())
@@ -286,6 +291,11 @@ def _unparsed(evidence: Mapping[str, str], shared: _Shared, idle: Collection[str
                     yield Place(path, shared(section), own), value if isinstance(value, bool) else shared(value, identifiers=False)
 
 
+@lru_cache(maxsize=2048)
+def _may_be_own(text: str) -> bool:
+    return not text.isalpha() and bool(_OWN.search(text) or _COUNTERS.match(text))
+
+
 class _Shared:
     """Replaces host-specific names, numbers and addresses with placeholders."""
 
@@ -305,7 +315,7 @@ class _Shared:
         for name in self._names:
             if name in text:
                 text = re.sub(rf"(?<![\w-]){re.escape(name)}(?![\w-])", t("outlier.own_name"), text)
-        return text if text.isalpha() else _OWN.sub(self._word, _COUNTERS.sub("", text))
+        return _OWN.sub(self._word, _COUNTERS.sub("", text)) if _may_be_own(text) else text
 
     def _word(self, found: re.Match[str]) -> str:
         return self._addresses.get(found[0]) or (found[0] if "." in found[0] else "…")

@@ -204,8 +204,8 @@ def aside(context: Context, status: Status, reason: str) -> Finding:
     return Finding(check.id, subject, status, check.layer, check.asserts, reason=reason, evidence=_evidence(context, {}, None))
 
 
-def evaluated(context: Context, record: Facts) -> Finding | None:
-    """The finding on one entry; None when the entry is no subject of the check."""
+def evaluated(context: Context, record: Facts, brief: bool = False) -> Finding | None:
+    """The finding on one entry; None when the entry is no subject of the check. brief: list no evidence if the result is unknown."""
     check = context.check
     subject = None
     try:
@@ -234,9 +234,8 @@ def evaluated(context: Context, record: Facts) -> Finding | None:
             frame.reads["measured.seen"] = measured["seen"]
     except Exception as error:  # the other subjects are still judged
         return _broken(check, subject or Subject(check.naming.kind, str(record.get("host") or context.host_name)), error)
-    finding = Finding(
-        check.id, subject, status, check.layer, message, remedy, reason, _values(frame), _evidence(context, frame.reads, record)
-    )
+    evidence = () if brief and status == "unknown" else _evidence(context, frame.reads, record)
+    finding = Finding(check.id, subject, status, check.layer, message, remedy, reason, _values(frame), evidence)
     return _with_last_words(context, finding) if check.log and status == "fail" else finding
 
 

@@ -13,7 +13,7 @@ import datetime
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
-from itertools import repeat
+from itertools import count, repeat
 from sys import intern
 from typing import Any, NamedTuple
 
@@ -26,6 +26,7 @@ from .waivers import WaiverRule
 # (entries, names around them, thresholds, where to add a row for each quiet one) → the entries that are left for the evaluator
 _Sorter = Callable[[Sequence[Facts], Mapping[str, Any], Mapping[str, Any], Callable[[QuietRow], None]], list[Facts]]
 
+_IN_FULL = 100  # findings per check. No report shows the evidence of further unknown ones.
 _AROUND = ("fleet", "facts", "host")
 _SIGNS = {ast.Eq: "==", ast.NotEq: "!=", ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">=", ast.In: "in", ast.NotIn: "not in"}
 _SIGNS_OF_NUMBERS = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.Div: "/"}
@@ -117,7 +118,7 @@ class _Evaluation:
         self._new: list[QuietRow] = []
         self._tables: PackedList[list[Any]] = PackedList(compress=len(wanted.roles) > LARGE_FLEET, chunk=2)
         self._counts: Counter[tuple[str, Status, str]] = Counter()
-        self._hosts = hosts
+        self._hosts, self._evaluated = hosts, count()
         self._subsystem = check.subjects[1] if len(check.subjects) == 2 and not check.generations else ""
         self._had_subjects = False
 
@@ -134,7 +135,7 @@ class _Evaluation:
         else:
             # Where a whole host is the entry, names mean something else.
             left = self._sort(entries, around, self.limits, self._new.append) if len(self.check.subjects) > 1 else entries
-            found = [finding for entry in left if (finding := evaluated(context, entry))]
+            found = [finding for entry in left if (finding := evaluated(context, entry, next(self._evaluated) >= _IN_FULL))]
         if found or len(self._new) > before:
             self._had_subjects = True
         for one in found:

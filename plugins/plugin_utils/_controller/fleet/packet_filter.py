@@ -86,7 +86,7 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
     walk = _Walk(chains, networks)
     packets, stops, passed = {packet}, [], Verdict("accept", "no rule matches")
     for hook in _HOOKS[packet.outgoing]:
-        for chain in sorted(bases[hook], key=lambda one: one.get("priority") or 0):
+        for chain in bases[hook] and sorted(bases[hook], key=lambda one: one.get("priority") or 0):
             ends = [end for one in packets for end in walk.base(chain, one, hook)]
             stops += [end for end in ends if end.outcome != "accept"]
             packets = {end.packet for end in ends if end.outcome == "accept"}

@@ -33,6 +33,7 @@ _ELEMENTS = {
     "pass": "",
     "not applicable": "skipped",
 }
+_KINDS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
 _MOST_LINES = 50  # per case
 
 
@@ -66,7 +67,11 @@ def junit(
             suites[some.layer][some.check, role].add(*_outcome(example, causes, doubts), number)
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
-        suites[finding.layer][finding.check, role].add(*_outcome(finding, causes, doubts))
+        case, kind = suites[finding.layer][finding.check, role], None if finding.waiver else _KINDS.get(finding.status)
+        if kind and len(case.lines.get(kind, ())) == _MOST_LINES:
+            case.counts[kind] += 1
+        else:
+            case.add(*_outcome(finding, causes, doubts))
     if diagnosis["tool_errors"]:
         suites["tool"] = {("internal_errors", "tool"): _Case()}
         for error in diagnosis["tool_errors"]:
@@ -97,7 +102,7 @@ def _explained(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
 
 
 def _key(check: str, subject: Mapping[str, str]) -> tuple[str, ...]:
-    return (check, *(subject[name] for name in ("kind", "host", "name", "peer", "key")))
+    return (check, subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"])
 
 
 def _doubts(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:

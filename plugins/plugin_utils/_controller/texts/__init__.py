@@ -51,10 +51,15 @@ def t(key: str, /, **values: object) -> str:
     section, name = key.split(".", 1)
     entry = catalogue()[section][name]
     for sentence in [entry] if isinstance(entry, str) else entry:
-        pieces = list(Formatter().parse(sentence))
+        pieces = _pieces(sentence)
         if all(values[field] for _literal, field, _noun, _conversion in pieces if field):
             break
     return "".join(literal + (_value(values[field], noun) if field else "") for literal, field, noun, _conversion in pieces)
+
+
+@cache
+def _pieces(sentence: str) -> list[tuple[str, str | None, str | None, str | None]]:
+    return list(Formatter().parse(sentence))
 
 
 def _value(value: object, noun: str | None) -> str:
