@@ -545,12 +545,11 @@ def _with_differences(
 ) -> tuple[Cause, ...]:
     """The causes; the first ones that may only be effects with what sets their hosts apart. Facts are read again only for these."""
 
+    skip: tuple[str, ...] = ()  # subsystems that are never compared, or that the suspects do not have
+
     def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
         outputs = source.outputs(host) if with_evidence else {}
-        return causes.features(
-            facts_of(source, host, skip=("topology", "probes", "tunnels", "neighbours")),
-            {item: output.stdout for (item, _round), output in outputs.items()},
-        )
+        return causes.features(facts_of(source, host, skip), {item: output.stdout for (item, _round), output in outputs.items()})
 
     earlier = _last_healthy(record)
 
@@ -561,6 +560,8 @@ def _with_differences(
     for number, cause in enumerate(named[:_COMPARED_CAUSES]):
         suspected = [host for host in causes.suspected(cause, effects) if host in groups]
         if suspected:
+            has_midonet = any({"compute", "gateway", "api"}.intersection(groups[host]) for host in suspected)
+            skip = ("topology", "probes", "tunnels", "neighbours", *(() if has_midonet else ("agent", "datapath")))
             unlike = causes.differences(suspected, *causes.peers(suspected, groups), features_of, once_of)
             found[number] = replace(cause, differences=unlike)
     return tuple(found)

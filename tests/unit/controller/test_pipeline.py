@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts, packed, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, plain
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
@@ -139,6 +139,7 @@ def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: in
     record = Record.open(tmp_path / "record")
     with pytest.MonkeyPatch.context() as as_if_large:
         as_if_large.setattr(host_facts, "LARGE_FLEET", 0)
+        as_if_large.setattr(plain, "_IN_FULL", 2)
         as_if_large.setattr(packed, "_CHUNK", 7)
         counted = pipeline.diagnose(record)
     pipeline.render(record, counted)

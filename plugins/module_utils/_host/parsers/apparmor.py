@@ -39,7 +39,7 @@ class Status(TypedDict):
     processes: List[Confined]
 
 
-_SYSFS = re.compile(r"(\S.{0,400}?) \((enforce|complain|kill|unconfined|prompt|mixed)\)")
+_SYSFS = re.compile(r"(\S.{0,400}) \((enforce|complain|kill|unconfined|prompt|mixed)\)")
 _MODULE = re.compile(r"apparmor (?:module is|filesystem is) (not )?(loaded|mounted)\.?")
 _COUNT = re.compile(r"[0-9]+ (profiles|processes) (?:are|have) (?:in )?(\S+)( mode)?.*")
 _NOT_TOLD = "You do not have enough privilege"
@@ -55,22 +55,21 @@ def parse(text: str) -> Parsed[Status]:
     error: Optional[str] = None
     kind, mode = "", ""
     for line, stripped in nonblank(text):
-        module, count, sysfs = _MODULE.fullmatch(stripped), _COUNT.fullmatch(stripped), _SYSFS.fullmatch(stripped)
         if not line.terminated:
             not_read.append(unread(line))
         elif stripped.startswith(_NOT_TOLD):
             error = stripped[:300]
         elif stripped in ("Y", "N"):
             data["enabled"] = stripped == "Y"
-        elif module:
+        elif module := _MODULE.fullmatch(stripped):
             data["enabled"] = not module.group(1)
-        elif count:
+        elif count := _COUNT.fullmatch(stripped):
             data["enabled"], kind = True, count.group(1)
             mode = count.group(2) if count.group(3) or count.group(2) == "unconfined" else ""
         elif kind and mode and line.text[0].isspace():
             if not _listed(data, kind, mode, stripped):
                 not_read.append(unread(line))
-        elif sysfs and not kind:
+        elif not kind and (sysfs := _SYSFS.fullmatch(stripped)):
             data["enabled"] = True
             data["profiles"].append(Profile(name=sysfs.group(1), mode=sysfs.group(2)))
         else:

@@ -13,6 +13,7 @@ Chains outside the filter table are prefixed with their table ("nat PREROUTING")
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Dict, List, Optional, Set, Tuple, TypedDict
 
 from ._lines import nonblank, outcome, unread
@@ -107,7 +108,7 @@ def parse(text: str) -> Parsed[PacketFilter]:
 
 def _line(data: PacketFilter, table: str, stripped: str) -> bool:
     """Read a chain or a rule; False when it is neither."""
-    words = _TOKEN.findall(stripped)
+    words = _TOKEN.findall(stripped) if '"' in stripped else stripped.split()
     packets, size, words = _counters(words)
     found: Optional[Chain] = None
     if words and words[0].startswith(":") and len(words) > 1:
@@ -118,9 +119,7 @@ def _line(data: PacketFilter, table: str, stripped: str) -> bool:
     elif words and words[0] == "-N" and len(words) == 2:
         found = chain(table, words[1], "-", None, None)
     elif len(words) > 1 and words[0] == "-A":
-        made = _rule(table, words[1], words[2:], stripped)
-        made["packets"], made["bytes"] = packets, size
-        data["rules"].append(made)
+        data["rules"].append({**_rule(table, *words[1:]), "text": rule("", stripped)["text"], "packets": packets, "bytes": size})
         return True
     if found is not None:
         data["chains"].append(found)
@@ -158,8 +157,9 @@ def _counters(words: List[str]) -> Tuple[Optional[int], Optional[int], List[str]
     return None, None, words
 
 
-def _rule(table: str, name: str, words: List[str], text: str) -> Rule:
-    made = rule(named(table, name), text)
+@lru_cache(maxsize=256)  # hosts have the same rules, apart from the counters
+def _rule(table: str, name: str, *words: str) -> Rule:
+    made = rule(named(table, name), "")
     at = 0
     while at < len(words):
         negated = words[at] == "!"

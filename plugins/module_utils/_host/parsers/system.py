@@ -52,15 +52,13 @@ def parse(text: str) -> Parsed[System]:
         said = line.text.strip()
         if not said or said.startswith("#"):
             continue
-        uname, uptime = _UNAME.fullmatch(said), _UPTIME.fullmatch(said)
-        assignment, redhat = _ASSIGNMENT.fullmatch(said), _RELEASE.fullmatch(said)
-        if uname is not None and data["kernel"] is None:
+        if data["kernel"] is None and (uname := _UNAME.fullmatch(said)):
             node, data["kernel"] = uname.group(1), uname.group(2)
-        elif uptime is not None and data["uptime_s"] is None and line.terminated:
+        elif data["uptime_s"] is None and line.terminated and (uptime := _UPTIME.fullmatch(said)):
             data["uptime_s"] = float(uptime.group(1))
-        elif assignment is not None and line.terminated:
+        elif line.terminated and (assignment := _ASSIGNMENT.fullmatch(said)):
             release.setdefault(assignment.group(1), _unquoted(assignment.group(2)))
-        elif redhat is not None:
+        elif redhat := _RELEASE.fullmatch(said):
             release.setdefault("ID", _redhat_id(redhat.group(1)))
             # os-release has only the major number there
             release["VERSION_ID"] = redhat.group(2)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ast
 import datetime
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
@@ -17,7 +18,7 @@ from itertools import count, repeat
 from sys import intern
 from typing import Any, NamedTuple
 
-from ..model import QUIET, Finding, Quiet, QuietRow, Status
+from ..model import QUIET, Finding, Quiet, QuietRow, Status, Subject
 from ..packed import LARGE_FLEET, PackedList, chunks, from_columns, to_columns
 from .check import Check
 from .evaluate import Context, Facts, Places, aside, evaluated, subjects_of, with_waivers
@@ -115,6 +116,8 @@ class _Evaluation:
         self._roles, self._values = wanted.roles, wanted.values(check.id)
         said = (check.where, check.skip_when, check.naming.name, check.naming.peer, check.naming.key, *dict(check.verdicts).values())
         self._sort = _sorter(tuple(one.text if one else "" for one in said), check.skip_reason, self._values)
+        self._inputs = {"reason", *re.findall(r"\w+", " ".join(one.text for one in said if one))}
+        self._unknown: tuple[list[Any], Finding] | None = None
         self._new: list[QuietRow] = []
         self._tables: PackedList[list[Any]] = PackedList(compress=len(wanted.roles) > LARGE_FLEET, chunk=2)
         self._counts: Counter[tuple[str, Status, str]] = Counter()
@@ -135,7 +138,7 @@ class _Evaluation:
         else:
             # Where a whole host is the entry, names mean something else.
             left = self._sort(entries, around, self.limits, self._new.append) if len(self.check.subjects) > 1 else entries
-            found = [finding for entry in left if (finding := evaluated(context, entry, next(self._evaluated) >= _IN_FULL))]
+            found = [finding for entry in left if (finding := self._evaluate(context, entry))]
         if found or len(self._new) > before:
             self._had_subjects = True
         for one in found:
@@ -143,6 +146,20 @@ class _Evaluation:
                 values = {name: value for name, value in one.values.items() if name in self._values}
                 self._new.append((one.status, one.reason, *one.subject[1:], values))
         return found and [one for one in found if one.status not in QUIET]
+
+    def _evaluate(self, context: Context, entry: Facts) -> Finding | None:
+        """evaluated(), with a shortcut for a check that is unknown on every host for one reason, such as a stopped API."""
+        if next(self._evaluated) < _IN_FULL:
+            return evaluated(context, entry)
+        inputs, last = list(map(entry.get, self._inputs)), self._unknown
+        if last and inputs == last[0]:
+            same = last[1]
+            subject = Subject(same.subject.kind, entry.get("host") or "", *same.subject[2:])
+            return Finding(same.check, subject, "unknown", same.layer, same.message, "", same.reason, same.values)
+        found = evaluated(context, entry, brief=True)
+        if found and found.status == "unknown" and self.check.of_fleet and "unknown" not in self.check.messages:
+            self._unknown = inputs, found
+        return found
 
     def end_of(self, host: str) -> None:
         """All entries of a host, or of the fleet, were judged."""
@@ -269,7 +286,7 @@ def _call(name: str, first: ast.expr, others: Sequence[ast.expr], scope: _Scope)
 
 def _path(node: ast.expr, scope: _Scope, whole: bool = True) -> str:
     """A field by its path; whole: nothing on the way to it may be null."""
-    path = ast.unparse(node)
+    path = node.id if isinstance(node, ast.Name) else ast.unparse(node)
     root, *names = path.split(".")
     if root in scope.bound:
         found = f"_{root}"

@@ -2283,6 +2283,7 @@ sentences:
   "the listing does not show which ports are active": ""
   "the ID of {0} in NSDB is unknown": ""
   "the list of virtual ports is incomplete": ""
+  "tap counters": ""
   "facts of {0}: {1}": ""
   "{0} days": ""
   "{0} h": ""
