@@ -18,7 +18,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     ping,
     proc_stat,
     rest_ports,
-    tunnel_flows,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
@@ -46,7 +45,6 @@ def with_damage(texts: list[str]) -> Iterator[str]:
         (nstat, "_USUAL", nstat.parse, "underlay.activity:/proc/net/snmp"),
         (proc_stat, "_USUAL", proc_stat.parse, "underlay.activity:/proc/stat"),
         (mm_dpctl, "_USUAL", mm_dpctl.parse_show, "overlay.datapath"),
-        (tunnel_flows, "_USUAL", tunnel_flows.parse, "overlay.datapath"),
         (logs, "_USUAL", logs.parse, "zookeeper.log"),
     ],
 )
@@ -54,7 +52,7 @@ def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: st
     item, _colon, path = item.partition(":")
     recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.item.startswith(item)] if item else EVIDENCE
     recorded = [files(one)[path] for one in recorded] if path else recorded
-    recorded = [one.partition("### tunnels\n")[2 if module is tunnel_flows else 0] for one in recorded] if item else recorded
+    recorded = [one.partition("### tunnels")[0] for one in recorded] if item else recorded
     assert any(map(getattr(module, "_parse_usual", getattr(module, pattern).search), recorded)), "real hosts never print the usual form"
     fixtures = sorted((ROOT / "tests/fixtures" / module.__name__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))

@@ -52,16 +52,12 @@ class TunnelFlows(TypedDict):
 _HEAD = re.compile(r"([0-9]{1,12}) of ([0-9]{1,12}|\?) flows at ([0-9]{1,15})")
 _LOSS = re.compile(r"port ([0-9]{1,10}) (drops|gone) (-?[0-9]{1,25})")
 _PEER = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3}) (to|from)" + r" (-?[0-9]{1,25})" * 7)
-_USUAL = re.compile(rf"\n{_PEER.pattern}(?=\n)")
 
 
 def parse(text: str) -> Parsed[TunnelFlows]:
     """Parse the totals."""
     data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": []}
     not_read = []
-    usual = _USUAL.findall(text)
-    if len(usual) == text.count("\n") - 1 and text.endswith("\n") and _HEAD.match(text):  # only peers follow the first line
-        data["peers"], text = list(map(_peer, usual)), text.partition("\n")[0] + "\n"
     for line in lines(text):
         if line.terminated and (peer := _PEER.fullmatch(line.text)):
             data["peers"].append(_peer(peer.groups()))
