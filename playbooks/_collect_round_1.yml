@@ -18,6 +18,7 @@
       midonet.diagnostics.collect:
         record: "{{ midonet_run_record }}"
         round: 1
+        kind: "{{ midonet_run_kind | default('') }}"
         commands: "{{ midonet_run_commands | default([]) }}"
       register: midonet_collected
       # Ansible's own errors for a host (undefined variables, an unknown connection) are reported too.

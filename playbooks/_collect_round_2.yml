@@ -36,6 +36,7 @@
       midonet.diagnostics.collect:
         record: "{{ midonet_run_record }}"
         round: 2
+        kind: "{{ midonet_run_kind | default('') }}"
       register: midonet_collected
       ignore_errors: true
       ignore_unreachable: true

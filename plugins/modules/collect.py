@@ -28,6 +28,9 @@ options:
   role:
     description: The role, when it is used alone. It determines what to collect from a host that is in none of the five groups.
     type: str
+  kind:
+    description: The playbook that is running. V(locate) and V(trace) leave out slow commands that say nothing about a VM's traffic.
+    type: str
   params:
     description: Values for the parameters of O(commands), overriding the record's plan.
     type: dict

@@ -12,7 +12,7 @@ import fnmatch
 import gc
 import secrets
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._host.collector import script
@@ -43,6 +43,18 @@ script.sections()
 gc.freeze()
 
 _SLOW_API_MS = 5000
+
+# By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
+_ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
+    "locate": {"underlay.names": None, "agent.settings": None},
+    "trace": {
+        "underlay.names": None,
+        "underlay.ping_servers": None,
+        "agent.settings": {"timeout_s": 4},
+        "underlay.ping_full_size": {"lane": "serial"},
+        "overlay.path": {"priority": "normal"},
+    },
+}
 _OPTIONS = (
     "midonet_host_deadline",
     "midonet_replay",
@@ -90,7 +102,7 @@ class ActionModule(HostAction):
         if only:
             wanted = [one for one in commands if one.id in only and set(one.groups) & set(groups)]
         else:
-            wanted = select(commands, groups, number, params=params or {})
+            wanted = adapted(select(commands, groups, number, params=params or {}), arguments.get("kind") or "")
         if number > 1 and "api" in groups:
             wanted = sparing_the_api(wanted, record.outputs(host).get(("topology.rest", 1)))
         pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
@@ -119,6 +131,15 @@ class ActionModule(HostAction):
             "asked": len(wanted),
             "answered": sum(output.state in ("ok", "failed") for output in answer.outputs),
         }
+
+
+def adapted(wanted: list[Command], kind: str) -> list[Command]:
+    """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
+    changes = _ADAPTED.get(kind)
+    if not changes:
+        return wanted
+    kept = [replace(one, **change) for one in wanted if (change := changes.get(one.id, {})) is not None]
+    return sorted(kept, key=lambda one: one.id != "overlay.path")
 
 
 def sparing_the_api(wanted: list[Command], listing: Output | None) -> list[Command]:

@@ -22,7 +22,7 @@ from ....module_utils._host.facts.topology import Topology
 from ..texts import t
 from . import security
 from .ends import End, Service, Site, Way, holds, sites
-from .tools import MOST_PACKETS, Results
+from .tools import MOST_PACKETS, PROBE_REPLIES, Results
 
 # (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.
 LinkRule = Callable[[Mapping[str, Any], str, Mapping[str, Any]], tuple[str, bool]]
@@ -126,6 +126,7 @@ class _Walk:
     service: Service
     tools: Mapping[str, Results]
     link_rule: LinkRule | None
+    requests: int = 0  # on the way back: how many packets await a reply
     hops: list[Hop] = field(default_factory=list)
     reason: str = ""
     wrong: str = ""
@@ -250,7 +251,7 @@ class _Walk:
             # Captures start moments apart, so another one may have missed a packet or two.
             if captured and captured > 2:
                 return self._by_capture(captured)
-            if flows is None or (captured != 0 and self._may_leave_no_flow()):
+            if flows is None or (captured != 0 and self._may_leave_no_flow() and not self._is_quiet()):
                 self.hop(self.a, t("hop.datapath_in"), None, _FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
                 if self._traced():
                     self.hop(self.a, t("hop.simulation"), False, _CAPTURE)
@@ -262,6 +263,13 @@ class _Walk:
         """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
         a, b = self.a.end, self.b.end
         return self.service.protocol in (None, _ICMP) and (a["filtered"] or b["filtered"] or not self._is_bridged())
+
+    def _is_quiet(self) -> bool:
+        """Whether the sender's tap or uplink received too little for the packets to be among it, and none reached the other host."""
+        counters, arrived = self.a.counters, self.matching(self.b, self._arrives)
+        if not counters or any(flow["active"] and not flow["arp"] for flow in arrived or ()):
+            return False
+        return counters["received"] <= (self.requests / 2 if self.requests >= _FEW else 0)
 
     def _is_bridged(self) -> bool:
         """Whether packets pass no router, which might translate their addresses."""
@@ -527,13 +535,15 @@ def follow(
     if not starts or not goals:
         return _unknown(t("trace_answer.no_uplink"), [])
 
-    def walk(way: Way, senders: list[Site], receivers: list[Site]) -> _Walk:
-        return _taken([_Walk(way, a, b, owners, topology, service, tools or {}, link_rule).run() for a in senders for b in receivers])
+    def walk(way: Way, senders: list[Site], receivers: list[Site], requests: int = 0) -> _Walk:
+        given = (owners, topology, service, tools or {}, link_rule, requests)
+        return _taken([_Walk(way, a, b, *given).run() for a in senders for b in receivers])
 
     there = walk("there", starts, goals)
     if there.stop:
         return _stopped(there, there)
-    back = walk("back", goals, starts)
+    # A flow for any address also counts the packets of other VMs.
+    back = walk("back", goals, starts, _sum(there.sent) or _sum(flow for flow in there.arrived if flow["sources"]))
     back.doubts = there.doubts = there.doubts + back.doubts
     mute = back.stop in _MUTE
     if kind := "wrong_mac" if mute and there.misaddressed() else there.undelivered(answered=back.entered or not back.stop):
@@ -643,6 +653,10 @@ def _unbroken(there: _Walk, back: _Walk) -> Path:
         doubts.append(t("trace_answer.no_handshake", **words))
     if there.sent and _icmp_sizes(back) and not _icmp_sizes(there):
         doubts.append(t("trace_answer.maybe_rejected", **words))
+    # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
+    out, home = (_sum(flow for flow in flows if flow["protocol"] == _ICMP) for flows in (there.sent, back.arrived))
+    if probed and 0 < out <= home - _FEW:
+        doubts.append(t("trace_answer.deaf_sender", **words))
     if blind := [hop for hop in hops if hop["seen"] is None]:
         return _unknown(" ".join([t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), *doubts]), hops)
     if doubts:
@@ -650,6 +664,8 @@ def _unbroken(there: _Walk, back: _Walk) -> Path:
     # Say where the evidence ends.
     if refused:
         answer = t("trace_answer.refused", **words)
+    elif probed and there.sent and {(flow["protocol"], flow["mean_bytes"]) for flow in there.sent} <= PROBE_REPLIES:
+        answer = t("trace_answer.works_probes_only", **words)
     elif a.end["outside"]:
         answer = t("trace_answer.works_inside", **words)
     elif probed:
@@ -820,7 +836,7 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
     words = {
         "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
         "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
-        "seconds": round(a.seconds), "total": _sum(walk.sent),
+        "seconds": round(a.seconds), "total": _sum(walk.sent), "option": "",
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
     after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
@@ -838,6 +854,8 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
     if PLACES[kind] is _BETWEEN and (kind != "lost_between" or not 0 < _largest(walk.sent) < _SMALL / 2):
         checks += _MTU
     maybe_outside = kind == "hidden" and a.end["outside"] and words["why"] == t("unseen.no_flow")
+    if kind in _MUTE and not b.end["outside"]:
+        words["option"] = "-e midonet_probe=true"
     return {
         "outcome": "broken",
         "kind": kind,

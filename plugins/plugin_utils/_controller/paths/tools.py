@@ -18,6 +18,7 @@ from .ends import End, Service, Site
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
 START, UNDO = 3, 4
 MOST_PACKETS = 1000  # of one capture
+PROBE_REPLIES = {(1, 66), (6, 54), (6, 60)}  # (protocol, frame bytes) of the sender's replies to probes: echo replies, or resets
 _ICMP, _TCP = 1, 6
 _PROBE = 0x4D44  # IP identification, ICMP identifier and TCP source port of probes
 

@@ -323,6 +323,9 @@ trace_answer:
     check for a filter on that tap (-e midonet_capture=true), then its own firewall.
   works_probed: Packets get from {a} to {b} and back. This includes probes; if your own traffic still fails, check the firewalls inside the
     VMs, or trace it without probes.
+  works_probes_only: Packets get from {a} to {b} and back, but only probes were seen. If {a} was sending traffic of its own, that never left
+    the VM; check its firewall and routes.
+  deaf_sender: '{a} does not reply to probes, so its own firewall may be dropping the replies from {b} too.'
   impaired: 'Only some packets get there and back: something is wrong between {x} and {y}.'
   summary:
     - '{answer} Because: {cause}'
@@ -367,10 +370,14 @@ trace_fix:
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.
-  silent: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, look at the VM's console, its interface,
-    its address and its routes.
-  never_left: Keep traffic running from {a} to {b}, or add -e midonet_probe=true. If it was running, check the address, routes and firewall
-    inside the VM. With -e midonet_capture=true, trace sees what really passes the tap.
+  silent:
+    - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the VM's console, interface, address and routes.
+    - Keep traffic running from {a} to {b}. If it was running, check the VM's console, interface, address and routes.
+  never_left:
+    - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM. With
+      -e midonet_capture=true, trace sees what really passes the tap.
+    - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM. With
+      -e midonet_capture=true, trace sees what really passes the tap.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
     ip-address={wrong} {port}.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
@@ -537,7 +544,7 @@ tool:
   simulated: 'packets simulated: {n}'
   will: '{host}: will {action}'
   would: '{host}: would {action}'
-  ping: ping the other hosts on the path and the servers, to measure loss and MTU
+  ping: ping the other hosts on the path, to measure loss and MTU
 
 ticket:
   coverage: "{n:host}, {complete} with a complete answer"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import select
 
@@ -15,3 +16,12 @@ def test_no_second_login_to_an_api_in_trouble(state, ms: int, left_out: list[str
     wanted = select(common.commands(), ["api"], 2, params={})
     asked = collect.sparing_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms))
     assert [one.id for one in wanted if one not in asked] == left_out
+
+
+def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
+    params = {name: "1" for command in common.commands() for name in command.needs}
+    wanted = select(common.commands(), ["compute"], 2, params=params)
+    asked = collect.adapted(wanted, "trace")
+    number = [one.id for one in asked].index("overlay.path")
+    assert f"c_slow() {{\nc_room {number} " in compile_script(asked, "f" * 16, 30, params)
+    assert collect.adapted(wanted, "troubleshoot") == wanted

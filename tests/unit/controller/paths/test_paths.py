@@ -214,17 +214,36 @@ def test_a_loss_rate_comes_with_its_sample_size() -> None:
     assert "in a sample of 14." in trace(facts)["answer"]
 
 
-def test_pings_unanswered_from_outside_point_to_the_upstream_router() -> None:
+@pytest.mark.parametrize(("received", "kind"), [(50, "hidden"), (2, "never_came")])
+def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: int, kind: str) -> None:
     told: Any = topology()
     told["all_ports"][1]["kind"] = "router"
     told["subnets"][0]["network"] = "10.0.0.0/31"
     facts = healthy()
     del _flows(facts, "c1")[1], _flows(facts, "c2")[0]
+    _count(facts, "c2", received=received)
     machine = paths.find(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
     path = paths.follow(told, facts, (machine, "c1"), (paths.find(told, "external"), None))
-    assert path["kind"] == "hidden"
+    assert path["kind"] == kind
     assert "upstream router" in path["fix"]
+
+
+@pytest.mark.parametrize(
+    ("out", "home", "size", "outcome", "words"),
+    [
+        (20, 20, 82, "works", "This includes probes"),
+        (10, 10, 66, "works", "only probes were seen"),
+        (10, 20, 98, "unknown", "10.0.0.1 does not reply to probes"),
+    ],
+)
+def test_probes_are_told_from_the_senders_own_pings(out: int, home: int, size: int, outcome: str, words: str) -> None:
+    facts, told = healthy(), topology()
+    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+        one.update(more=out if one["sources"] == ["10.0.0.1"] else home, mean_bytes=size)
+    a, b = both(told)
+    path = paths.follow(told, facts, a, b, tools={"c1": results("probe", "")})
+    assert (path["outcome"], words in path["answer"]) == (outcome, True)
 
 
 def test_a_vm_that_answers_some_pings() -> None:
