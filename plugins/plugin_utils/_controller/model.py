@@ -168,4 +168,4 @@ class Cause:
     @property
     def fails(self) -> bool:
         """Whether the cause, or any symptom of a cause that is only a warning, is a failure."""
-        return any(one.status == "fail" for one in (*self.findings, *(symptom.finding for symptom in self.symptoms)))
+        return any(one.status == "fail" for one in self.findings) or any(one.finding.status == "fail" for one in self.symptoms)

@@ -65,6 +65,7 @@ _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would
 
 # The code that facts come from.
 _ROOMS_OF_FACTS = (*(f"module_utils/_host/{room}" for room in ("facts", "flows", "parsers")), "plugin_utils/_controller/fleet")
+_ROOMS_OF_FINDINGS = ("plugin_utils/_controller/checks", "plugin_utils/_controller/record")
 
 # Causes for which hosts are compared: as many as the screen shows in full.
 _COMPARED_CAUSES = 3
@@ -209,7 +210,7 @@ class _Rules:
         given = (manifest.get("checks"), manifest.get("waivers"))
         used = (
             facts,
-            _version_of_code("plugin_utils/_controller/checks", "plugin_utils/_controller/record"),
+            _version_of_code(*_ROOMS_OF_FINDINGS),
             written,
             given,
             limits,
@@ -325,8 +326,7 @@ def _one_by_one(checks: Sequence[Check], facts: _Facts, rules: _Rules) -> Iterat
 
 def roles() -> list[str]:
     """The roles that have checks, the report last."""
-    found = sorted(path.parent.name for path in (COLLECTION / "roles").glob("*/checks.yml"))
-    return sorted(found, key=lambda role: role == _REPORT)
+    return [path.parent.name for path in _check_files()]
 
 
 def checks_for(record: Record) -> list[Check]:
@@ -347,12 +347,16 @@ def checks_for(record: Record) -> list[Check]:
 @_without_collector()
 def collection_checks() -> tuple[Check, ...]:
     """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
-    causes.load_edges()  # cached too
+    # These are cached too.
+    causes.load_edges()
+    _version_of_code(*_ROOMS_OF_FACTS)
+    _version_of_code(*_ROOMS_OF_FINDINGS)
     return tuple(load_checks(_check_files()))
 
 
+@lru_cache(maxsize=1)
 def _check_files() -> list[Path]:
-    return [COLLECTION / "roles" / role / "checks.yml" for role in roles()]
+    return sorted((COLLECTION / "roles").glob("*/checks.yml"), key=lambda path: (path.parent.name == _REPORT, path))
 
 
 def _checks_of(role: str, checks: Sequence[Check]) -> list[Check]:
@@ -362,7 +366,7 @@ def _checks_of(role: str, checks: Sequence[Check]) -> list[Check]:
 
 def _limits_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, and over them what the manifest says."""
-    return {**{name: value for check in collection_checks() for name, value in check.limits.items()}, **_dict(record.rules.get("limits"))}
+    return {**collection_checks()[-1].limits, **_dict(record.rules.get("limits"))}  # a check knows those of all files before it
 
 
 def _day_of(record: Record) -> datetime.date:

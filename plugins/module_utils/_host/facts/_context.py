@@ -102,7 +102,8 @@ class Evidence:
 
         empty_is_known   an empty answer means "there are none"; when it is False, an empty answer means unknown
         """
-        self.output(item)
+        if item not in self.items:
+            self.items.append(item)
         self.unread += len(parsed.unread)
         if parsed.state == OK:
             return parsed.data

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from typing import Any, Dict, List, Mapping, Optional, Pattern, Tuple, TypedDict
 
 from ..annotated import Annotated
@@ -109,9 +110,10 @@ _GROWING = ("hits", "lost", "misses")
 
 def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
+    parse = partial(_parse, tap_counters="tap counters" not in evidence.host.get("skip", ()))
     if _is_absent(evidence):
         # A starting agent recreates the datapath, so it may only exist in the second sample.
-        first = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", _parse)
+        first = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", parse)
         second = None
         if _says(evidence, _NO_MODULE):
             evidence.note_missing("overlay.datapath: the openvswitch kernel module is not loaded")
@@ -119,21 +121,19 @@ def build(evidence: Evidence) -> Dict[str, Any]:
             absent: Dict[str, Any] = dict.fromkeys(("name", "index", "flows", "hits", "lost", "misses", "ports", "delta"))
             return {**absent, "exists": False, **_other_switches(evidence)}
     else:
-        first = evidence.read("overlay.datapath", _parse, empty_is_known=False)
+        first = evidence.read("overlay.datapath", parse, empty_is_known=False)
         if _is_empty(first):
             raise Missing("overlay.datapath was truncated before any usable output")
-        second = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", _parse)
+        second = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", parse)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
     seconds = evidence.seconds_between("overlay.datapath")
-    with_taps = "tap counters" not in evidence.host.get("skip", ())
-    later = [port for port in second["ports"] if with_taps or not port["name"].startswith("tap")] if second else []
     return {
         "exists": True,
         "name": first["name"],
         "index": first["index"],
         **first["stats"],
-        "ports": _ports(first["ports"], later, seconds),
+        "ports": _ports(first["ports"], second["ports"] if second else [], seconds),
         "delta": _grown(first["stats"], second["stats"] if second else None, seconds),
         **_other_switches(evidence),
     }
@@ -182,9 +182,9 @@ def _bridge(one: ovs_vsctl.Bridge) -> Dict[str, Any]:
     }
 
 
-def _parse(text: str) -> Parsed[mm_dpctl.Datapath]:
+def _parse(text: str, tap_counters: bool) -> Parsed[mm_dpctl.Datapath]:
     """Parse the text before the flow totals, which tunnels.py reads."""
-    return mm_dpctl.parse_show(text.partition("### tunnels\n")[0])
+    return mm_dpctl.parse_show(text.partition("### tunnels\n")[0], tap_counters)
 
 
 def _is_absent(evidence: Evidence, number: int = 1) -> bool:
@@ -214,7 +214,7 @@ def _grown(first: Mapping[str, Any], second: Optional[Mapping[str, Any]], second
 
 
 def _ports(first: List[Dict[str, Any]], second: List[Dict[str, Any]], seconds: Optional[float]) -> List[Dict[str, Any]]:
-    later = {(port["no"], port["name"], port["type"]): _counters(port) for port in second}
+    later = {(port["no"], port["name"], port["type"]): _counters(port) for port in second if port["stats"]}
     ports = []
     for port in first:
         counters = _counters(port)
@@ -226,9 +226,12 @@ def _ports(first: List[Dict[str, Any]], second: List[Dict[str, Any]], seconds: O
 
 
 _NAMES = {name: re.sub(r"([A-Z])", lambda found: "_" + found.group(1).lower(), name) for name in mm_dpctl.COUNTERS}
+_NO_COUNTERS = dict.fromkeys(_NAMES.values())
 
 
 def _counters(port: Mapping[str, Any]) -> Dict[str, Any]:
     """rxPackets as rx_packets; None where the tool printed none, or one above 2^63, which Java prints negative."""
-    stats = port["stats"] or {}
+    stats = port["stats"]
+    if not stats:
+        return _NO_COUNTERS
     return {ours: None if (count := stats.get(theirs)) and count < 0 else count for theirs, ours in _NAMES.items()}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict
+from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..parsers import ip_link
@@ -43,9 +43,12 @@ def build(evidence: Evidence) -> List[Dict[str, Any]]:
     first = evidence.read("underlay.ip_link", parse, empty_is_known=False)
     # A recreated interface has a new index.
     second = {(link["name"], link["index"]): link for link in evidence.read_second_sample("underlay.ip_link", parse) or []}
-    second = second if with_taps else {key: link for key, link in second.items() if not key[0].startswith("tap")}
     seconds = evidence.seconds_between("underlay.ip_link")
-    return [{**link, "delta": growth(link, second.get((link["name"], link["index"])), seconds)} for link in first]
+    links = cast(List[Dict[str, Any]], first)
+    for link in links:
+        counted = with_taps or not link["name"].startswith("tap")
+        link["delta"] = growth(link, second.get((link["name"], link["index"])), seconds) if counted else None
+    return links
 
 
 def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Dict[str, Any]]:

@@ -9,6 +9,7 @@ from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ..parsers import nstat
+from ..parsers._memo import memoised
 from ..parsers._numbers import maybe_integer
 from . import _parts
 from ._context import Evidence, Missing, delta
@@ -143,7 +144,7 @@ def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, O
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "")
     if not text:
         return None
-    read = evidence.try_take("underlay.activity", nstat.parse(text))
+    read = evidence.try_take("underlay.activity", nstat.parse(text, tuple(_COUNTERS.values())))
     return None if read is None else {name: read.get(counter) for name, counter in _COUNTERS.items()}
 
 
@@ -161,10 +162,10 @@ def _growth(before: Optional[int], after: Optional[int]) -> Optional[int]:
 
 
 def _changes(files: Dict[str, str]) -> Optional[Dict[str, Any]]:
+    return {link: maybe_integer(text.strip()) for path, text in files.items() if (link := _carrier_link(path))} or None
+
+
+@memoised
+def _carrier_link(path: str) -> str:
     start, end = _CARRIER
-    found = {
-        path[len(start) : -len(end)]: maybe_integer(text.strip())
-        for path, text in files.items()
-        if path.startswith(start) and path.endswith(end)
-    }
-    return found or None
+    return path[len(start) : -len(end)] if path.startswith(start) and path.endswith(end) else ""

@@ -14,13 +14,15 @@ from typing import Dict, List
 from ._memo import memoised
 from ._sections import without_codes
 
-_LINE = re.compile(r"\n(/[^:\n]{1,300}):(.*)(?=\n)")
+_FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive lines with one path
 
 
 @memoised
 def files(text: str) -> Dict[str, str]:
     """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
+    if "\r" in text:
+        text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
     found: Dict[str, List[str]] = {}
-    for path, line in _LINE.findall("\n" + without_codes(text)):
-        found.setdefault(path, []).append(line.rstrip("\r"))
-    return {path: "\n".join(lines) + "\n" for path, lines in found.items()}
+    for path, lines in _FILE.findall("\n" + without_codes(text)):
+        found.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
+    return {path: "\n".join(runs) + "\n" for path, runs in found.items()}

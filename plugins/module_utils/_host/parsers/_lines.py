@@ -56,10 +56,13 @@ def nonblank(text: str) -> List[Tuple[Line, str]]:
 def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
     """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
     found, not_read = [], []
-    for line, stripped in nonblank(text):
-        record = read(stripped) if line.terminated else None
+    pieces = plain(text).split("\n")
+    for number, piece in enumerate(pieces, 1):
+        if not (stripped := piece.strip()):
+            continue
+        record = read(stripped) if number < len(pieces) else None
         if record is None:
-            not_read.append(unread(line))
+            not_read.append(unread(Line(number, piece.rstrip("\r"), number < len(pieces))))
         else:
             found.append(record)
     return outcome(text, found, bool(found), not_read)

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
+from itertools import repeat
 from typing import Any, Dict, List, Optional, Tuple
 
 from . import _numbers as n
@@ -73,19 +74,20 @@ def _error(line: Line) -> Optional[str]:
     return line.text.strip()[:300] if _ERROR.match(line.text.lstrip()) else None
 
 
-def parse_show(text: str) -> Parsed[Datapath]:
+def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
     """One datapath: name, index, whether the kernel has megaflows, counters, ports.
 
     Data: name, index, supports_megaflows (None where it is not printed), stats {flows, hits, lost, misses},
     ports [{no, name, type (NetDev, Internal, Gre, VXLan, else as printed), stats {rxPackets, …} or None}]; None for what
     the text does not tell. Counters are numbers since the port was made.
+    With tap_counters=False, those of taps may be left None, which is faster.
     """
-    return _parse_usual(text) or _parse_any(text)
+    return _parse_usual(text, tap_counters) or _parse_any(text)
 
 
-def _parse_usual(text: str) -> Optional[Parsed[Datapath]]:
+def _parse_usual(text: str, tap_counters: bool = True) -> Optional[Parsed[Datapath]]:
     head = _USUAL.match(text)
-    ports = list(map(_usual_port, text[head.end() : -1].split("\n"))) if head and text.endswith("\n") else []
+    ports = list(map(_usual_port, text[head.end() : -1].split("\n"), repeat(tap_counters))) if head and text.endswith("\n") else []
     if not (head and ports and all(ports)):
         return None
     name, index, megaflows, flows, hits, lost, misses = head.groups()
@@ -96,12 +98,13 @@ def _parse_usual(text: str) -> Optional[Parsed[Datapath]]:
 
 
 @lru_cache(maxsize=128)  # idle ports are the same everywhere
-def _usual_port(line: str) -> Optional[Port]:
+def _usual_port(line: str, tap_counters: bool) -> Optional[Port]:
     usual = _USUAL_PORT.fullmatch(line)
     if usual is None:
         return None
-    number, name, kind, *counters = usual.groups()
-    return {"no": int(number), "name": name, "type": kind, "stats": dict(zip(COUNTERS, map(int, counters)))}
+    number, name, kind = usual.group(1, 2, 3)
+    stats = dict(zip(COUNTERS, map(int, usual.groups()[3:]))) if tap_counters or not name.startswith("tap") else None
+    return {"no": int(number), "name": name, "type": kind, "stats": stats}
 
 
 def _parse_any(text: str) -> Parsed[Datapath]:

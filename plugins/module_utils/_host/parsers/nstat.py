@@ -10,40 +10,46 @@ TcpExt: 0 9
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import Dict, List, Optional, Tuple
 
 from . import _json
 from ._lines import Line, lines, outcome, unread
-from ._memo import memoised
 from ._numbers import maybe_integers
 from ._parsed import OK, Parsed
 
 _LINE = re.compile(r"([A-Za-z][A-Za-z0-9]{1,60})\s+([0-9]{1,20})(?:\s+[0-9]{1,20}(?:\.[0-9]{1,6})?)?")
 _HEAD = re.compile(r"#(?:kernel|extra|[0-9]{1,20}\.[0-9]{1,20} .*)")
-_USUAL = re.compile(r"(([A-Za-z]{2,20}): [A-Z].*)\n\2:((?: -?[0-9]{1,20})+)\n|((?s:.+))")
+_USUAL = re.compile(r"(([A-Za-z]{2,20}): [A-Z].{0,8000})\n\2:((?: -?[0-9]{1,20})+)\n|((?s:.+))")
 _PAIR = re.compile(r"(?:/proc/net/[a-z0-9]{1,16}:)?([A-Za-z][A-Za-z0-9]{1,20}):((?: -?[A-Za-z0-9]{1,60})+) ?")
 
 
-def parse(text: str) -> Parsed[Dict[str, int]]:
-    """Counters by name, in the names of nstat in all three forms: TcpExtIPReversePathFilter, IpInReceives, …"""
-    return _parse_usual(text) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
+def parse(text: str, wanted: Tuple[str, ...] = ()) -> Parsed[Dict[str, int]]:
+    """Counters by name, in the names of nstat in all three forms: TcpExtIPReversePathFilter, IpInReceives, …
+
+    wanted  if given, other counters may be left out, which is faster
+    """
+    return _parse_usual(text, wanted) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
 
 
-def _parse_usual(text: str) -> Optional[Parsed[Dict[str, int]]]:
+def _parse_usual(text: str, wanted: Tuple[str, ...] = ()) -> Optional[Parsed[Dict[str, int]]]:
     """Read the kernel's own files, in which the lines of names are the same on every host; None for anything else."""
     found: Dict[str, int] = {}
     for heading, _group, numbers, other in _USUAL.findall(text):
-        names, values = _names(heading), numbers.split()
-        if other or len(names) != len(values):
+        (width, columns), values = _columns(heading, wanted), numbers.split()
+        if other or width != len(values):
             return None
-        found.update(zip(names, map(int, values)))
+        for column, name in columns:
+            found[name] = int(values[column])
     return Parsed(OK, found) if found else None
 
 
-@memoised
-def _names(heading: str) -> List[str]:
+@lru_cache(maxsize=32)
+def _columns(heading: str, wanted: Tuple[str, ...]) -> Tuple[int, List[Tuple[int, str]]]:
+    """How many counters a line of names has, and the places of the wanted ones."""
     pair = _PAIR.fullmatch(heading)
-    return [pair[1] + name for name in pair[2].split()] if pair else []
+    names = [pair[1] + name for name in pair[2].split()] if pair else []
+    return len(names), [(column, name) for column, name in enumerate(names) if not wanted or name in wanted]
 
 
 def _parse_plain(text: str) -> Parsed[Dict[str, int]]:

@@ -69,9 +69,10 @@ def parse(text: str) -> Parsed[WatchdogLog]:
         if not line.terminated or mark.strip():
             not_read.append(unread(line))
             continue
+        if not ("status" in said or "code" in said or "signal" in said or "respon" in said or "SIGTERM" in said):
+            continue
         said = said.strip()[:400]
-        may_be_event = "status" in said or "code" in said or "signal" in said or "respon" in said
-        event, status = _event(said.lstrip("0123456789-:, ")) if may_be_event else ("", None)
+        event, status = _event(said.lstrip("0123456789-:, "))
         deaths += event == "died"
         if deaths > 1 or "SIGTERM" in said:
             error = None

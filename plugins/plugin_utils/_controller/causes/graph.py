@@ -133,31 +133,32 @@ class Graph:
         if not published:
             return False
         found: dict[Key, list[int]] = defaultdict(list)
+        for condition in edge.on_effect:
+            effects = [number for number in effects if condition.holds(self.nodes[number], fleet)]
         for number in effects:
-            finding = self.nodes[number]
-            if not edge.on_effect or all(condition.holds(finding, fleet) for condition in edge.on_effect):
-                for key in self._keys_of(effect_keys, number, edge, fleet):
-                    self.work += 1
-                    if key in published:
-                        found[key].append(number)
+            for key in self._keys_of(effect_keys, number, edge, fleet):
+                self.work += 1
+                if key in published:
+                    found[key].append(number)
         tied = False
         for key, tails in found.items():
-            for status, heads in (("fail", published[key][0]), ("warn", published[key][1])):
-                reached = tuple(number for number in tails if status == "fail" or from_warning or self.nodes[number].status == "warn")
+            failures, warnings = published[key]
+            milder = warnings and [number for number in tails if from_warning or self.nodes[number].status == "warn"]
+            for heads, reached in ((failures, tails), (warnings, milder)):
                 if heads and reached:
-                    self._add(Hub(edge, reached), heads)
+                    self._add(Hub(edge, tuple(reached)), heads)
                     tied = True
         return tied
 
     def _publish(self, edge: Edge, causes: Sequence[int], fleet: Fleet) -> dict[Key, tuple[list[int], list[int]]]:
         """Key → the causes that fail and those that warn."""
         published: dict[Key, tuple[list[int], list[int]]] = {}
+        for condition in edge.on_cause:
+            causes = [number for number in causes if condition.holds(self.nodes[number], fleet)]
         for number in causes:
-            finding = self.nodes[number]
-            if not edge.on_cause or all(condition.holds(finding, fleet) for condition in edge.on_cause):
-                for key in self._keys_of(cause_keys, number, edge, fleet):
-                    self.work += 1
-                    published.setdefault(key, ([], []))[0 if finding.status == "fail" else 1].append(number)
+            for key in self._keys_of(cause_keys, number, edge, fleet):
+                self.work += 1
+                published.setdefault(key, ([], []))[0 if self.nodes[number].status == "fail" else 1].append(number)
         return published
 
     def _keys_of(self, side: Side, number: int, edge: Edge, fleet: Fleet) -> list[Key]:

@@ -266,6 +266,8 @@ class _Compiler:
         for status in statuses:
             if key == "message" and status not in texts:
                 raise self._error(key, f'"{status}" is missing')
+        if not isinstance(raw, dict):
+            return dict.fromkeys(statuses, self._template(key, raw))
         return {status: self._template(key, text) for status, text in texts.items()}
 
     def _template(self, key: str, text: Any) -> Template:

@@ -248,8 +248,7 @@ def _written(node: ast.expr, scope: _Scope) -> str:
         case ast.List() | ast.Tuple():
             return "(" + "".join(f"{value(one)}, " for one in node.elts) + ")"
         case ast.Name() | ast.Attribute():
-            # := is not allowed in what a loop runs over, and a call for every value would take a third of the time.
-            return f"known({_path(node, scope)})" if scope.bound else f"(it if (it := {_path(node, scope)}) is not None else known(it))"
+            return _not_null(_path(node, scope), scope)
         case ast.BoolOp():
             return "(" + (" and " if isinstance(node.op, ast.And) else " or ").join(map(value, node.values)) + ")"
         case ast.UnaryOp():
@@ -266,11 +265,16 @@ def _written(node: ast.expr, scope: _Scope) -> str:
     raise TypeError(ast.dump(node))
 
 
+def _not_null(source: str, scope: _Scope) -> str:
+    # := is not allowed in what a loop runs over, and a call for every value would take a third of the time.
+    return f"known({source})" if scope.bound else f"(it if (it := {source}) is not None else known(it))"
+
+
 def _call(name: str, first: ast.expr, others: Sequence[ast.expr], scope: _Scope) -> str:
     if name == "known":
         return f"({_path(first, scope, whole=False)} is not None)"
     if name == "limit":
-        return f"known(limits[{ast.literal_eval(first)!r}])"
+        return _not_null(f"limits[{ast.literal_eval(first)!r}]", scope)
     if name == "startswith":
         return f"{_written(first, scope)}.startswith({_written(others[0], scope)})"
     if isinstance(first, ast.GeneratorExp):

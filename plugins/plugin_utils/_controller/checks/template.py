@@ -51,8 +51,10 @@ class Template:
         text = ""
         for (literal, expression, spec), value in zip(pieces, values, strict=True):
             text += literal
+            if not expression:
+                continue
             in_command = self.has_commands and text.count("`") % 2
-            written = _written(value, spec, expression.text if expression and not in_command else "")
+            written = _written(value, spec, "" if in_command else expression.text)
             if self.has_commands and written:
                 # Values come from hosts and tenants: they must not start a command, or be more than one word of it.
                 written = written.replace("`", "'")

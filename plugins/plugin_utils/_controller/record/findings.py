@@ -227,13 +227,13 @@ def _findings(check: str, packed: Iterable[str], shared: dict[Any, Any], with_ev
     for row in chain.from_iterable(_unpacked(packed)):
         if len(row) > 1:
             _subject, texts, values, places, waiver = row
-            status, layer, message, remedy, reason = map(once, texts, texts)
+            status, layer, message, remedy, reason = map(once, texts, texts) if with_evidence else texts
             for name, value in values.items() if with_evidence else ():  # only such findings are kept for long
                 if isinstance(value, str):
                     values[name] = once(value, value)
             places = tuple(map(tuple, places)) if status in with_evidence else ()
             by_host = once(places, {})
-        subject = tuple.__new__(Subject, map(intern, row[0]))
+        subject = tuple.__new__(Subject, map(intern, row[0]) if with_evidence else row[0])
         if places and subject.host not in by_host:
             by_host[subject.host] = tuple([Evidence(subject.host if host is None else intern(host), intern(item)) for host, item in places])
         evidence = by_host.get(subject.host, ())

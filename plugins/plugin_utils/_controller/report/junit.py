@@ -20,7 +20,7 @@ from ..texts import t, translated
 from .plain import perhaps_from, plain
 
 # Characters that XML 1.0 does not allow.
-_NOT_XML = re.compile("[^\\t\\n\\r\\x20-\\ud7ff\\ue000-\\ufffd\\U00010000-\\U0010ffff]")
+_NOT_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 # The JUnit element for each outcome, in order of precedence.
 _ELEMENTS = {

@@ -30,6 +30,8 @@ def plain(value: object) -> str:
 
 @lru_cache(maxsize=256)
 def _cleaned(text: str) -> str:
+    if text.isprintable() and all(char.isascii() or unicodedata.category(char)[0] != "M" for char in set(text)):
+        return text.strip()
     marks, out = 0, []
     for char in text:
         category = unicodedata.category(char)
