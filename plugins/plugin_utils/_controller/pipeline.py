@@ -32,6 +32,7 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ...module_utils._host.facts import SUBSYSTEMS
 from . import COLLECTION, causes, fleet, host_facts, texts
 from .checks import Check, WaiverRule, Wanted, judged, judged_in_short, load_checks, load_waivers
 from .host_facts import facts_of
@@ -69,6 +70,7 @@ _ROOMS_OF_FINDINGS = ("plugin_utils/_controller/checks", "plugin_utils/_controll
 
 # Causes for which hosts are compared: as many as the screen shows in full.
 _COMPARED_CAUSES = 3
+_NAMING = ("host", "links", "addresses", "routes")  # the subsystems in which causes.features() finds a host's own names
 
 # What of a host's own facts tells its place among others.
 _LABELS = ("kernel", "os_version", "generation")
@@ -551,14 +553,16 @@ def _with_differences(
 
     skip: tuple[str, ...] = ()  # subsystems that are never compared, or that the suspects do not have
 
-    def features_of(host: str, with_evidence: bool, source: Record = record) -> causes.Features:
-        outputs = source.outputs(host) if with_evidence else {}
-        return causes.features(facts_of(source, host, skip), {item: output.stdout for (item, _round), output in outputs.items()})
+    def features_of(host: str, only: Collection[str] | None, source: Record = record) -> causes.Features:
+        if only is not None:
+            return causes.features(facts_of(source, host, SUBSYSTEMS.keys() - {*only, *_NAMING}), {}, only)
+        evidence = {item: output.stdout for (item, _round), output in source.outputs(host).items()}
+        return causes.features(facts_of(source, host, skip), evidence)
 
     earlier = _last_healthy(record)
 
     def once_of(host: str) -> causes.Features:
-        return features_of(host, True, earlier) if earlier is not None and host in earlier.hosts() else {}
+        return features_of(host, None, earlier) if earlier is not None and host in earlier.hosts() else {}
 
     found = list(named)
     for number, cause in enumerate(named[:_COMPARED_CAUSES]):

@@ -44,5 +44,5 @@ def _routes(evidence: Evidence, part: Optional[Section]) -> Optional[List[Dict[s
 
 def _is_usual(rule: ip_rule.Rule) -> bool:
     """Whether this is one of the three default rules."""
-    matches = any(rule[name] for name in ("inverted", "source", "destination", "in_link", "out_link", "mark", "other"))
+    matches = any(map(rule.get, ("inverted", "source", "destination", "in_link", "out_link", "mark", "other")))
     return not matches and rule["action"] == "lookup" and (rule["priority"], rule["table"]) in _USUAL

@@ -172,4 +172,4 @@ def _service(finding: Finding) -> dict[str, Any]:
 
 def _one_of(value: Any, allowed: tuple[Any, ...]) -> bool:
     """Like `in`, but distinguishes True from 1."""
-    return any(value == other and isinstance(value, bool) == isinstance(other, bool) for other in allowed)
+    return value in allowed and any(value == other and isinstance(value, bool) == isinstance(other, bool) for other in allowed)

@@ -32,6 +32,7 @@ _MOST_SUSPECTS = 2
 _LONGEST = 160  # characters of a line of a log
 # Scores: a setting that all peers agree on and the host does not is worth about 1.
 _WORTH_TELLING = 0.45
+_WORTH_A_LOOK = 0.1  # among the first few peers; below this, more peers would not make it worth telling
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
@@ -89,40 +90,51 @@ def differences(
     hosts: Sequence[str],
     alike: Sequence[str],
     others: Sequence[str],
-    features_of: Callable[[str, bool], Features],
+    features_of: Callable[[str, Collection[str] | None], Features],
     once_of: Callable[[str], Features] = lambda _host: {},
 ) -> tuple[Difference, ...]:
     """The main differences from other hosts and from the last healthy run, rarest first.
 
-    features_of  a host's features, with those of its raw evidence or without
+    features_of  a host's features: at least those of the given subsystems, or for None all, including those of its raw evidence
     once_of      a host's features in the last healthy run; empty if unknown
     """
+    suspects = {host: (features_of(host, None), once_of(host)) for host in hosts[:_MOST_SUSPECTS]}
+    compared, closest = [*alike, *others], alike if others else None
+    known = {host: features_of(host, None) for host in compared[:_FEW]}
+    if rest := compared[_FEW:]:
+        unusual = {line.place.path.partition(".")[0] for line in _lines(suspects, known, closest, _WORTH_A_LOOK)}
+        known |= {host: features_of(host, unusual) for host in rest}
+    return tuple(islice(_best(_lines(suspects, known, closest, _WORTH_TELLING)), _MOST_LINES))
+
+
+def _lines(
+    suspects: Mapping[str, tuple[Features, Features]], known: Mapping[str, Features], alike: Sequence[str] | None, least: float
+) -> list[_Line]:
+    """The differences that score more than `least`. alike: the peers of the suspects' own groups, if there are others too."""
     values: dict[Place, list[Any]] = defaultdict(list)
-    known = {host: features_of(host, number < _FEW) for number, host in enumerate((*alike, *others))}
     for theirs in known.values():
         for place, value in theirs.items():
             values[place].append(value)
     # In some lists, such as sockets, many hosts have a row of their own.
     varied = Counter(path for one in known.values() for path in {place.path for place in one if not place.name and len(values[place]) == 1})
     found: list[_Line] = []
-    for host in hosts[:_MOST_SUSPECTS]:
-        mine, once = features_of(host, True), once_of(host)
+    for host, (mine, once) in suspects.items():
         for place in (*mine, *(place for place in values | once if place not in mine)):
             if not _is_comparable(place, mine):
                 continue
             has_peers = place.around in values
             score = _rarity(place, mine, values) if has_peers else 0.0
-            if score and others:
+            if score and alike is not None:
                 twins = [known[one] for one in alike if place.around in known[one]]
                 # Without a host of the same groups, an extra row may just be part of the role.
                 score *= mean(not _same(place, one, mine) for one in twins) ** 2 if twins else 1 if place.name else 0.7
             if score and not place.name and not place.path.endswith("log:"):
                 score *= 1 - varied[place.path] / len(values[place.around])
             score = _since(place, mine, once, score, has_peers)
-            if score > _WORTH_TELLING:
+            if score > least:
                 text = _text(place, mine.get(place), values) + _once(place, mine, once)
                 found.append(_Line(score, place, mine.get(place), Difference(host, text)))
-    return tuple(islice(_best(found), _MOST_LINES))
+    return found
 
 
 def _is_comparable(place: Place, mine: Features) -> bool:
@@ -232,8 +244,8 @@ def _naming(path: str, *keys: str) -> list[str]:
     return [key for key in sorted(keys) if kind_of(f"{path}.{key}") == "name"]
 
 
-def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
-    """All comparable values of a host. `evidence` maps command IDs to their output."""
+def features(facts: Mapping[str, Any], evidence: Mapping[str, str], only: Collection[str] | None = None) -> Features:
+    """All comparable values of a host, or `only` those of some subsystems. `evidence` maps command IDs to their output."""
     found: Features = {}
     shared = _Shared(facts)
     idle = {one["name"] for one in facts["links"] or () if not one["carrier"]}
@@ -267,7 +279,7 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str]) -> Features:
                 found[Place(path, label)] = True
                 add_values(values, path, label)
 
-    add_values(facts, "", "")
+    add_values({name: facts[name] for name in facts if only is None or name in only}, "", "")
     return found | dict(_unparsed(evidence, shared, idle))
 
 
