@@ -12,7 +12,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     _json,
     ip_addr,
     ip_link,
+    ip_neigh,
     logs,
+    midonet_cli,
     mm_dpctl,
     nstat,
     ping,
@@ -20,7 +22,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     rest_ports,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
 ROOT = Path(__file__).parents[3]
 EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.glob("inventories/*/hosts/*/*.evidence"))]
@@ -68,3 +72,29 @@ def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> N
     quickly = list(map(rest_ports.parse, texts))
     monkeypatch.setattr(_json, "each_object", lambda _text: ())
     assert list(map(rest_ports.parse, texts)) == quickly
+
+
+@pytest.mark.parametrize(
+    ("read", "fixture", "ignored"),
+    [
+        (ip_neigh.parse, "ip_neigh/iproute2-6.1.txt", " router"),
+        (midonet_cli.parse_members, "midonet_cli/tunnel-zone-list-member.txt", " new field"),
+    ],
+)
+def test_usual_lines_read_like_those_with_an_ignored_field(read, fixture: str, ignored: str) -> None:
+    usual = (ROOT / "tests/fixtures" / fixture).read_text()
+    assert read(usual).data == read("".join(f"{line.rstrip()}{ignored}\n" for line in usual.splitlines())).data != []
+
+
+def test_nothing_that_is_kept_depends_on_the_counters_of_taps() -> None:
+    parts, skipped = pipeline.parts_of(pipeline.collection_checks()), 0
+    for record in (Record.open(path.parent) for path in ROOT.glob("inventories/*/manifest.json")):
+        for host in record.hosts():
+            full, lean = (pipeline.facts_of(record, host, skip) for skip in ((), ["tap counters"]))
+            skipped += full != lean
+            assert fleet.read_host(full, parts).facts == fleet.read_host(lean, parts).facts
+    assert skipped
+
+
+def test_files_from_grep_keep_their_lines_in_order() -> None:
+    assert files("/a:1\r\n/a:/a:2\n/ab:3\nnoise\n/a:4\n/a:cut") == {"/a": "1\n/a:2\n4\n", "/ab": "3\n"}

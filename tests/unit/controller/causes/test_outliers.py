@@ -61,6 +61,19 @@ def test_a_fault_that_no_check_knows_is_shown_beside_its_effect(fault: Callable[
     assert any(text in one["text"] for one in cause["differences"])
 
 
+def test_further_peers_are_read_only_where_the_first_ones_differ() -> None:
+    asked = []
+
+    def features_of(host: str, only: Any) -> outliers.Features:
+        asked.append(only)
+        mtu, release = outliers.Place("links", "", "mtu"), outliers.Place("kernel", "", "release")
+        return {mtu.around: True, mtu: 1400 if host == "odd" else 1500, release.around: True, release: "4.4"}
+
+    [difference] = outliers.differences(["odd"], [f"peer{number}" for number in range(20)], [], features_of)
+    assert asked == [None] * 9 + [{"links"}] * 12
+    assert "20" in difference.text
+
+
 def test_what_has_changed_since_all_was_well(tmp_path: Path) -> None:
     """Also on the one server of its kind, which nobody can be compared with."""
 
