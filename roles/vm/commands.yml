@@ -117,12 +117,16 @@ commands:
           *.mm_trace) tail -c "+$(($(cat offset) + 1))" /var/log/midolman/mm-trace.log | head -c 500000; echo ;;
           *.probe) tail -n 1 errors ;;
           *.capture)
-            # "POINT SOURCE DESTINATION PACKETS", and "POINT ready" or tcpdump's error. Of a tunnel packet only the outer header counts.
+            # "POINT SOURCE DESTINATION [ICMP] PACKETS", and "POINT ready" or tcpdump's error. Of a tunnel packet only the outer header counts.
             awk '
               function host(text) { split(text, part, /[.:]/); return part[1] "." part[2] "." part[3] "." part[4] }
               /^listening on/ { print FILENAME, "ready" }
               /^tcpdump:/ && !/verbose output|WARNING/ { print FILENAME, $0 }
-              $1 == "IP" && $3 == ">" && !inner { packets[FILENAME " " host($2) " " host($4)]++ }
+              $1 == "IP" && $3 == ">" && !inner {
+                pair = FILENAME " " host($2) " " host($4)
+                packets[pair]++
+                if ($5 == "ICMP") packets[pair " " (/echo request/ ? "request" : /echo reply/ ? "reply" : "error")]++
+              }
               { inner = FILENAME ~ /^tunnel/ && /vni [0-9]|instance [0-9]/ }
               END { for (pair in packets) print pair, packets[pair] }' *:*
             ;;

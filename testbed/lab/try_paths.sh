@@ -44,6 +44,7 @@ try tap-filter 'before they enter the datapath' compute1 'tc qdisc add dev $tap 
 try tap-down 'on compute4 is down' compute4 'ip link set $tap down' 'ip link set $tap up'
 try tap-queue 'but are dropped at tap' compute1 'tc qdisc add dev $tap root pfifo limit 0' 'tc qdisc del dev $tap root'
 try lossy '% of the packets from 10.0.0.41' spine1 "iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 2 --packet 0" 'iptables -F FORWARD'
+try rate-limit 'compute4: the firewall may block' compute4 "iptables -I ${drop/FORWARD/INPUT} -m statistic --mode nth --every 2 --packet 0" 'iptables -F INPUT'
 try stale-arp 'to the MAC address' compute1 "$arp fa:16:3e:99:99:99" "$arp fa:16:3e:00:00:2c"
 try withheld 'could not be checked' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
 pings -s 1400 $to
@@ -55,8 +56,10 @@ try undone "$works"
 
 # Under security groups pings leave no flow.
 for host in compute1 compute4; do on $host "touch /run/lab-tracking; $port chain=00000000-0000-4000-8000-000000000001"; done
-try no-flow 'Nothing is known to be broken.*leave no flow'
+try no-flow "$works"
+try no-flow-lost 'point of loss is unknown.*leave no flow' spine1 "iptables -I $drop" 'iptables -F FORWARD'
 more=midonet_capture=true
+try capture-rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'vm iptables -F'
 try capture "$works"
 try capture-wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
 try capture-firewall 'not delivered.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'

@@ -132,6 +132,8 @@ class ActionModule(FleetAction):
         tools = {host: paths.tools.read(record.outputs(host), both) for host in facts}
         path, causes = paths.explained(paths.follow(topology, facts, start, goal, service, tools, link_rule), both, diagnosis["causes"])
         notes = _notes(tools)
+        if path["kind"] in ("lossy", "lost_between") and not causes:
+            notes += _doubtful_rules(record, path["hosts"])
         if service.protocol:
             notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))
         self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
@@ -170,6 +172,13 @@ def _run(record: Record, **facts: Any) -> dict[str, Any]:
 
 def _notes(tools: Mapping[str, paths.tools.Results]) -> list[tuple[str, str]]:
     return [(f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines]
+
+
+def _doubtful_rules(record: Record, hosts: Sequence[str]) -> list[tuple[str, str]]:
+    """Notes about firewall rules, such as rate limits, that may stop tunnel packets on these hosts."""
+    found = pipeline.judge(record, "underlay").not_quiet("underlay.firewall.ports")
+    doubtful = (one for one in found if one.subject.name == "tunnel" and one.values.get("verdict") == "undecidable")
+    return [(one.subject.host, one.message) for one in doubtful if one.subject.host in hosts]
 
 
 def _api_hosts(record: Record) -> dict[str, str | None]:

@@ -81,8 +81,10 @@ PLACES: dict[str, tuple[str, ...]] = {
     "no_answer": (),
     "no_answer_seen": (),
     "few_answers": (),
+    "pings_ignored": (),
     "rejected": (),
     "refused": (),
+    "no_handshake": (),
     "lost_outside": (),
     "some_lost": _BETWEEN,
     "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
@@ -99,6 +101,7 @@ IMPAIRED = "impaired"
 # These follow from missing packets alone, so every earlier hop must have been seen.
 _CONCLUDED = ("silent", "lost_between", "never_came")
 _MUTE = ("silent", "never_left")
+_DETOUR = "detour"  # packets take a way that is not followed
 
 _LARGE, _SMALL = 1200, 1000  # bytes of a packet
 _DATAPATH, _FLOWS, _LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
@@ -134,6 +137,7 @@ class _Walk:
     stop: str = ""  # the key in PLACES of where packets end
     at_receiver: bool = False  # that is the tap of b
     entered: bool = False  # packets were seen on the host of a
+    reached: bool = False  # they reached the host of b, although they left no flow on that of a
     large: bool = False  # the packets that are lost could exceed an MTU
     doubts: list[str] = field(default_factory=list)  # sentences about losses that are possible, but not proven
     sent: list[PathFlow] = field(default_factory=list)  # the flows that forward them there
@@ -220,8 +224,9 @@ class _Walk:
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
         link, port, passed = self.b.link, self.b.port, self.b.counters["sent"] if self.b.counters else None
-        if link is None or port is None:
+        if port is None:
             return ""
+        mtu = link and link["mtu"]
         ours = _sum(flow for flow in self.arrived if port["number"] in flow["out_ports"])
         # Some network cards update their counters only every two seconds.
         lost = passed is not None and passed <= min(ours - 3, ours * (0.5 if self.b.end["outside"] else 1 - _LOSS))
@@ -229,14 +234,14 @@ class _Walk:
             lost = lost or self.captured(self.b) == 0
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, _TCP)]
-        too_large = (lost or not answered) and link["mtu"] and _largest(whole) > link["mtu"] + _ETHERNET
-        filtered = ours and self._filter(self.b, missing=not answered)
+        too_large = (lost or not answered) and mtu and _largest(whole) > mtu + _ETHERNET
+        filtered = (ours or self.a.host == self.b.host) and self._filter(self.b, missing=not answered)
         if not (lost or too_large or filtered):
             return ""
-        self.hop(self.b, t("hop.through", tap=link["name"]), False, _FLOWS, passed)
-        self.wrong = str(link["mtu"])
+        self.hop(self.b, t("hop.through", tap=port["name"]), False, _FLOWS, passed)
+        self.wrong = str(mtu)
         if self.b.end["outside"] and not too_large:
-            self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=link["name"])
+            self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=port["name"])
         return "tap_mtu" if too_large else "tap_drops"
 
     def is_delivered(self) -> bool:
@@ -256,12 +261,49 @@ class _Walk:
                 if self._traced():
                     self.hop(self.a, t("hop.simulation"), False, _CAPTURE)
                     return self._dropped([])
-                return self._in()
+                return self._in() if flows is None else self._without_flow()
         return self._out(flows or []) or self._in()
+
+    def _without_flow(self) -> str:
+        """Follow pings that left no flow on the sender's host, by what arrives at the other one."""
+        unseen, stop = self.hops[-1], self._in()
+        counters, arrived = self.a.counters, _sum(self.arrived)
+        other_traffic = replace(self, service=_ANY).matching(
+            self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"])
+        )
+        if arrived > _SOME and not other_traffic and self._is_only_sender():
+            self.reached = True
+            # Unless the tap's counter agrees, some of the pings may be lost.
+            if counters and abs(counters["received"] - arrived) < _SOME:
+                unseen.update({"seen": True, "packets": arrived, "why": ""})
+                self.sent = self.arrived = [{**flow, "protocol": _ICMP} for flow in self.arrived]
+        elif stop == "lost_between" and self.way == "there":
+            pings = replace(self, doubts=[])
+            reason = pings._why_dropped([Service(_ICMP)])
+            if pings.fix and self.service.protocol:
+                self.hops[-1].update({"host": self.a.where, "place": t("hop.simulation"), "evidence": _API})
+                return self._dropped([self.service])
+            if pings.fix:
+                self.doubts.append(t("trace_answer.maybe_pings", x=self.a.where, reason=reason))
+        return stop
+
+    def _is_only_sender(self) -> bool:
+        """Whether the packets that arrived are the sender's: their flows say so, or its host's other ports received too few."""
+        if all(flow["sources"] for flow in self.arrived):
+            return True
+        datapath, sampled = (self.a.facts["datapath"], self.a.facts["path_flows"]) if self.a.facts else (None, None)
+        if not datapath or not sampled or not self.a.counters or self.a.end["outside"]:
+            return False
+        others = {port["name"] for port in datapath["ports"] or () if port["kind"] == "netdev"} - {self.a.end["interface"]}
+        return 2 * sum(one["received"] for one in sampled["counters"] if one["link"] in others) < _sum(self.arrived)
 
     def _may_leave_no_flow(self) -> bool:
         """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
         a, b = self.a.end, self.b.end
+        if self.matching(
+            self.a, lambda flow: flow["protocol"] == _ICMP and bool(flow["out_ports"]) and not (flow["arp"] or flow["tunnel_from"])
+        ):
+            return False  # earlier pings did leave one
         return self.service.protocol in (None, _ICMP) and (a["filtered"] or b["filtered"] or not self._is_bridged())
 
     def _is_quiet(self) -> bool:
@@ -287,12 +329,14 @@ class _Walk:
         captures = self.tools[site.host].captures if site.host in self.tools else {}
         return next((pairs for name, pairs in captures.items() if point in (name, name.partition(":")[0])), None)
 
-    def captured(self, site: Site) -> int | None:
-        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell."""
-        pairs = self._capture(site, f"port:{site.end['interface']}")
+    def captured(self, site: Site, icmp: str = "") -> int | None:
+        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell. icmp: only "request", "reply" or "error"."""
+        point = f"port:{site.end['interface']}"
+        pairs = self._capture(site, point)
         if pairs is None or (site.end["outside"] and not (self.a.end["floating"] or self.b.end["floating"])):
             return None
-        count = sum(n for (source, goal), n in pairs.items() if self._is_of([source], self.a.end) and self._is_of([goal], self.b.end))
+        some = self.tools[site.host].icmp.get((point, icmp), {}) if icmp else pairs
+        count = sum(n for (source, goal), n in some.items() if self._is_of([source], self.a.end) and self._is_of([goal], self.b.end))
         return count if count or sum(pairs.values()) < MOST_PACKETS else None
 
     def _by_capture(self, sent: int) -> str:
@@ -379,12 +423,24 @@ class _Walk:
         right = peers & self.b.tunnel_addresses
         if not right and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
             return self._tap(self.b)
+        if not right and (gateway := self._detour(peers)):
+            self.hop(self.a, t("hop.tunnel_in", host=gateway), True, evidence)
+            self.wrong = gateway
+            return _DETOUR
         if not self.b.tunnel_addresses:
             self.hop(self.a, t("hop.tunnel_in", host=self.b.where), None, evidence, why=t("unseen.zone", host=self.b.where))
         elif self.hop(self.a, t("hop.tunnel_in", host=self.b.where), bool(right), evidence):
             self.wrong = ", ".join(sorted(self.owners.get(address, address) for address in peers)) or t("hop.nowhere")
             return "wrong_host"
         return ""
+
+    def _detour(self, peers: set[str]) -> str:
+        """The gateway among the peers, if routed packets between two VMs go there. They may leave the cloud and come back."""
+        if self._is_bridged() or self.a.end["outside"] or self.b.end["outside"]:
+            return ""
+        gateways = {port["host_id"] for port in self.topology["all_ports"] or () if port["kind"] == "router"}
+        found = peers.intersection(one["address"] for one in self.topology["members"] or () if one["host_id"] in gateways)
+        return min((self.owners[address] for address in found), default="")
 
     def _arrives(self, flow: PathFlow) -> bool:
         """Whether a flow of the receiver's host takes packets from the tunnel. One for any address serves one host and one port."""
@@ -429,7 +485,9 @@ class _Walk:
                 return "too_large"
             # Retransmissions are too rare to make the mean of a stalled connection large.
             if 0 < 2 * _largest(come) < min(_largest(sent), _SMALL) and _bytes(sent) - _bytes(come) >= 2 * _LARGE:
-                if self.a.passes_small_only(self.b.tunnel_addresses):
+                missing = _sum(sent) - _sum(come)
+                only_large = exact and missing >= _SOME and _bytes(sent) - _bytes(come) >= missing * _LARGE
+                if only_large or self.a.passes_small_only(self.b.tunnel_addresses):
                     self.hop(self.b, t("hop.large", host=self.a.where), False, _FLOWS)
                     return "too_large"
                 self.doubts.append(t("trace_answer.maybe_large", x=self.a.where, y=self.b.where))
@@ -552,6 +610,8 @@ def follow(
         return _broken("rejected", there, there.hops)
     if back.stop:
         return _stopped(there, back)
+    if kind := _pings_unanswered(there, back):
+        return _broken(kind, there, there.hops)
     if kind := back.undelivered(answered=True):
         return _broken(kind, back, there.hops + back.hops)
     for part in _parts(there, back) if service == _ANY else ():
@@ -569,23 +629,25 @@ def follow(
 def _stopped(there: _Walk, walk: _Walk) -> Path:
     """The answer when no packets get beyond a hop. `walk` is the direction in which they stop."""
     hops = there.hops if walk is there else there.hops + walk.hops
+    if walk.stop == _DETOUR:
+        return _unknown(t("trace_answer.detour", a=walk.a.name, b=walk.b.name, x=walk.a.where, gateway=walk.wrong), hops)
     mute = walk.stop in _MUTE
     if mute and any(one.probed for one in walk.tools.values()):
         return _unknown(" ".join([t("trace_answer.no_reply", a=walk.a.name), *walk.doubts]), hops)
     unanswered = mute and walk is not there
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
     in_tunnel = walk.stop == "lost_between" and bool(walk.sent)
-    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == _LINKS) for hop in hops)
+    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == _LINKS) for hop in (walk.hops if there.reached else hops))
     if (unanswered or walk.stop in _CONCLUDED) and blind:
         undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
-        return _broken("no_replies" if undecided else "hidden", walk, hops)
+        return _broken("no_replies" if undecided and not there.reached else "hidden", walk, hops, there.reached)
     if not unanswered:
         return _broken(walk.stop, walk, hops)
     sent, arrived, counters = _sum(there.sent), _sum(there.arrived), there.b.counters
     if sent - arrived >= _FEW and _bytes(there.arrived) / there.b.seconds < (1 - _LOSS) * _bytes(there.sent) / there.a.seconds:
         there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
     if there.sent and all(flow["protocol"] not in (None, _ICMP, _TCP) for flow in there.sent):
-        there.doubts.append(t("trace_answer.one_way"))
+        there.doubts.insert(0, t("trace_answer.one_way"))
     # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
     proven = there.is_delivered() and (walk.captured(walk.a) == 0 or (counters and counters["received"] <= arrived / 2))
     return _broken("no_answer" if proven else "no_answer_seen", there, hops)
@@ -597,13 +659,22 @@ def _rejected(there: _Walk, back: _Walk) -> bool:
         return False
     requests = {flow["mean_bytes"] for flow in there.sent if flow["more"]}
     errors = {size for one in requests for size in (_SHORTEST_ERROR, min(one + _QUOTE, _LONGEST_ERROR))}
-    answers = _icmp_sizes(back)
-    return bool(answers) and answers <= errors - _icmp_sizes(there)
+    pings, answers = _icmp_sizes(there), _icmp_sizes(back)
+    if requests:  # errors about several kinds of packets share a flow
+        errors.update(range(max(pings, default=min(requests)) + _QUOTE, max(errors)))
+    return bool(answers) and answers <= errors - pings
+
+
+def _pings_unanswered(there: _Walk, back: _Walk) -> str:
+    """The place, if a capture shows pings going to the receiver and no echo reply among whatever it sends."""
+    if (there.captured(there.b, "request") or 0) < _SOME or back.captured(back.a, "reply") != 0:
+        return ""
+    return "rejected" if back.captured(back.a, "error") else "pings_ignored"
 
 
 def _icmp_sizes(walk: _Walk) -> set[int]:
     """The mean frame size of each ICMP flow in use in this direction, whichever service is traced."""
-    flows = replace(walk, service=_ANY).matching(walk.a) or ()
+    flows = walk.sent if walk.reached else replace(walk, service=_ANY).matching(walk.a) or ()
     return {flow["mean_bytes"] for flow in flows if flow["more"] and flow["protocol"] == _ICMP and not flow["arp"]}
 
 
@@ -650,7 +721,9 @@ def _unbroken(there: _Walk, back: _Walk) -> Path:
     if refused and there.service.port:
         return _broken("refused", there, hops)
     if asked == answered == {_SYN}:
-        doubts.append(t("trace_answer.no_handshake", **words))
+        return _broken("no_handshake", back, hops)
+    if there.reached and back.sent and not _icmp_sizes(back):
+        doubts.append(t("trace_answer.maybe_no_replies", **words))
     if there.sent and _icmp_sizes(back) and not _icmp_sizes(there):
         doubts.append(t("trace_answer.maybe_rejected", **words))
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
@@ -680,7 +753,8 @@ def _unbroken(there: _Walk, back: _Walk) -> Path:
         "fix": "",
         "hosts": hosts,
         "hops": hops,
-        "checks": [*_BETWEEN, *_MTU],
+        # If the tunnel works and no ping between the hosts does, the network only filters pings.
+        "checks": [one for one in (*_BETWEEN, *_MTU) if one != "underlay.ping.peer"],
     }
 
 
@@ -823,9 +897,10 @@ def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any
     return path, [] if works else fitting
 
 
-def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
+def _broken(kind: str, walk: _Walk, hops: list[Hop], reached: bool = False) -> Path:
+    """The answer for packets that end at a place. reached: the forward path works, even if not all of its hops were seen."""
     a, b, last, before = walk.a, walk.b, hops[-1]["host"], []
-    if walk.way == "back" and all(hop["seen"] for hop in hops if hop["way"] == "there"):
+    if walk.way == "back" and (reached or all(hop["seen"] for hop in hops if hop["way"] == "there")):
         before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
         if kind not in ("never_came", "hidden", "lossy"):
             before.append(t("trace_answer.way_back"))
@@ -840,6 +915,8 @@ def _broken(kind: str, walk: _Walk, hops: list[Hop]) -> Path:
         "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
     }  # fmt: skip
     after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
+    if kind in ("never_left", "never_came") and walk.service.protocol:
+        after.append(t("trace_answer.only_service", traffic=security.traffic(walk.service)))
     if kind == "lost_between":
         after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
         out, home = a.route_to(b), b.route_to(a)

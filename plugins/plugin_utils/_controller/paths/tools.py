@@ -64,6 +64,7 @@ class Results:
 
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
     captures: dict[str, dict[tuple[str, str], int]] = field(default_factory=dict)  # point → (source, destination) → packets
+    icmp: dict[tuple[str, str], dict[tuple[str, str], int]] = field(default_factory=dict)  # likewise by (point, kind of ICMP message)
     dropped: str = ""  # why the simulation dropped the traced packets
     probed: bool = False  # probes were asked for
 
@@ -182,6 +183,8 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
             lines = [t("tool.no_result")]
         elif tool == "capture":
             results.captures, lines = _captured(parts[tool])
+            for point, source, goal, kind, packets in re.findall(r"(?m)^(\S+) ([0-9.]+) ([0-9.]+) ([a-z]+) ([0-9]{1,9})$", parts[tool]):
+                results.icmp.setdefault((point, kind), {})[source, goal] = int(packets)
         elif tool == "mm_trace":
             results.dropped, lines = _simulated(parts[tool], ends)
         else:

@@ -346,16 +346,22 @@ trace_answer:
   lost_outside: 'Pings from {a} leave the cloud through {y}, but some are lost outside: {wrong}.'
   some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {wrong}.'
   replies: '{total} went out and {n} came back'
-  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: all its replies are the size of ICMP errors.'
+  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: its replies look like ICMP errors.'
   no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Most likely {b} is not answering, though the
     tap's counters cannot rule out a filter on the tap.
   works_inside: Packets from {a} reach {b}, and the replies leave the cloud through {tap} of {x}. If they don't arrive, they are lost outside
     the cloud; start at the upstream router.
   some_work: Some packets get from {a} to {b} and back, but possibly not all.
   refused: 'Packets from {a} reach {b}, which seems to refuse the connection: all its TCP replies are the size of resets.'
-  no_handshake: 'All TCP packets are the size of a SYN, so no connection is established: {a} ignores the replies, or they are lost after
-    {tap} on {x}.'
-  maybe_rejected: '{b} also sends ICMP packets other than ping replies, so its firewall may be rejecting some of the traffic.'
+  no_handshake: 'No connection is established, because all TCP packets are the size of a SYN: the replies are lost after {other_tap} on {y}, or
+    {b} ignores them.'
+  pings_ignored: Pings from {a} are forwarded to {b}, which does not answer them, although it sends other packets.
+  maybe_no_replies: '{b} sends other traffic to {a}, which hides whether it answers the pings; -e midonet_capture=true shows that.'
+  maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
+  only_service: Only {traffic} was followed.
+  detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external
+    to {b}. If they should stay inside the cloud, a router lacks a route to {b}.'
+  maybe_rejected: '{b} also sends ICMP packets. Unless they are ping replies, its firewall may be rejecting some of the traffic.'
   one_way: That is normal if this traffic only goes one way.
   old_flows: The agent on {x} has no session with NSDB, so new connections may fail.
   maybe_tap: '{tap} on {x} may be dropping them: {reason}.'
@@ -404,10 +410,12 @@ trace_fix:
   no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
+  no_handshake: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
+  pings_ignored: Check that the firewall of {b} lets echo requests in.
   few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.
-  rejected: Check that the firewall of {b} lets {a} in, and that the service is listening.
+  rejected: Check that the firewall of {b} lets this traffic in, and that the service is listening.
   no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
   tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
   network_down: 'Enable the network: openstack network set --enable {network}.'

@@ -80,7 +80,11 @@ def healthy() -> dict[str, Any]:
             "probes": {"ping": [], "ping_full_size": []},
             "agent": {"host_id": f"id-{host}"},
             "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450}],
-            "datapath": {"exists": True, "delta": {"seconds": 9.0}, "ports": [{"name": f"tap-{host}", "number": TAP, "delta": counters}]},
+            "datapath": {
+                "exists": True,
+                "delta": {"seconds": 9.0},
+                "ports": [{"name": f"tap-{host}", "number": TAP, "kind": "netdev", "delta": counters}],
+            },
             "path_flows": {
                 "seconds": 5.0,
                 "counters": [{"link": f"tap-{host}", "received": 50, "sent": 50, "dropped_in": 0, "dropped_out": 0, "filtered": 0}],
@@ -291,13 +295,13 @@ def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) ->
     assert (path["kind"], match in path["answer"]) == (kind, quoted)
 
 
-@pytest.mark.parametrize(("reply", "outcome"), [(54, "broken"), (74, "unknown"), (200, "works")])
-def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, outcome: str) -> None:
+@pytest.mark.parametrize(("reply", "kind"), [(54, "refused"), (74, "no_handshake"), (200, "")])
+def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, kind: str) -> None:
     facts, told = healthy(), topology()
     for one in _flows(facts, "c1") + _flows(facts, "c2"):
         one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
     a, b = both(told)
-    assert paths.follow(told, facts, a, b, paths.Service(6, 22))["outcome"] == outcome
+    assert paths.follow(told, facts, a, b, paths.Service(6, 22))["kind"] == kind
 
 
 def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
@@ -426,7 +430,7 @@ def test_causes_that_explain_a_path() -> None:
     path, why = paths.explained(trace(healthy()), ends, causes)
     assert (path["outcome"], why) == ("broken", causes[:1])
     assert "Only some packets" in path["answer"]
-    assert paths.explained(trace(healthy()), ends, causes[1:])[0]["outcome"] == "works"
+    assert paths.explained(trace(healthy()), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
     facts = healthy()
     _flows(facts, "c2")[1].update(out_ports=[])
     assert paths.explained(trace(facts), ends, causes)[1] == causes[2:]
@@ -575,6 +579,75 @@ def test_pings_under_security_groups_leave_no_flow() -> None:
     ):
         text[host] += line + "\n"
         assert paths.follow(told, facts, a, b, tools={name: results("capture", text[name]) for name in text})["kind"] == kind
+
+
+def under_security_groups() -> tuple[Any, dict[str, Any]]:
+    """The topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
+    told: Any = topology()
+    told["all_ports"][1]["out_filter"] = "chain"
+    facts = healthy()
+    for host in facts:
+        _flows(facts, host).pop(0)
+        _flows(facts, host)[0].update(sources=[], destinations=[], protocol=None)
+        _count(facts, host, received=5, sent=5)
+    return told, facts
+
+
+@pytest.mark.parametrize(
+    ("own", "neighbour", "reply", "outcome"), [(6, 0, 98, "works"), (9, 0, 98, "unknown"), (5, 5, 98, "unknown"), (5, 0, 126, "broken")]
+)
+def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, reply: int, outcome: str) -> None:
+    told, facts = under_security_groups()
+    _count(facts, "c1", received=own)
+    _flows(facts, "c1")[0]["mean_bytes"] = reply
+    facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
+    facts["c1"]["path_flows"]["counters"].append({"link": "tap-other", "received": neighbour})
+    assert paths.follow(told, facts, *both(told))["outcome"] == outcome
+
+
+@pytest.mark.parametrize("protocol", [1, None])
+def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None) -> None:
+    told, facts = under_security_groups()
+    _flows(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
+    a, b = both(told)
+    assert paths.follow(told, facts, a, b, paths.Service(protocol))["outcome"] == "unknown"
+
+
+@pytest.mark.parametrize(("protocol", "kind"), [(1, "dropped"), (None, "hidden")])
+def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None, kind: str) -> None:
+    told, facts = under_security_groups()
+    told["all_ports"][1]["admin_up"] = False
+    _flows(facts, "c2").clear()
+    a, b = both(told)
+    path = paths.follow(told, facts, a, b, paths.Service(protocol))
+    assert (path["kind"], "administratively down" in path["answer"]) == (kind, True)
+
+
+@pytest.mark.parametrize(("sends", "kind"), [("reply", ""), ("request", "pings_ignored"), ("error", "rejected")])
+def test_a_capture_tells_replies_from_other_icmp(sends: str, kind: str) -> None:
+    lines = ("ready", "10.0.0.1 10.0.0.2 9", "10.0.0.1 10.0.0.2 request 9", "10.0.0.2 10.0.0.1 9", f"10.0.0.2 10.0.0.1 {sends} 9")
+    tools = {"c2": results("capture", "".join(f"port:tap-c2 {line}\n" for line in lines))}
+    a, b = both(topology())
+    assert paths.follow(topology(), healthy(), a, b, tools=tools)["kind"] == kind
+
+
+def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop(0)
+    _flows(facts, "c1")[0].update(more=16, mean_bytes=838)
+    _flows(facts, "c2")[0].update(more=8, mean_bytes=218)
+    assert trace(facts)["kind"] == "too_large"
+
+
+@pytest.mark.parametrize(("network", "kind"), [("net", "wrong_host"), ("other", "")])
+def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
+    told: Any = topology()
+    told["all_ports"].append({**told["all_ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
+    facts, (a, b) = healthy(), both(told)
+    b[0]["network"] = network
+    _flows(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
+    path = paths.follow(told, facts, a, b)
+    assert (path["kind"], "c3.example.org" in path["answer"]) == (kind, True)
 
 
 def test_a_shared_flow_counts_only_for_its_own_port() -> None:
