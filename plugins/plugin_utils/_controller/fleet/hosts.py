@@ -57,6 +57,7 @@ _REST = "topology.rest"
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_errors", "tx_errors", "delta")
+_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master")
 
 
@@ -71,6 +72,7 @@ class Share(HostFacts):
     """The retained part of a host's facts: the subsystems in _KEPT, those that checks use, and these summaries of the rest."""
 
     agent_config: AgentConfig | None  # apart from "agent", because it is read often and is the same on most hosts
+    agent_state: Agent  # only the _AGENT_FIELDS: the fleet reads them often, and the log is large
     agent_settings: AgentSettings | None
     own_links: dict[str, Link] | None  # the _LINK_FIELDS of all interfaces but taps
     link_counters: dict[str, Link]  # their _LINK_DETAILS
@@ -135,7 +137,7 @@ class Host:
 
     @property
     def agent(self) -> Agent:
-        return self.facts["agent"] or _AGENT
+        return self.facts["agent_state"]
 
     @property
     def agent_config(self) -> AgentConfig:
@@ -241,6 +243,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
     own = {link["name"]: link for link in links or () if link["name"] not in taps}
     share: dict[str, Any] = {
         "agent_config": agent and agent["config"],
+        "agent_state": {key: (agent or _AGENT).get(key) for key in _AGENT_FIELDS},
         "agent_settings": agent and agent["settings"],
         "own_links": None if links is None else {name: {key: link.get(key) for key in _LINK_FIELDS} for name, link in own.items()},
         "link_counters": {name: {key: link.get(key) for key in _LINK_DETAILS} for name, link in own.items()},

@@ -134,7 +134,7 @@ def _why(host: Host, version: Version | None) -> str | None:
 
 def _told(host: Host, item: str) -> str:
     """Why a command's data is missing from the agent's facts, or ""."""
-    if host.facts["agent"] is None:
+    if host.state("agent") not in ("known", "partial"):
         return host.why("agent")
     return "; ".join(reason for reason in host.reason("agent").split("; ") if reason.startswith(item))
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from .hosts import Fleet, is_shared
+from .hosts import Fleet, is_everywhere, is_shared
 
 
 def unknown_cards(fleet: Fleet) -> dict[str, str]:
@@ -17,11 +17,11 @@ def unknown_cards(fleet: Fleet) -> dict[str, str]:
     answered: dict[str, set[str]] = {}
     reachable: dict[str, str] = {}
     for host in fleet.hosts:
-        rows = [row for row in host.facts["neighbours"] or () if row["mac"] and not is_shared(host, row)]
-        to_hosts = {row["link"] for row in rows if row["mac"] in known}
+        rows = host.facts["neighbours"] or ()
+        to_hosts = {row["link"] for row in rows if row["mac"] in known and not is_everywhere(row["address"], row["link"] or "")}
         for row in rows:
             address, mac = row["address"], row["mac"]
-            if mac and mac not in known:
+            if mac and mac not in known and reachable.get(address) != mac and not is_shared(host, row):
                 answered.setdefault(mac, set()).add(address)
                 # An older entry may be of a card that was replaced.
                 if row["state"] == "REACHABLE" and row["link"] in to_hosts:
