@@ -104,6 +104,7 @@ bgp:
                 session is not established., type: bool}
             prefixes_received: {description: Number of prefixes accepted from the peer; null when the session is not established.,
               type: int}
+            prefixes_sent: {description: Number of prefixes announced to the peer; only newer FRR reports it., type: int}
             uptime_s: {description: 'Time in this state, in seconds; null: never established.', type: int}
             neighbour_state: {description: 'The peer''s entry in the neighbour table of the namespace (reachable, stale,
                 failed, incomplete, …), absent when there is none; null if unknown.', type: str}
@@ -133,6 +134,8 @@ bgp:
                 in quotes.', type: str}
             local_as: {description: The AS number that the daemon uses towards the peer., type: int}
             password: {description: Whether the session is protected by a password; null if not reported., type: bool}
+        filters_out: {description: 'Whether a session has an outbound prefix list, filter or route map; null if unavailable.',
+          type: bool}
         routes:
           description: The daemon's table; null if unavailable.
           type: dict
@@ -281,12 +284,13 @@ bgp:
         local_as: 64513
         peers:
           - {address: 203.0.113.2, family: IPv4 Unicast, remote_as: 64512, state: established, policy_blocked: false,
-            prefixes_received: 2, uptime_s: 734, neighbour_state: reachable}
+            prefixes_received: 2, prefixes_sent: 3, uptime_s: 734, neighbour_state: reachable}
         sessions:
           - {address: 203.0.113.2, state: established, hold_time_s: 9, keepalive_s: 3, configured_hold_time_s: 9, configured_keepalive_s: 3,
             connect_retry_s: 120, accepted_prefixes: 2, in_queue: 0, out_queue: 0, notifications_sent: 0, notifications_received: 0,
             connections_established: 1, connections_dropped: 0, last_reset_s: 736, last_reset_reason: Waiting for peer
               OPEN, local_as: 64513, password: false}
+        filters_out: false
         routes:
           networks: 3
           paths: 3

@@ -268,12 +268,16 @@ checks:
     fails_when: wanted_from == 'nsdb' and len(missing_networks) > 0
     warns_when: len(missing_networks) > 0
     message:
+      - when: filters_all
+        text: "{namespace} does not announce {missing_networks}: its outbound filter lets nothing through"
       - when: wanted_from == 'nsdb'
         text: "{namespace} does not announce {missing_networks}, which NSDB lists"
       - when: wanted_from == 'gateways'
         text: "{namespace} does not announce {missing_networks}, unlike the other gateways in its AS"
       - "{namespace} does not announce {missing_networks}, which its configuration lists"
     remedy:
+      - when: filters_all
+        text: Permit {missing_networks} in the outbound prefix list or route map on {host} ('show running-config').
       - when: by_agent
         text: >-
           Compare the router's networks (midonet-cli> router … list bgp-network) with 'show running-config' in {namespace} on {host}. Restarting the

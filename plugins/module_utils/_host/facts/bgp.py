@@ -58,6 +58,7 @@ class Peer(TypedDict):
         "Prefixes are held back because no policy is configured; null when the session is not established.",
     ]
     prefixes_received: Annotated[int | None, "Prefixes accepted from the peer (count); null when the session is not established."]
+    prefixes_sent: Annotated[int | None, "Prefixes announced to the peer (count); only newer FRR reports it."]
     uptime_s: Annotated[int | None, "Time in this state, in seconds; null: never established."]
     neighbour_state: Annotated[
         str | None,
@@ -175,6 +176,7 @@ class Router(TypedDict):
     local_as: Annotated[int | None, "Its AS number."]
     peers: Annotated[list[Peer] | None, "Its sessions; null if not reported."]
     sessions: Annotated[list[Session] | None, "Sessions in detail; null if unavailable."]
+    filters_out: Annotated[bool | None, "A session has an outbound prefix list, filter or route map; null if unavailable."]
     routes: Routes | None
     zebra: Zebra | None
     paths: Annotated[list[Path] | None, "Paths to the requested prefix; null if not requested or not found."]
@@ -260,7 +262,7 @@ _SESSION = (
     "password",
 )
 _PATH = ("network", "next_hop", "valid", "best", "multipath", "internal", "metric", "local_preference", "as_path", "origin")
-_PEER = ("address", "family", "remote_as", "state", "policy_blocked", "prefixes_received", "uptime_s")
+_PEER = ("address", "family", "remote_as", "state", "policy_blocked", "prefixes_received", "prefixes_sent", "uptime_s")
 
 
 def build(evidence: Evidence) -> Dict[str, Any]:
@@ -383,7 +385,7 @@ def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str,
     routes = read("bgp.routes", vtysh_rib_summary.parse)
     paths = read(_PATHS, vtysh_rib.parse_part)
     zebra = _zebra(evidence, (others.get(_ZEBRA) or {}).get(name))
-    summarised = (others.get("bgp.summary") or {}).get(name)
+    summarised, detailed = ((others.get(item) or {}).get(name) for item in ("bgp.summary", "bgp.sessions"))
     has_router = True if summary else False if summarised and _NO_ROUTER.match(summarised.text.strip()) else None
     states = None if neighbours is None else {one["address"]: (one["state"] or "").lower() or None for one in neighbours}
     return {
@@ -395,6 +397,7 @@ def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str,
         "local_as": summary["local_as"] if summary else None,
         "peers": [_peer(peer, states) for peer in summary["peers"]] if summary else [] if has_router is False else None,
         "sessions": None if sessions is None else [_named(one, _SESSION) for one in sessions],
+        "filters_out": "Outbound path policy configured" in detailed.text if detailed and sessions is not None else None,
         "routes": _routes(routes),
         "paths": None if paths is None else [_named(one, _PATH) for one in paths["routes"]],
         "zebra": zebra,

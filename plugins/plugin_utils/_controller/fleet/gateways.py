@@ -96,6 +96,7 @@ class BgpRouter(HostEntry):
         "as it is configured; null when neither is known.",
     ]
     wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "Who says so."]
+    filters_all: Annotated[bool | None, "It has an outbound filter, and sends no prefix to any peer."]
     missing_networks: Annotated[list[str] | None, "Those of them that the daemon does not announce; null when that is not known."]
     numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
     listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."]
@@ -272,7 +273,7 @@ def _routers(fleet: Fleet) -> list[Entry]:
 _EMPTY_ROUTER: Entry = dict.fromkeys(
     ("namespace", "by_agent", "has_router", "daemons", "links", "links_down", "addresses", "router_id", "local_as", "configured_as",
      "numbers_told", "nsdb_as", "unknown_peers", "other_as_peers", "listed_as_peers", "refused_as_peers", "wanted_networks", "wanted_from",
-     "as_mismatches", "missing_networks", "listens", "established", "has_default", "reason")
+     "as_mismatches", "filters_all", "missing_networks", "listens", "established", "has_default", "reason")
 )  # fmt: skip
 
 
@@ -284,6 +285,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | 
     links = [link for link in daemon["links"] or () if link["name"] != "lo"] if daemon["links"] is not None else None
     addresses = [_plain(address) for address in daemon["addresses"] or ()] if daemon["addresses"] is not None else None
     pids = daemon["daemon_pids"]
+    filters_all = daemon["filters_out"] and {one["prefixes_sent"] for one in daemon["peers"] or () if one["state"] == "established"} == {0}
     configured = daemon["configured"]
     running, written = _by_address(daemon["peers"]), _by_address(configured and configured["neighbours"])
     both = running is not None and written is not None and host.is_complete("bgp", "bgp.summary")
@@ -317,7 +319,8 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | 
         "listens": _listens(host, "" if own else str(daemon["namespace"])),
         "established": _established(host, daemon),
         "has_default": _in_table(host, daemon["routes"]),
-        "announced": _announced(daemon["routes"]),
+        "filters_all": filters_all,
+        "announced": set() if filters_all else _announced(daemon["routes"]),
         "all_seen": (daemon["routes"] and daemon["routes"]["complete"]) and host.is_complete("bgp", "bgp.routes"),
         "reason": _PARTLY_TOLD if own else None if numbers is not None else fleet.topology_reason,
     }
