@@ -8,3 +8,5 @@ bugfixes:
   - trace - tells probes from the VM's own traffic, and uses the counters of a quiet uplink to locate lost ping replies.
   - trace - follows pings under security groups by the taps' counters, and a capture tells echo replies from requests and errors.
   - trace - lost fragments are no longer blamed on the VM, nor a route through a gateway on the binding, nor filtered pings on the tunnel.
+  - trace - other traffic in a shared flow no longer proves delivery, and packets that outgrow the host's MTU in the tunnel are named as such.
+  - bgp - an outbound filter that lets no prefix through is reported, by ``bgp.routes.advertised`` and by trace (FRR only).

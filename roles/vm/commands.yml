@@ -61,11 +61,12 @@ commands:
       # pair OFFSET: a filter for the traced packets, whose IP header starts at this offset; without those that vm.probe injects.
       pair() {
         set -- "$1" $capture_service
-        printf '(((%s) and (%s)) or ((%s) and (%s)))' "$(among $(($1 + 12)) $capture_from)" "$(among $(($1 + 16)) $capture_to)" \
-          "$(among $(($1 + 12)) $capture_to)" "$(among $(($1 + 16)) $capture_from)"
+        to_port='' from_port=''
+        [ "$3" = 0 ] || to_port=" and ip[$(($1 + 22)):2] = $3" from_port=" and ip[$(($1 + 20)):2] = $3"
+        printf '(((%s) and (%s)%s)' "$(among $(($1 + 12)) $capture_from)" "$(among $(($1 + 16)) $capture_to)" "$to_port"
+        printf ' or ((%s) and (%s)%s))' "$(among $(($1 + 12)) $capture_to)" "$(among $(($1 + 16)) $capture_from)" "$from_port"
         printf ' and not (ip[4:2] = 0x4d44 and ip[8] = 1)'
         [ "$2" = 0 ] || printf ' and ip[%s] = %s' $(($1 + 9)) "$2"
-        [ "$3" = 0 ] || printf ' and (ip[%s:2] = %s or ip[%s:2] = %s)' $(($1 + 20)) "$3" $(($1 + 22)) "$3"
       }
       work=
       for point in $capture_points; do

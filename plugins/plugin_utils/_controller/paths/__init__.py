@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from . import security, tools
 from .ends import End, NotFound, Service, Site, find, inventory_name, sites
-from .follow import AGENT_CHECKS, PLACES, Hop, Path, explained, follow
+from .follow import AGENT_CHECKS, PLACES, Path, explained, follow
+from .walk import Hop
 
 __all__ = [
     "AGENT_CHECKS",

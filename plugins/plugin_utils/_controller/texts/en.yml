@@ -307,7 +307,9 @@ trace_answer:
   dropped_there: Packets from {a} reach {y}, whose agent drops them before {b}.
   wrong_port: Packets from {a} reach {y}, which delivers them to another port instead of {b}.
   no_answer: Packets from {a} are handed to {b}, which does not answer.
-  not_delivered: Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
+  not_delivered:
+    - Tunnel packets from {a} reach the interface of {y}, but only {wrong} of them are delivered to {b}.
+    - Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
   never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
@@ -357,6 +359,8 @@ trace_answer:
     {b} ignores them.'
   pings_ignored: Pings from {a} are forwarded to {b}, which does not answer them, although it sends other packets.
   maybe_no_replies: '{b} sends other traffic to {a}, which hides whether it answers the pings; -e midonet_capture=true shows that.'
+  bgp_filter: '{x} filters its announcements; `show ip bgp neighbors {peer} advertised-routes` shows what is left.'
+  likely_tunnel: Not every hop could be checked, but packets are probably lost in the tunnel between {x} and {y}.
   maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
   only_service: Only {traffic} was followed.
   detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external
@@ -397,9 +401,9 @@ trace_fix:
   dropped_there: Check the security groups of {b} (openstack port show {other_port}) and the agent log on {y}.
   wrong_port: Compare the MAC addresses of the port and the VM. If they match, restart the agent on {y}.
   no_answer: Check that {b} is running and has its address, that the service is listening, that its firewall allows {a}, and that it has a route back.
-  not_delivered: Check that the firewall of {y} accepts tunnel packets, then read its agent log.
+  not_delivered: Check that the firewall of {y} accepts tunnel packets, then the MTU and filters of {other_tap}, then the agent log.
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
-  not_announced: Bring the BGP sessions up, and add the network of {wrong} to those that the edge router announces.
+  not_announced: Check that the BGP sessions are up, that the edge router announces the network of {wrong}, and that no filter holds it back.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
   hidden: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
@@ -412,6 +416,8 @@ trace_fix:
     test loss and MTU.
   no_handshake: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
   pings_ignored: Check that the firewall of {b} lets echo requests in.
+  own_mtu: Frames of {size} bytes plus the tunnel's headers exceed the MTU of {link} on {x} ({mtu}). Lower the MTU inside the VMs, or raise it
+    in the whole underlay.
   few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.
@@ -428,6 +434,7 @@ trace_fix:
 
 # Why a hop could not be looked at.
 unseen:
+  shared: '{host} counts them together with other traffic; -e midonet_capture=true tells them apart'
   sparse: too few packets were sent to tell; send at least one a second
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
   capture: a capture is missing, or a router changes the addresses
@@ -996,9 +1003,11 @@ sentences:
   "Check what router {address} (AS {remote_as}) announces to {host}.": ""
   "The daemon announces the networks listed in NSDB, including floating IP ranges.": ""
   "no BGP daemon is running": ""
+  "{namespace} does not announce {missing_networks}: its outbound filter lets nothing through": ""
   "{namespace} does not announce {missing_networks}, which NSDB lists": ""
   "{namespace} does not announce {missing_networks}, unlike the other gateways in its AS": ""
   "{namespace} does not announce {missing_networks}, which its configuration lists": ""
+  "Permit {missing_networks} in the outbound prefix list or route map on {host} ('show running-config').": ""
   "Compare the router's networks (midonet-cli> router … list bgp-network) with 'show running-config' in {namespace} on {host}. Restarting the agent rewrites that configuration.": ""
   "Check that a route to the network exists (show ip route), and review 'show running-config' for {namespace} on {host}.": ""
   "the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced": ""
@@ -2728,6 +2737,8 @@ facts:
   "files": ""
   "filesystems": ""
   "filtered": ""
+  "filters_all": ""
+  "filters_out": ""
   "firewall": ""
   "firewall_ports": ""
   "firewalld": ""
@@ -3023,6 +3034,7 @@ facts:
   "position": ""
   "prefix_length": ""
   "prefixes_received": ""
+  "prefixes_sent": ""
   "present": ""
   "priority": ""
   "probes": ""

@@ -444,6 +444,9 @@ def test_causes_that_explain_a_path() -> None:
         cause("overlay.datapath.bound_ports", "c2", name="tap-other"),
     ]
     assert paths.explained(trace(facts), ends, [*unrelated, firewall])[1] == [firewall]
+    facts["c2"]["path_flows"] = None
+    path, why = paths.explained(trace(facts), ends, [*causes, firewall])
+    assert (path["outcome"], "probably lost" in path["answer"], why) == ("unknown", True, [firewall])
 
 
 def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
@@ -464,19 +467,31 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     assert paths.follow(told, facts, (machine, "c1"), (outside, None))["kind"] == "lost_between"
 
 
-@pytest.mark.parametrize(("state", "kind"), [("established", "never_came"), ("active", "not_announced"), ("idle_admin", "not_announced")])
-def test_a_floating_address_needs_a_bgp_session(state: str, kind: str) -> None:
+@pytest.mark.parametrize(
+    ("state", "sent", "filters", "kind", "announced"),
+    [
+        ("established", 1, False, "never_came", [True]),
+        ("established", 1, True, "never_came", []),
+        ("established", 0, True, "not_announced", [False]),
+        ("active", None, False, "not_announced", [False]),
+        ("idle_admin", None, False, "not_announced", [False]),
+    ],
+)
+def test_a_floating_address_must_be_announced(state: str, sent: int | None, filters: bool, kind: str, announced: list[bool]) -> None:
     told: Any = topology()
     told["all_ports"][1]["kind"] = "router"
     facts = healthy()
     _flows(facts, "c2").clear()
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
-    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [{"address": "203.0.113.2", "state": state}]}]}
+    peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
+    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
     machine = paths.find(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
     path = paths.follow(told, facts, (paths.find(told, "external"), None), (machine, "c1"), paths.Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
+    assert ("filters its announcements" in path["answer"]) == filters
+    assert [hop["seen"] for hop in path["hops"] if hop["evidence"] == "bgp.routes"] == announced
 
 
 def test_what_neutron_says_otherwise() -> None:
@@ -629,6 +644,29 @@ def test_a_capture_tells_replies_from_other_icmp(sends: str, kind: str) -> None:
     tools = {"c2": results("capture", "".join(f"port:tap-c2 {line}\n" for line in lines))}
     a, b = both(topology())
     assert paths.follow(topology(), healthy(), a, b, tools=tools)["kind"] == kind
+
+
+@pytest.mark.parametrize(
+    ("received", "capture", "kind"), [(10, False, "no_replies"), (10, True, "lost_between"), (5, False, "no_answer_seen")]
+)
+def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received: int, capture: bool, kind: str) -> None:
+    told, facts = under_security_groups()
+    _flows(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
+    _count(facts, "c1", received=received)
+    seen = {"c1": "port:tap-c1 ready\nport:tap-c1 10.0.0.1 10.0.0.2 5\n", "c2": "port:tap-c2 ready\ntunnel:x ready\n"}
+    tools = {host: results("capture", text) for host, text in seen.items() if capture}
+    a, b = both(told)
+    assert paths.follow(told, facts, a, b, paths.Service(6, 80), tools)["kind"] == kind
+
+
+@pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
+def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind: str) -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop()
+    _flows(facts, "c1")[0]["mean_bytes"] = size
+    facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
+    facts["c1"]["routes"] = [{"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0}]
+    assert trace(facts)["kind"] == kind
 
 
 def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:

@@ -1,0 +1,586 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One direction of a trace, hop by hop: tap, flow, tunnel, flow, tap. PRIVATE to the collection: may change without notice.
+
+Each hop is seen, not seen, or could not be looked at (None). Packets end before the first hop that did not see them; a hop that could not
+be looked at makes the answer wider and never names a place.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from ipaddress import ip_network
+from typing import Any, Literal, TypedDict
+
+from ....module_utils._host.facts.path_flows import PathFlow
+from ....module_utils._host.facts.topology import Topology
+from ..texts import t
+from . import security
+from .ends import End, Service, Site, Way, holds
+from .tools import MOST_PACKETS, Results
+
+_LARGE, SMALL = 1200, 1000  # bytes of a packet
+_DATAPATH, FLOWS, LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
+CAPTURE, API, BGP = "vm.undo", "topology.rest", "bgp.routes"
+ICMP, TCP, ANY = 1, 6, Service()
+_LEAST_OVERHEAD = 28  # bytes that a tunnel adds to a frame: IPv4, and GRE with a key
+_ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
+# Hosts don't sample at the same instant, so a smaller loss (share, packets) proves nothing.
+LOSS, FEW = 0.2, 5
+# One host's counts of requests and replies are taken together, so they prove a smaller loss (share, packets).
+PING_LOSS, SOME = 0.05, 3
+DETOUR = "detour"  # packets take a way that is not followed
+
+# (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.
+LinkRule = Callable[[Mapping[str, Any], str, Mapping[str, Any]], tuple[str, bool]]
+
+
+class Hop(TypedDict):
+    way: Way
+    host: str  # inventory name; empty where it is not known
+    place: str
+    seen: bool | None  # None: could not be looked at
+    packets: int | None  # between the two samples, at least
+    why: str  # why it could not be looked at
+    evidence: str  # id of the command that tells
+
+
+@dataclass
+class Walk:
+    """One direction."""
+
+    way: Way
+    a: Site
+    b: Site
+    owners: Mapping[str, str]  # tunnel address → host
+    topology: Topology
+    service: Service
+    tools: Mapping[str, Results]
+    link_rule: LinkRule | None
+    requests: int = 0  # on the way back: how many packets await a reply
+    hops: list[Hop] = field(default_factory=list)
+    reason: str = ""
+    wrong: str = ""
+    fix: str = ""  # more exact than that of the place
+    stop: str = ""  # the key in PLACES of where packets end
+    at_receiver: bool = False  # that is the tap of b
+    entered: bool = False  # packets were seen on the host of a
+    reached: bool = False  # they reached the host of b, although they left no flow on that of a
+    large: bool = False  # the packets that are lost could exceed an MTU
+    doubts: list[str] = field(default_factory=list)  # sentences about losses that are possible, but not proven
+    sent: list[PathFlow] = field(default_factory=list)  # the flows that forward them there
+    arrived: list[PathFlow] = field(default_factory=list)  # the flows that take them on the host of b
+
+    def hop(self, site: Site, place: str, seen: bool | None, evidence: str, packets: int | None = None, why: str = "") -> bool:
+        """Note a hop. True when packets are known to end before it."""
+        self.hops.append(
+            {"way": self.way, "host": site.where, "place": place, "seen": seen, "packets": packets, "why": why, "evidence": evidence}
+        )
+        return seen is False
+
+    def run(self) -> Walk:
+        """Look at each hop until packets end."""
+        self.stop = self._tap(self.a) or self._leaves() or self._forwarded()
+        if self.stop in ("dropped", "wrong_host", "dropped_there", "wrong_port") and self.misaddressed():
+            self.stop, self.fix = "wrong_mac", ""
+        # A capture sees packets before the tap's filters do, a flow after them.
+        taken = any(flow["active"] and not flow["arp"] for flow in self.matching(self.a) or ())
+        missing = self.stop in ("never_left", "never_came", "dropped") or (self.stop == "lost_between" and not self.entered)
+        if missing and not taken and self.held_back(missing=True):
+            self.stop, self.fix = "tap_filter", ""
+        return self
+
+    def held_back(self, missing: bool) -> bool:
+        """Whether the sender's tap drops its packets before the datapath. `missing`: none of them was seen there."""
+        counters = self.a.counters
+        if not counters or counters["received"] - packets_in(self.sent) < (1 if missing else SOME) or not self._filter(self.a, missing):
+            return False
+        del self.hops[2:]
+        return self.hop(self.a, t("hop.through", tap=self.a.end["interface"]), False, FLOWS)
+
+    def _filter(self, site: Site, missing: bool) -> bool:
+        """Whether a rule or queue of a tap drops these packets. Notes the evidence in `reason`, or in `doubts` if it is weak."""
+        inbound, counters = site is self.a, site.counters
+        protocols = {flow["protocol"] for flow in self.sent} or {self.service.protocol}
+        port = self.service.port if self.way == "there" else None
+        source, destination = self._address(self.a, site), self._address(self.b, site)
+        packet = {"port": port, "source": source, "destination": destination, "link": site.end["interface"]}
+        firewall = site.facts and site.facts["firewall"]
+        rules = [
+            self.link_rule(firewall, "ingress" if inbound else "egress", {**packet, "protocol": name})
+            for number, (name, _alias) in security.PROTOCOLS.items()
+            if self.link_rule and firewall and protocols & {number, None}
+        ]
+        rule = next((text for text, _certain in rules if text), "")
+        evidence = rule and t("drop.rule", rule=rule)
+        proven = bool(rule) and all(certain for _text, certain in rules) and (missing or not inbound)
+        drops = offered = 0
+        if counters and inbound:
+            # clsact counts both directions together. No more came in than is missing from the flows.
+            offered = counters["received"]
+            drops = min(counters["dropped_in"] + counters["filtered"], offered - packets_in(self.sent))
+        elif counters:
+            drops, offered = counters["dropped_out"], counters["dropped_out"] + counters["sent"]
+        if not proven and drops >= max(SOME, PING_LOSS * packets_in(self.sent)):
+            proven = drops >= LOSS * offered or (missing and 0 < packets_in(self.arrived) <= drops)
+            evidence = t("drop.counted", n=drops, total=offered)
+        if proven:
+            self.reason = evidence
+        elif evidence:
+            self.doubts.append(t("trace_answer.maybe_tap", tap=site.end["interface"], x=site.where, reason=evidence))
+        return proven
+
+    def _address(self, of: Site, at: Site) -> str:
+        """The address that an end has in the packets on a tap or uplink; empty if it is not certain."""
+        untranslated = of is at or of.end["outside"] or self._is_bridged()
+        addresses = of.end["addresses"] if untranslated else of.end["floating"] if at.end["outside"] else []
+        return addresses[0] if len(addresses) == 1 else ""
+
+    def misaddressed(self) -> bool:
+        """Whether the sender uses another MAC address than the receiver's, although both are in one subnet."""
+        addresses = [*self.a.end["addresses"][:1], *self.b.end["addresses"][:1]]
+        on_link = any(all(holds(net["network"], one) for one in addresses) for net in self.topology["subnets"] or ())
+        mac = self._other_mac("to_mac", self.b) if self._is_bridged() and len(addresses) == 2 and on_link else ""
+        self.wrong = mac or self.wrong
+        return bool(mac)
+
+    def _other_mac(self, side: Literal["from_mac", "to_mac"], site: Site) -> str:
+        """The MAC address that the sender's packets have in place of the site's own; empty if there is none."""
+        macs = {flow[side] for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"] and not flow["tunnel_from"]}
+        return min(map(str, macs), default="") if site.end["mac"] and macs.isdisjoint((site.end["mac"], None)) else ""
+
+    def undelivered(self, answered: bool) -> str:
+        """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
+        link, port, passed = self.b.link, self.b.port, self.b.counters["sent"] if self.b.counters else None
+        if port is None:
+            return ""
+        mtu = link and link["mtu"]
+        ours = packets_in(flow for flow in self.arrived if port["number"] in flow["out_ports"])
+        # Some network cards update their counters only every two seconds.
+        lost = passed is not None and passed <= min(ours - 3, ours * (0.5 if self.b.end["outside"] else 1 - LOSS))
+        arrived = self._on_wire() or all(flow["sources"] for flow in self.arrived)
+        if self._keeps_known_addresses() and ours >= SOME and arrived and self.captured(self.a):
+            lost = lost or self.captured(self.b) == 0
+        # With segmentation offload, TCP packets may exceed the MTU.
+        whole = [flow for flow in self.sent if flow["protocol"] not in (None, TCP)]
+        too_large = (lost or not answered) and mtu and largest_in(whole) > mtu + _ETHERNET
+        filtered = (ours or self.a.host == self.b.host) and self._filter(self.b, missing=not answered)
+        if not (lost or too_large or filtered):
+            return ""
+        self.hop(self.b, t("hop.through", tap=port["name"]), False, FLOWS, passed)
+        self.wrong = str(mtu)
+        if self.b.end["outside"] and not too_large:
+            self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=port["name"])
+        return "tap_mtu" if too_large else "tap_drops"
+
+    def is_delivered(self) -> bool:
+        """Whether packets provably pass the receiver's tap: they were captured there, or it sent little else."""
+        counters = self.b.counters
+        return bool(self.captured(self.b) or (counters and 0 < counters["sent"] <= 2 * packets_in(self.arrived) + SOME))
+
+    def _forwarded(self) -> str:
+        flows = self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
+        if not any(flow["active"] and not flow["arp"] for flow in flows or ()):
+            captured = self.captured(self.a)
+            # Captures start moments apart, so another one may have missed a packet or two.
+            if captured and captured > 2:
+                return self._by_capture(captured)
+            if flows is None or (captured != 0 and self._may_leave_no_flow() and not self._is_quiet()):
+                self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
+                if self._traced():
+                    self.hop(self.a, t("hop.simulation"), False, CAPTURE)
+                    return self._dropped([])
+                return self._in() if flows is None else self._without_flow()
+        return self._out(flows or []) or self._in()
+
+    def _without_flow(self) -> str:
+        """Follow pings that left no flow on the sender's host, by what arrives at the other one."""
+        unseen, stop = self.hops[-1], self._in()
+        counters, arrived = self.a.counters, packets_in(self.arrived)
+        other_traffic = replace(self, service=ANY).matching(
+            self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"])
+        )
+        if arrived > SOME and not other_traffic and self._is_only_sender():
+            self.reached = True
+            # Unless the tap's counter agrees, some of the pings may be lost.
+            if counters and abs(counters["received"] - arrived) < SOME:
+                unseen.update({"seen": True, "packets": arrived, "why": ""})
+                self.sent = self.arrived = [{**flow, "protocol": ICMP} for flow in self.arrived]
+        elif stop == "lost_between" and self.way == "there":
+            pings = replace(self, doubts=[])
+            reason = pings._why_dropped([Service(ICMP)])
+            if pings.fix and self.service.protocol:
+                self.hops[-1].update({"host": self.a.where, "place": t("hop.simulation"), "evidence": API})
+                return self._dropped([self.service])
+            if pings.fix:
+                self.doubts.append(t("trace_answer.maybe_pings", x=self.a.where, reason=reason))
+        return stop
+
+    def _is_only_sender(self) -> bool:
+        """Whether the packets that arrived are the sender's: their flows say so, or its host's other ports received too few."""
+        if all(flow["sources"] for flow in self.arrived):
+            return True
+        datapath, sampled = (self.a.facts["datapath"], self.a.facts["path_flows"]) if self.a.facts else (None, None)
+        if not datapath or not sampled or not self.a.counters or self.a.end["outside"]:
+            return False
+        others = {port["name"] for port in datapath["ports"] or () if port["kind"] == "netdev"} - {self.a.end["interface"]}
+        return 2 * sum(one["received"] for one in sampled["counters"] if one["link"] in others) < packets_in(self.arrived)
+
+    def _may_leave_no_flow(self) -> bool:
+        """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
+        a, b = self.a.end, self.b.end
+        if self.matching(
+            self.a, lambda flow: flow["protocol"] == ICMP and bool(flow["out_ports"]) and not (flow["arp"] or flow["tunnel_from"])
+        ):
+            return False  # earlier pings did leave one
+        return self.service.protocol in (None, ICMP) and (a["filtered"] or b["filtered"] or not self._is_bridged())
+
+    def _is_quiet(self) -> bool:
+        """Whether the sender's tap or uplink received too little for the packets to be among it, and none reached the other host."""
+        counters, arrived = self.a.counters, self.matching(self.b, self._arrives)
+        if not counters or any(flow["active"] and not flow["arp"] for flow in arrived or ()):
+            return False
+        return counters["received"] <= (self.requests / 2 if self.requests >= FEW else 0)
+
+    def _is_bridged(self) -> bool:
+        """Whether packets pass no router, which might translate their addresses."""
+        a, b = self.a.end, self.b.end
+        return a["network"] == b["network"] and not any(end["asked"] in end["floating"] for end in (a, b))
+
+    def _keeps_known_addresses(self) -> bool:
+        """Whether packets match the captures' filter all the way. Behind a router's address they don't."""
+        return self._is_bridged() or all(end["floating"] or end["outside"] for end in (self.a.end, self.b.end))
+
+    def _traced(self) -> str:
+        return self.tools[self.a.host].dropped if self.way == "there" and self.a.host in self.tools else ""
+
+    def _capture(self, site: Site, point: str) -> Mapping[tuple[str, str], int] | None:
+        captures = self.tools[site.host].captures if site.host in self.tools else {}
+        return next((pairs for name, pairs in captures.items() if point in (name, name.partition(":")[0])), None)
+
+    def captured(self, site: Site, icmp: str = "") -> int | None:
+        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell. icmp: only "request", "reply" or "error"."""
+        point = f"port:{site.end['interface']}"
+        pairs = self._capture(site, point)
+        if pairs is None or (site.end["outside"] and not (self.a.end["floating"] or self.b.end["floating"])):
+            return None
+        some = self.tools[site.host].icmp.get((point, icmp), {}) if icmp else pairs
+        count = sum(n for (source, goal), n in some.items() if self._is_of([source], self.a.end) and self._is_of([goal], self.b.end))
+        return count if count or sum(pairs.values()) < MOST_PACKETS else None
+
+    def _by_capture(self, sent: int) -> str:
+        """Follow packets that left no flow through the captures."""
+        a, b, self.entered = self.a, self.b, True
+        self.hop(a, t("hop.datapath_for", vm=b.name), True, CAPTURE, sent)
+        delivered, arrived = self.captured(b), self._on_wire()
+        # Offloads merge TCP packets between the two captures, but not pings.
+        if delivered and (a.flows() is None or not arrived or delivered > min(arrived - FEW, arrived * (1 - LOSS))):
+            self.hop(b, t("hop.to", vm=b.name), True, CAPTURE, delivered)
+            return ""
+        if stop := self._tap(b):
+            return stop
+        out = self._capture(a, "tunnel")
+        peers = {goal: n for (source, goal), n in (out or {}).items() if source in a.tunnel_addresses}
+        watched = delivered == 0 if a.host == b.host else out is not None and bool(a.tunnel_addresses)
+        if not peers and ((self._keeps_known_addresses() and watched) or self._traced()):
+            self.hop(a, t("hop.datapath_out"), False, CAPTURE, 0)
+            return self._dropped([self.service if self.service.protocol or a.flows() is None else Service(ICMP)])
+        if peers and (stop := self._into_tunnel(set(peers), CAPTURE)):
+            return stop
+        if not peers or arrived is None or delivered is None:
+            self.hop(b, t("hop.to", vm=b.name), None, CAPTURE, why=t("unseen.capture"))
+            return ""
+        if self.hop(b, t("hop.wire", host=a.where), arrived > 0, CAPTURE, arrived):
+            return "too_large" if a.passes_small_only(b.tunnel_addresses) else "lost_between"
+        self.hop(b, t("hop.to", vm=b.name), False, CAPTURE, delivered)
+        self.wrong = str(delivered or "")
+        return "tap_drops" if self._filter(b, missing=not delivered) else "not_delivered"
+
+    def _tap(self, site: Site) -> str:
+        """What is wrong with a tap or uplink."""
+        stop = self._tap_fault(site)
+        self.at_receiver = bool(stop) and site is self.b
+        return "uplink_down" if stop and site.end["outside"] else stop
+
+    def _tap_fault(self, site: Site) -> str:
+        if not site.end["host_id"]:
+            self.hop(site, t("hop.binding", vm=site.name), False, API)
+            return "unbound"
+        tap = site.end["interface"] or ""
+        if site.facts is None or site.facts["links"] is None:
+            self.hop(site, tap, None, LINKS, why=site.why("links"))
+            return ""
+        link = site.link
+        works = link is not None and link["admin_up"] is not False and link["carrier"] is not False
+        if self.hop(site, tap, works, LINKS):
+            return "tap_down" if link else "no_tap"
+        datapath = site.facts["datapath"]
+        if datapath is None or (datapath["exists"] and datapath["ports"] is None):
+            self.hop(site, t("hop.plugged", tap=tap), None, _DATAPATH, why=site.why("datapath"))
+            return ""
+        return "not_plugged" if self.hop(site, t("hop.plugged", tap=tap), site.port is not None, _DATAPATH) else ""
+
+    def _leaves(self) -> str:
+        """Whether the VM sends anything. The counters are those of the host's side: what it receives comes from the VM."""
+        if self.a.port is None or self.a.end["outside"]:
+            return ""
+        sent = self.a.counters["received"] if self.a.counters else self.a.port["delta"] and self.a.port["delta"]["rx_packets"]
+        # The readings of the two rounds can be a second apart, which proves no silence.
+        if sent is None or (sent == 0 and not self.a.counters):
+            return ""
+        return "silent" if self.hop(self.a, t("hop.from", vm=self.a.name), sent > 0, FLOWS if self.a.counters else _DATAPATH, sent) else ""
+
+    def _out(self, flows: list[PathFlow]) -> str:
+        """What the host of the sender does with the packets."""
+        used = [flow for flow in flows if flow["active"]]
+        sent = [flow for flow in used if not flow["arp"]]
+        if self.hop(self.a, t("hop.datapath_for", vm=self.b.name), bool(sent), FLOWS, packets_in(sent)):
+            return "never_came" if self.a.end["outside"] else "no_answer_to_arp" if used else self._why_nothing()
+        self.entered = True
+        going = self.sent = [flow for flow in sent if flow["out_ports"]]
+        # The agent also drops packets for a port that is not active.
+        if not going and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
+            return self._tap(self.b)
+        if self.hop(self.a, t("hop.datapath_out"), bool(going), FLOWS, packets_in(going)):
+            return self._dropped(
+                [Service(flow["protocol"] or self.service.protocol, flow["to_port"] or self.service.port) for flow in sent]
+            )
+        if self.a.host == self.b.host:
+            return ""
+        return self._into_tunnel({address for flow in going for address in flow["tunnel_to"]}, FLOWS)
+
+    def _into_tunnel(self, peers: set[str], evidence: str) -> str:
+        right = peers & self.b.tunnel_addresses
+        if not right and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
+            return self._tap(self.b)
+        if not right and (gateway := self._detour(peers)):
+            self.hop(self.a, t("hop.tunnel_in", host=gateway), True, evidence)
+            self.wrong = gateway
+            return DETOUR
+        if not self.b.tunnel_addresses:
+            self.hop(self.a, t("hop.tunnel_in", host=self.b.where), None, evidence, why=t("unseen.zone", host=self.b.where))
+        elif self.hop(self.a, t("hop.tunnel_in", host=self.b.where), bool(right), evidence):
+            self.wrong = ", ".join(sorted(self.owners.get(address, address) for address in peers)) or t("hop.nowhere")
+            return "wrong_host"
+        return ""
+
+    def _detour(self, peers: set[str]) -> str:
+        """The gateway among the peers, if routed packets between two VMs go there. They may leave the cloud and come back."""
+        if self._is_bridged() or self.a.end["outside"] or self.b.end["outside"]:
+            return ""
+        gateways = {port["host_id"] for port in self.topology["all_ports"] or () if port["kind"] == "router"}
+        found = peers.intersection(one["address"] for one in self.topology["members"] or () if one["host_id"] in gateways)
+        return min((self.owners[address] for address in found), default="")
+
+    def _arrives(self, flow: PathFlow) -> bool:
+        """Whether a flow of the receiver's host takes packets from the tunnel. One for any address serves one host and one port."""
+        if flow["sources"] or flow["destinations"]:
+            return flow["tunnel_from"] is not None and (not self.a.end["outside"] or flow["tunnel_from"] in self.a.tunnel_addresses)
+        to_port = not flow["out_ports"] or self.b.port is None or self.b.port["number"] in flow["out_ports"]
+        return to_port and flow["tunnel_from"] in self.a.tunnel_addresses
+
+    def _missing_from_captures(self) -> bool:
+        """Whether captures show that the packets never reach the receiver's host, whatever else a shared flow has counted."""
+        sent = self._keeps_known_addresses() and (self.captured(self.a) or 0) >= SOME
+        return sent and self._on_wire() == self.captured(self.b) == 0 and not any(flow["sources"] for flow in self.arrived)
+
+    def _exceeds_own_link(self, sent: list[PathFlow]) -> bool:
+        """Whether the packets, once in the tunnel, don't fit through the interface of the sender's host. Notes the fix."""
+        route, links = self.a.route_to(self.b), self.a.facts["links"] if self.a.facts else None
+        link = next((one for one in links or () if route and one["name"] == route["link"]), None)
+        # With segmentation offload, TCP packets may exceed the MTU.
+        size = largest_in(flow for flow in sent if flow["protocol"] != TCP)
+        if not (link and link["mtu"] and size + _LEAST_OVERHEAD > link["mtu"]):
+            return False
+        self.fix = t("trace_fix.own_mtu", x=self.a.where, link=link["name"], mtu=str(link["mtu"]), size=str(size))
+        return True
+
+    def _on_wire(self) -> int | None:
+        """Tunnel packets of this traffic that were captured on the receiver's host; None without a capture."""
+        pairs = self._capture(self.b, "tunnel")
+        return None if pairs is None else sum(n for (source, _goal), n in pairs.items() if source in self.a.tunnel_addresses)
+
+    def doubt_shared_flows(self) -> None:
+        """Mark the hops on the receiver's host as not checked if what they counted may be other traffic."""
+        for hop in self.hops if self._may_be_other_traffic() else ():
+            if (hop["host"], hop["evidence"]) == (self.b.where, FLOWS):
+                hop.update({"seen": None, "why": t("unseen.shared", host=self.b.where)})
+
+    def _may_be_other_traffic(self) -> bool:
+        """Whether everything that arrived may be other packets in a flow for any address."""
+        sent, arrived, counters = self.sent, self.arrived, self.a.counters
+        if not sent or self.captured(self.b) or all(flow["sources"] for flow in arrived):
+            return False
+        if largest_in(arrived) == largest_in(sent) and packets_in(arrived) < (1 + LOSS) * packets_in(sent) + SOME:
+            return False
+        return not (counters and counters["received"] - packets_in(arrived) < packets_in(sent) / 2 and self._is_only_sender())
+
+    def _in(self) -> str:
+        """What the host of the receiver does with them."""
+        here = self.a.host == self.b.host
+        flows = self.matching(self.b, (lambda flow: not flow["tunnel_from"]) if here else self._arrives)
+        if flows is None:
+            self.hop(self.b, t("hop.tunnel_out"), None, FLOWS, why=self.b.why("path_flows"))
+            return self._tap(self.b)
+        come = self.arrived = [flow for flow in flows if flow["active"] and not flow["arp"]]
+        if not here and (stop := self._out_of_tunnel(flows)) is not None:
+            return stop
+        stop = self._tap(self.b)
+        if stop or not come:
+            return stop
+        going = [flow for flow in come if flow["out_ports"]]
+        if self.hop(self.b, t("hop.datapath_out"), bool(going), FLOWS, packets_in(going)):
+            return "dropped_there"
+        if self.b.port is None:
+            return ""
+        right = [flow for flow in going if self.b.port["number"] in flow["out_ports"]]
+        return "wrong_port" if self.hop(self.b, t("hop.to", vm=self.b.name), bool(right), FLOWS, packets_in(right)) else ""
+
+    def _out_of_tunnel(self, flows: list[PathFlow]) -> str | None:
+        """None if packets come out of the tunnel. Otherwise where they end, which is empty if that cannot be told."""
+        come = self.arrived
+        if self._missing_from_captures():
+            flows = come = self.arrived = []
+        if not come and self.b.end["outside"] and not self.a.end["floating"]:
+            self.hop(self.b, t("hop.tunnel_out"), None, FLOWS, why=t("unseen.nat", vm=self.a.name))
+            return self._tap(self.b)
+        sent = [flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"]]
+        large = largest_in(sent) >= _LARGE
+        self.large = large and all(flow["mean_bytes"] >= _LARGE for flow in sent)
+        if not come and not self.entered and replace(self, hops=[])._tap(self.b):
+            return self._tap(self.b)
+        # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
+        if not come and sent and abs(_total(sent) - _total(flows)) <= 1:
+            self.hop(self.b, t("hop.tunnel_from", host=self.a.where), None, FLOWS, why=t("unseen.sparse"))
+            return self._tap(self.b)
+        if self.hop(self.b, t("hop.tunnel_from", host=self.a.where), bool(come), FLOWS, packets_in(come)):
+            if self.large and self._exceeds_own_link(sent):
+                return "too_large"
+            return (
+                "too_large"
+                if large and self.a.passes_small_only(self.b.tunnel_addresses)
+                else "no_agent_there"
+                if self.b.end["alive"] is False
+                else "lost_between"
+            )
+        # A flow for any address also counts the packets of other VMs.
+        exact = all(flow["sources"] for flow in come) or self.a.passes_small_only(self.b.tunnel_addresses)
+        if large and exact and 0 < largest_in(come) < SMALL:
+            self.hop(self.b, t("hop.large", host=self.a.where), False, FLOWS)
+            return "too_large"
+        # Retransmissions are too rare to make the mean of a stalled connection large.
+        if 0 < 2 * largest_in(come) < min(largest_in(sent), SMALL) and bytes_in(sent) - bytes_in(come) >= 2 * _LARGE:
+            missing = packets_in(sent) - packets_in(come)
+            only_large = exact and missing >= SOME and bytes_in(sent) - bytes_in(come) >= missing * _LARGE
+            if only_large or self.a.passes_small_only(self.b.tunnel_addresses):
+                self.hop(self.b, t("hop.large", host=self.a.where), False, FLOWS)
+                return "too_large"
+            self.doubts.append(t("trace_answer.maybe_large", x=self.a.where, y=self.b.where))
+        return None
+
+    def matching(self, site: Site, fits: Callable[[PathFlow], bool] = lambda _flow: True) -> list[PathFlow] | None:
+        """The host's flows from the sender to the receiver; None when they are not known."""
+        flows = site.flows()
+        if flows is None:
+            return None
+        ours = [flow for flow in flows if self._is_of(flow["sources"], self.a.end) and self._is_of(flow["destinations"], self.b.end)]
+        return [flow for flow in ours if fits(flow) and self.service.has(flow, self.way)]
+
+    def _why_nothing(self) -> str:
+        """Why no flow of the sender's host is for packets from its address."""
+        port, own = self.a.port, {*self.a.end["addresses"], *self.a.end["floating"]}
+        others = [
+            address
+            for flow in self.a.flows() or ()
+            if (flow["in_port"] == port["number"] if port else flow["tunnel_from"] is None)
+            and flow["active"]
+            and not flow["arp"]
+            and self._is_of(flow["destinations"], self.b.end)
+            and own.isdisjoint(flow["sources"])
+            for address in flow["sources"]
+        ]
+        if others:
+            self.wrong = others[0]
+            return "wrong_address"
+        return "no_agent" if self.a.end["alive"] is False else "never_left"
+
+    def _dropped(self, services: list[Service]) -> str:
+        self.reason = self._why_dropped(services)
+        return "dropped"
+
+    def _why_dropped(self, services: list[Service]) -> str:
+        a, b, topology = self.a.end, self.b.end, self.topology
+        for site in (self.a, self.b):
+            if site.end["admin_up"] is False:
+                self.fix = t("trace_fix.port_down", port=site.end["port"])
+                return t("drop.port_down", vm=site.name)
+        for bridge in topology["bridges"] or ():
+            if bridge["id"] in (a["network"], b["network"]) and bridge["admin_up"] is False:
+                self.fix = t("trace_fix.network_down", network=bridge["id"])
+                return t("drop.network_down", network=bridge["name"] or bridge["id"])
+        # Security groups let replies through.
+        verdicts = [security.verdict(topology, a, b, service) for service in services if self.way == "there"]
+        refused = verdicts[0][1] if verdicts and all(allowed is False for allowed, _words in verdicts) else ""
+        if refused:
+            self.fix = t("trace_fix.rule")
+        if refused or self._traced():
+            return "; ".join(filter(None, (self._traced(), refused)))
+        if b["outside"] and (best_route(topology, self.b) or (None,))[0] is False:
+            self.fix = t("trace_fix.no_route")
+            return t("drop.no_route")
+        if a["network"] and b["network"] and a["network"] != b["network"] and not (a["routers"] and b["routers"]):
+            return t("drop.no_router")
+        if mac := self._other_mac("from_mac", self.a):
+            return t("drop.foreign_mac", mac=mac)
+        ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
+        if ports and b["port"] not in ports:
+            return t("drop.unknown_mac", vm=self.b.name)
+        macs = {flow["to_mac"] for flow in self.matching(self.a) or () if flow["active"] and flow["to_mac"] and not flow["arp"]}
+        if macs - {b["mac"]} and not self._is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
+            self.doubts.append(t("trace_answer.no_router_mac", a=self.a.name, mac=min(macs)))
+        return t("drop.unknown")
+
+    def _is_of(self, addresses: list[str], end: End) -> bool:
+        """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
+        known = {*end["addresses"], *end["floating"]}
+        if end["outside"] and not known:
+            vm = {*self.a.end["floating"], *self.b.end["floating"]}
+            return not any(one in vm or any(holds(net["network"], one) for net in self.topology["subnets"] or ()) for one in addresses)
+        return not addresses or not known or not known.isdisjoint(addresses)
+
+
+def best_route(topology: Topology, uplink: Site) -> tuple[bool, str] | None:
+    """Whether the uplink's router has a usable route to the outside address, and that route in words; None: routes are not known."""
+    router = next((port["device"] for port in topology["all_ports"] or () if port["id"] == uplink.end["port"]), None)
+    routes = [one for one in topology["routes"] or () if one["router"] == router]
+    address = next(iter(uplink.end["addresses"]), "0.0.0.0")
+    best = max(
+        (one for one in routes if holds(one["destination"], address)),
+        key=lambda one: (
+            ip_network(one["destination"] or "", strict=False).prefixlen,
+            -(one["weight"] or 0),
+            one["port"] == uplink.end["port"],
+        ),
+        default=None,
+    )
+    if best is None:
+        return (False, "") if routes else None
+    return best["type"] not in ("blackhole", "reject"), t("hop.route", network=best["destination"], gateway=best["gateway"])
+
+
+def packets_in(flows: Iterable[PathFlow]) -> int:
+    return sum(flow["more"] for flow in flows)
+
+
+def _total(flows: Iterable[PathFlow]) -> int:
+    """Packets since the flows were created. The packet that creates a flow may not be counted."""
+    return sum(max(1, flow["packets"]) for flow in flows if not flow["arp"])
+
+
+def largest_in(flows: Iterable[PathFlow]) -> int:
+    return max((flow["mean_bytes"] for flow in flows), default=0)
+
+
+def bytes_in(flows: Iterable[PathFlow]) -> int:
+    return sum(flow["more"] * flow["mean_bytes"] for flow in flows)
