@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Any
 
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
@@ -300,23 +301,22 @@ def _check_coverage(asserts: Mapping[str, str], by_check: Mapping[str, Counter[s
 # ---- causes
 
 
+def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Finding]:
+    left = set(map(identity, findings))
+    left.difference_update(map(identity, others))
+    return [one for one in findings if identity(one) in left]
+
+
 def _causes(material: Material, sorted_out: _SortedOut) -> tuple[list[NumberedCause], list[CauseEntry]]:
     """Causes that failed, and those that only warn; a failure that no cause covers becomes a cause of its own."""
     failed: list[CauseEntry] = []
     warned: list[CauseEntry] = []
-    covered = {identity(one) for one in material.unconfirmed}
-    for cause in material.causes:
-        roots = [one for one in cause.findings if not one.waiver]
-        if not roots:
-            continue
-        covered.update(identity(one) for one in cause.findings)
-        covered.update(identity(one.finding) for one in cause.symptoms)
+    shown = [cause for cause in material.causes if not all(one.waiver for one in cause.findings)]
+    symptoms = (one.finding for cause in shown for one in cause.symptoms)
+    alone = _without(sorted_out.of("fail"), chain(material.unconfirmed, symptoms, *(cause.findings for cause in shown)))
+    for cause in shown:
         (failed if cause.fails else warned).append(_cause(cause))
-    failed += [
-        _cause(Cause(title=f"{finding.subject}: {finding.message}", findings=(finding,), remedy=finding.remedy))
-        for finding in sorted_out.of("fail")
-        if identity(finding) not in covered
-    ]
+    failed += [_cause(Cause(title=f"{one.subject}: {one.message}", findings=(one,), remedy=one.remedy)) for one in alone]
     again = rerun(material.login, material.options, material.record)
     members = {group: host.name for host in reversed(material.hosts) if host.state in ("complete", "partial") for group in host.groups}
     return [
@@ -357,13 +357,15 @@ def _suspects(cause: Cause) -> list[PossibleCause]:
 
 
 def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
-    by_check: dict[str, dict[tuple[str, Subject], list[Symptom]]] = {}
+    by_check: dict[str, list[Symptom]] = {}
     for one in symptoms:
-        by_check.setdefault(one.finding.check, {}).setdefault(identity(one.finding), []).append(one)
+        by_check.setdefault(one.finding.check, []).append(one)
     groups: list[SymptomGroup] = []
-    for check, found in by_check.items():
-        ways = [way for several in found.values() for way in several]
-        findings = _in_order(several[0].finding for several in found.values())
+    for check, ways in by_check.items():
+        found: dict[Subject, Finding] = {}
+        for way in ways:
+            found.setdefault(way.finding.subject, way.finding)
+        findings = _in_order(found.values())
         groups.append(
             {
                 "check": check,
@@ -384,15 +386,14 @@ def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
 def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], causes: Sequence[Cause]) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
     shown = [cause for cause in causes if not all(one.waiver for one in cause.findings)]
-    explained = {identity(one.finding) for cause in shown for one in cause.symptoms}
-    explained |= {identity(one) for cause in shown if cause.fails for one in cause.findings}
+    symptoms = (one.finding for cause in shown for one in cause.symptoms)
+    explained = chain(symptoms, *(cause.findings for cause in shown if cause.fails))
     titles: dict[str, list[str]] = {}
     for cause in warned:
         titles.setdefault(cause["findings"][0]["check"], []).append(cause["title"])
     by_check: dict[str, list[FindingEntry]] = {}
-    for finding in sorted_out.of("warn"):
-        if identity(finding) not in explained:
-            by_check.setdefault(finding.check, []).append(finding_dict(finding))
+    for finding in _without(sorted_out.of("warn"), explained):
+        by_check.setdefault(finding.check, []).append(finding_dict(finding))
     return [
         {
             "check": check,
