@@ -10,3 +10,4 @@ bugfixes:
   - trace - lost fragments are no longer blamed on the VM, nor a route through a gateway on the binding, nor filtered pings on the tunnel.
   - trace - other traffic in a shared flow no longer proves delivery, and packets that outgrow the host's MTU in the tunnel are named as such.
   - bgp - an outbound filter that lets no prefix through is reported, by ``bgp.routes.advertised`` and by trace (FRR only).
+  - trace - names a firewall rule that stops only this pair's tunnel, and with a capture, new connections that fail while old ones work.

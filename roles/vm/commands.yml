@@ -73,6 +73,7 @@ commands:
         link=${point#*:}
         case $point in
           port:*) filter=$(pair 0) ;;
+          syn:*) filter="$(pair 0) and tcp[13] & 2 != 0" ;;
           bgp:*) filter='ip and tcp port 179' ;;
           # VXLAN, or GRE with a key, on the interface that leads to this peer.
           tunnel:*)

@@ -44,7 +44,7 @@ try tap-filter 'before they enter the datapath' compute1 'tc qdisc add dev $tap 
 try tap-down 'on compute4 is down' compute4 'ip link set $tap down' 'ip link set $tap up'
 try tap-queue 'but are dropped at tap' compute1 'tc qdisc add dev $tap root pfifo limit 0' 'tc qdisc del dev $tap root'
 try lossy '% of the packets from 10.0.0.41' spine1 "iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 2 --packet 0" 'iptables -F FORWARD'
-try rate-limit 'compute4: the firewall may block' compute4 "iptables -I ${drop/FORWARD/INPUT} -m statistic --mode nth --every 2 --packet 0" 'iptables -F INPUT'
+try rate-limit 'firewall of compute4 may be stopping' compute4 "iptables -I ${drop/FORWARD/INPUT} -m statistic --mode nth --every 2 --packet 0" 'iptables -F INPUT'
 try stale-arp 'to the MAC address' compute1 "$arp fa:16:3e:99:99:99" "$arp fa:16:3e:00:00:2c"
 try withheld 'could not be checked' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
 pings -s 1400 $to

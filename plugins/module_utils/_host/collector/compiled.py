@@ -8,227 +8,173 @@ from typing import Any, Dict, List
 
 # What reading an answer needs of each command; its place is its number in the answer.
 COMMANDS: List[Dict[str, Any]] = [
-    {"id": "agent.processes", "timeout_s": 5, "cap_bytes": 524288, "arguments": ()},
-    {"id": "agent.packages", "timeout_s": 5, "cap_bytes": 16384},
-    {
-        "id": "agent.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "settings": (
-            "zookeeper_hosts",
-            "root_key",
-            "midolman_root_key",
-            "servers",
-            "max_flow_count",
-            "vxlan_*_udp_port",
-            "dhcp_mtu",
-            "MIDO_ZOOKEEPER_HOSTS",
-            "MAX_HEAP_SIZE",
-            "WATCHDOG_DISABLE",
-            "*loggers.*",
-        ),
-    },
-    {
-        "id": "agent.settings",
-        "timeout_s": 10,
-        "cap_bytes": 65536,
-        "settings": ("*loggers.root", "max_flow_count", "vxlan_*_udp_port", "dhcp_mtu", "max_bgp_peer_routes", "servers"),
-        "java": True,
-    },
-    {"id": "agent.files", "timeout_s": 5, "cap_bytes": 32768},
-    {"id": "agent.host_id", "timeout_s": 5, "cap_bytes": 4096, "settings": ("host_uuid",)},
-    {"id": "agent.watchdog_log", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "agent.log", "timeout_s": 8, "cap_bytes": 131072},
-    {"id": "agent.metrics", "timeout_s": 5, "cap_bytes": 32768},
-    {"id": "api.http", "timeout_s": 14, "cap_bytes": 65536},
-    {
-        "id": "api.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "settings": ("auth-auth_provider", "zookeeper-zookeeper_hosts", "zookeeper-midolman_root_key", "api_url", "file"),
-    },
-    {"id": "api.log", "timeout_s": 8, "cap_bytes": 131072},
-    {"id": "bgp.namespaces", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "bgp.links", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "bgp.addresses", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "bgp.neighbours", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "bgp.summary", "timeout_s": 10, "cap_bytes": 262144},
-    {"id": "bgp.config", "timeout_s": 10, "cap_bytes": 262144},
-    {"id": "bgp.sessions", "timeout_s": 10, "cap_bytes": 262144},
-    {"id": "bgp.routes", "timeout_s": 15, "cap_bytes": 262144},
-    {"id": "bgp.log", "timeout_s": 8, "cap_bytes": 98304},
-    {
-        "id": "cassandra.config",
-        "timeout_s": 5,
-        "cap_bytes": 262144,
-        "settings": (
-            "cluster_name",
-            "seeds",
-            "*_address",
-            "*_interface",
-            "native_transport_port",
-            "storage_port",
-            "start_native_transport",
-            "endpoint_snitch",
-            "seed_provider",
-            "JMX_PORT",
-            "MAX_HEAP_SIZE",
-            "HEAP_NEWSIZE",
-            "num_tokens",
-            "partitioner",
-            "data_file_directories",
-            "commitlog_directory",
-        ),
-    },
-    {"id": "cassandra.native_handshake", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "cassandra.nodetool_status", "timeout_s": 15, "cap_bytes": 262144, "java": True},
-    {"id": "cassandra.nodetool_details", "timeout_s": 20, "cap_bytes": 131072, "java": True},
-    {"id": "cassandra.log", "timeout_s": 8, "cap_bytes": 98304},
-    {"id": "nsdb.sessions", "timeout_s": 5, "cap_bytes": 131072},
-    {"id": "overlay.datapath", "timeout_s": 25, "cap_bytes": 1048576, "java": True},
-    {"id": "overlay.hosts", "timeout_s": 15, "cap_bytes": 4194304},
-    {"id": "overlay.tunnel_zones", "timeout_s": 15, "cap_bytes": 4194304},
-    {"id": "overlay.bindings", "timeout_s": 15, "cap_bytes": 8388608},
-    {"id": "topology.routers", "timeout_s": 15, "cap_bytes": 8388608},
-    {"id": "topology.rest", "timeout_s": 20, "cap_bytes": 67108864},
-    {"id": "topology.host_bindings", "timeout_s": 10, "cap_bytes": 8388608},
-    {"id": "topology.subnets", "timeout_s": 15, "cap_bytes": 2097152},
-    {"id": "underlay.system", "timeout_s": 5, "cap_bytes": 16384},
-    {"id": "underlay.ip_link", "timeout_s": 5, "cap_bytes": 1048576},
-    {"id": "underlay.ip_addr", "timeout_s": 5, "cap_bytes": 524288},
-    {"id": "underlay.ip_route", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "underlay.ip_neigh", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "underlay.filesystems", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "underlay.kernel_modules", "timeout_s": 5, "cap_bytes": 131072},
-    {"id": "underlay.clock", "timeout_s": 5, "cap_bytes": 1024},
-    {"id": "underlay.time_daemon", "timeout_s": 5, "cap_bytes": 16384},
-    {"id": "underlay.firewall", "timeout_s": 5, "cap_bytes": 1048576},
-    {"id": "underlay.sockets", "timeout_s": 5, "cap_bytes": 524288},
-    {"id": "underlay.resources", "timeout_s": 5, "cap_bytes": 524288},
-    {"id": "underlay.link_settings", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "underlay.security", "timeout_s": 5, "cap_bytes": 262144},
-    {"id": "underlay.kernel_log", "timeout_s": 5, "cap_bytes": 131072},
-    {"id": "underlay.names", "timeout_s": 5, "cap_bytes": 16384},
-    {"id": "underlay.activity", "timeout_s": 5, "cap_bytes": 524288},
-    {
-        "id": "zookeeper.config",
-        "timeout_s": 5,
-        "cap_bytes": 65536,
-        "settings": (
-            "server.*",
-            "clientPort*",
-            "secureClientPort*",
-            "dataDir",
-            "dataLogDir",
-            "tickTime",
-            "initLimit",
-            "syncLimit",
-            "maxClientCnxns",
-            "*SessionTimeout",
-            "4lw.*",
-            "leaderServes",
-            "peerType",
-            "group.*",
-            "weight.*",
-            "autopurge.*",
-            "dynamicConfigFile",
-            "reconfigEnabled",
-            "standaloneEnabled",
-            "quorumListenOnAllIPs",
-        ),
-    },
-    {"id": "zookeeper.ruok", "timeout_s": 5, "cap_bytes": 4096},
-    {"id": "zookeeper.srvr", "timeout_s": 5, "cap_bytes": 65536},
-    {"id": "zookeeper.mntr", "timeout_s": 5, "cap_bytes": 131072},
-    {"id": "zookeeper.isro", "timeout_s": 5, "cap_bytes": 4096},
-    {"id": "zookeeper.cons", "timeout_s": 5, "cap_bytes": 1048576},
-    {"id": "zookeeper.conf", "timeout_s": 5, "cap_bytes": 16384},
-    {"id": "zookeeper.log", "timeout_s": 8, "cap_bytes": 98304},
+    {'id': 'agent.processes', 'timeout_s': 5, 'cap_bytes': 524288, 'arguments': ()},
+    {'id': 'agent.packages', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'agent.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'settings': ('zookeeper_hosts', 'root_key', 'midolman_root_key', 'servers', 'max_flow_count', 'vxlan_*_udp_port',
+                  'dhcp_mtu', 'MIDO_ZOOKEEPER_HOSTS', 'MAX_HEAP_SIZE', 'WATCHDOG_DISABLE', '*loggers.*')},
+    {'id': 'agent.settings',
+     'timeout_s': 10,
+     'cap_bytes': 65536,
+     'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers'),
+     'java': True},
+    {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768},
+    {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'settings': ('host_uuid',)},
+    {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'agent.log', 'timeout_s': 8, 'cap_bytes': 131072},
+    {'id': 'agent.metrics', 'timeout_s': 5, 'cap_bytes': 32768},
+    {'id': 'api.http', 'timeout_s': 14, 'cap_bytes': 65536},
+    {'id': 'api.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'settings': ('auth-auth_provider', 'zookeeper-zookeeper_hosts', 'zookeeper-midolman_root_key', 'api_url', 'file')},
+    {'id': 'api.log', 'timeout_s': 8, 'cap_bytes': 131072},
+    {'id': 'bgp.namespaces', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'bgp.links', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'bgp.addresses', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'bgp.neighbours', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'bgp.summary', 'timeout_s': 10, 'cap_bytes': 262144},
+    {'id': 'bgp.config', 'timeout_s': 10, 'cap_bytes': 262144},
+    {'id': 'bgp.sessions', 'timeout_s': 10, 'cap_bytes': 262144},
+    {'id': 'bgp.routes', 'timeout_s': 15, 'cap_bytes': 262144},
+    {'id': 'bgp.log', 'timeout_s': 8, 'cap_bytes': 98304},
+    {'id': 'cassandra.config',
+     'timeout_s': 5,
+     'cap_bytes': 262144,
+     'settings': ('cluster_name', 'seeds', '*_address', '*_interface', 'native_transport_port', 'storage_port',
+                  'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
+                  'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
+    {'id': 'cassandra.native_handshake', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144, 'java': True},
+    {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072, 'java': True},
+    {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304},
+    {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072},
+    {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'java': True},
+    {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304},
+    {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304},
+    {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608},
+    {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608},
+    {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864},
+    {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608},
+    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 2097152},
+    {'id': 'underlay.system', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'underlay.ip_link', 'timeout_s': 5, 'cap_bytes': 1048576},
+    {'id': 'underlay.ip_addr', 'timeout_s': 5, 'cap_bytes': 524288},
+    {'id': 'underlay.ip_route', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'underlay.ip_neigh', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'underlay.filesystems', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'underlay.kernel_modules', 'timeout_s': 5, 'cap_bytes': 131072},
+    {'id': 'underlay.clock', 'timeout_s': 5, 'cap_bytes': 1024},
+    {'id': 'underlay.time_daemon', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'underlay.firewall', 'timeout_s': 5, 'cap_bytes': 1048576},
+    {'id': 'underlay.sockets', 'timeout_s': 5, 'cap_bytes': 524288},
+    {'id': 'underlay.resources', 'timeout_s': 5, 'cap_bytes': 524288},
+    {'id': 'underlay.link_settings', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'underlay.security', 'timeout_s': 5, 'cap_bytes': 262144},
+    {'id': 'underlay.kernel_log', 'timeout_s': 5, 'cap_bytes': 131072},
+    {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288},
+    {'id': 'zookeeper.config',
+     'timeout_s': 5,
+     'cap_bytes': 65536,
+     'settings': ('server.*', 'clientPort*', 'secureClientPort*', 'dataDir', 'dataLogDir', 'tickTime', 'initLimit',
+                  'syncLimit', 'maxClientCnxns', '*SessionTimeout', '4lw.*', 'leaderServes', 'peerType', 'group.*',
+                  'weight.*', 'autopurge.*', 'dynamicConfigFile', 'reconfigEnabled', 'standaloneEnabled',
+                  'quorumListenOnAllIPs')},
+    {'id': 'zookeeper.ruok', 'timeout_s': 5, 'cap_bytes': 4096},
+    {'id': 'zookeeper.srvr', 'timeout_s': 5, 'cap_bytes': 65536},
+    {'id': 'zookeeper.mntr', 'timeout_s': 5, 'cap_bytes': 131072},
+    {'id': 'zookeeper.isro', 'timeout_s': 5, 'cap_bytes': 4096},
+    {'id': 'zookeeper.cons', 'timeout_s': 5, 'cap_bytes': 1048576},
+    {'id': 'zookeeper.conf', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'zookeeper.log', 'timeout_s': 8, 'cap_bytes': 98304},
 ]
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
     "\nbuffer=107081536\nopen='\x1e' close='\x1f'\n"
-    "c_sed_ini_secrets='y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\\"'\\'']\\{0"
-    ",1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][S"
-    "s][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f"
-    "/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:bl"
-    "ank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\\"'\\"
-    "'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*["
-    "Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{"
-    "0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Rr]["
-    "Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-"
-    "]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-"
-    "z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$"
-    "/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:"
-    "]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\\"'\\'']\\{0,1\\}[["
-    ":blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]["
-    "Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\\"'\\'']\\{0,1\\}[[:bl"
-    "ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@"
+    'c_sed_ini_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0'
+    ',1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][S'
+    's][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f'
+    '/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:bl'
+    'ank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"\'\\'
+    '\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*['
+    'Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
+    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Rr]['
+    'Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
+    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
+    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
+    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
+    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
+    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
+    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
+    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
     "#g'\n"
     "c_sed_process_arguments='y/\x1e\x1f/??/\ns/\\([Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][A"
-    "a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]"
-    "*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee]"
-    "[Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt]"
-    "[A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-"
-    "Za-z0-9-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-"
-    "]*[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(-"
-    "-[A-Za-z0-9-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-"
-    "Za-z0-9-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:spa"
+    'a][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]'
+    '*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Pp][Ss][Kk][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Cc][Rr][Ee]'
+    '[Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt]'
+    '[A-Za-z0-9_.-]*=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\([Tt][Oo][Kk][Ee][Nn]=\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
+    'Za-z0-9-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-Za-z0-9-'
+    ']*[Pp][Aa][Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(-'
+    '-[A-Za-z0-9-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns/\\(--[A-'
+    'Za-z0-9-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9-]*[[:blank:]]\\{1,\\}\\)\\([^-[:space:]][^[:space:]]*\\)/\\1\x1e\\2\x1f/g\ns#\\(://[^/:@[:spa'
     "ce:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@#g'\n"
     "c_sed_quagga_secrets='y/\x1e\x1f/??/\ns/\\(^[[:blank:]]*password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:"
-    "]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{"
-    "0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\"
-    "([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]]"
-    ".*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\"
-    "1\\2\x1e\\3\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/"
+    ']].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(^[[:blank:]]*enable[[:blank:]]\\{1,\\}password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{'
+    '0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]password[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\'
+    '([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\([[:blank:]]md5[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]]'
+    '.*\\)$/\\1\\2\x1e\\3\x1f/\nt\ns/\\(authentication-key[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\'
+    '1\\2\x1e\\3\x1f/\nt\ns/\\(key-string[[:blank:]]\\{1,\\}\\)\\(8[[:blank:]]\\{1,\\}\\)\\{0,1\\}\\([^[:blank:]].*\\)$/\\1\\2\x1e\\3\x1f/'
     "\nt\ns/\\(snmp-server community[[:blank:]]\\{1,\\}\\)\\([^[:space:]]*\\)/\\1\x1e\\2\x1f/'\n"
     "c_sed_xml_secrets='y/\x1e\x1f/??/\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*/,/<\\/context-param>/{"
-    "\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-val"
-    "ue>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp]["
-    "Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/"
-    "\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]["
-    "^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns/"
-    "\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>"
-    "\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo]"
-    "[Kk][Ee][Nn][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt"
-    "\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]"
-    "*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns"
-    "/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>"
-    "\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee]"
-    "[Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f"
-    "/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]"
-    "[^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*/,/<\\"
-    "/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\"
-    ")\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-"
-    "Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*"
-    "[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns"
+    '\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-val'
+    'ue>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Pp]['
+    'Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/'
+    '\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]['
+    '^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns/'
+    '\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
+    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Tt][Oo]'
+    '[Kk][Ee][Nn][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt'
+    '\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]'
+    '*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*/,/<\\/context-param>/{\ns'
+    '/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>'
+    '\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-Za-z0-9_.-]*[Ss][Ee]'
+    '[Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f'
+    '/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<]'
+    '[^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/<param-name>[[:blank:]]*[A-Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*/,/<\\'
+    '/context-param>/{\ns/\\(<param-value>\\)\\([^<]*[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\'
+    ')\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}\n/^[[:blank:]]*[A-'
+    'Za-z0-9_.-]*[Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[[:blank:]]*$/,/<\\/context-param>/{\ns/\\(<param-value>\\)\\([^<]*'
+    '[^<[:blank:]][^<]*\\)/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)\\(<\\/param-value>\\)/\\1\x1e\\2\x1f\\3/\nt\ns'
     "/^\\([[:blank:]]*\\)\\([^[:blank:]<][^<]*\\)$/\\1\x1e\\2\x1f/\nt\n}'\n"
-    "c_sed_yaml_secrets='y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\\"'\\'']\\{"
-    "0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa]["
-    "Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:]["
-    "[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\\""
-    "'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_."
-    "-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/"
-    "\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\\"'\\'']"
-    "\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][R"
-    "r][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2"
-    "\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-"
-    "]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-"
-    "z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$"
-    "/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:"
-    "]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\\"'\\'']\\{0,1\\}[["
-    ":blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]["
-    "Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\\"'\\'']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1"
-    "\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\\"'\\'']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\\"'\\'']\\{0,1\\}[[:bl"
-    "ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@"
+    'c_sed_yaml_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{'
+    '0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa]['
+    'Ss][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:]['
+    '[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Ss][Kk][A-Za-z0-9_.-]*[\\"'
+    '\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.'
+    '-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee]_[Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/'
+    '\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Rr][Ii][Vv][Aa][Tt][Ee][Kk][Ee][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']'
+    '\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][R'
+    'r][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2'
+    '\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn]_[Ss][Tt][Rr][Ii][Nn][Gg][A-Za-z0-9_.-'
+    ']*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-'
+    'z0-9_.-]*[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$'
+    '/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Oo][Kk][Ee][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:'
+    ']]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][\\"\'\\\'\']\\{0,1\\}[['
+    ':blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Tt][Aa][Ss][Kk]['
+    'Ss]_[Dd][Bb]_[Cc][Oo][Nn][Nn][Ee][Cc][Tt][Ii][Oo][Nn][\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1'
+    '\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Ss][Uu][Pp][Ee][Rr][Dd][Ii][Gg][Ee][Ss][Tt][\\"\'\\\'\']\\{0,1\\}[[:bl'
+    'ank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns#\\(://[^/:@[:space:]]*:\\)\\([^@/[:space:]]*\\)@#\\1\x1e\\2\x1f@'
     "#g'\n"
     "c_0='[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2; { ps -e -o pid= -o ppid= -o etime= -o ar"
-    "gs= 2>/dev/null || ps -o pid,ppid,args | sed '\\''s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /'\\''; } | grep -v -F \"$key\" | gr"
+    'gs= 2>/dev/null || ps -o pid,ppid,args | sed \'\\\'\'s/^ *\\([0-9]*\\) *\\([0-9]*\\) */\\1 \\2 - /\'\\\'\'; } | grep -v -F "$key" | gr'
     "ep -E -e '\\''[m]idolman|[w]dog|[b]gpd|[q]emu|[Q]uorumPeerMain|[C]assandraDaemon|[C]lusterNode|[c]atalina|[o]vs-vswitchd'\\'' -e '\\''"
     "[A]gentServicesNode|[n]eutron-openvswitch'\\'' | cut -c1-4000'\n"
     "c_1='if command -v dpkg-query >/dev/null 2>&1\nthen dpkg-query -W -f '\\''${Package} ${Version} ${db:Status-Abbrev}\\n'\\'' '\\''midol"
@@ -240,19 +186,19 @@ SCRIPT: str = (
     'd.properties; do\n  [ ! -s "$file" ] || which=local\ndone\nsection "$which"\nif [ "$which" = local ]\nthen mn-conf dump -h local\nelse'
     " mn-conf dump -t default\nfi | grep -v _description'\n"
     "c_4='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfor place in /etc/midolman /etc/midonet /etc/midonet-cluster /etc/quagga /etc/frr /etc/z"
-    "ookeeper/conf /etc/cassandra \\\n  /var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/m"
+    'ookeeper/conf /etc/cassandra \\\n  /var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/m'
     'idonet-cluster /root; do\n  if [ -d "$place" ] && ! { [ -r "$place" ] && [ -x "$place" ]; }; then echo "$place: Permission denied" >&2'
-    "; fi\ndone\nset --\nfor file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midonet.conf /etc/midonet-cluster/*.* "
-    "\\\n  /var/log/midolman/midolman.log /var/log/midolman/midolman.event.log /var/log/midolman/mm-trace.log \\\n  /var/log/midolman/upsta"
-    "rt-stderr.log /var/log/midolman/minions*.log /var/log/midolman/minions/minions.log \\\n  /var/log/midolman/*.hprof /var/log/midolman/q"
-    "uagga.*/bgpd.log /var/log/quagga/bgpd*.log \\\n  /etc/quagga/*.conf /etc/quagga/daemons /etc/frr/*.conf /etc/frr/daemons \\\n  /etc/zo"
-    "okeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \\\n  /var/log/zookeeper/zoo"
-    "keeper*.out /etc/cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \\\n  /usr/share/midonet-api/WEB-INF/web.xml /usr/shar"
-    "e/midonet-api/WEB-INF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n  /var/log/tomcat*/midonet-api*.log /var/log/midonet-clust"
+    '; fi\ndone\nset --\nfor file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midonet.conf /etc/midonet-cluster/*.* '
+    '\\\n  /var/log/midolman/midolman.log /var/log/midolman/midolman.event.log /var/log/midolman/mm-trace.log \\\n  /var/log/midolman/upsta'
+    'rt-stderr.log /var/log/midolman/minions*.log /var/log/midolman/minions/minions.log \\\n  /var/log/midolman/*.hprof /var/log/midolman/q'
+    'uagga.*/bgpd.log /var/log/quagga/bgpd*.log \\\n  /etc/quagga/*.conf /etc/quagga/daemons /etc/frr/*.conf /etc/frr/daemons \\\n  /etc/zo'
+    'okeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \\\n  /var/log/zookeeper/zoo'
+    'keeper*.out /etc/cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \\\n  /usr/share/midonet-api/WEB-INF/web.xml /usr/shar'
+    'e/midonet-api/WEB-INF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n  /var/log/tomcat*/midonet-api*.log /var/log/midonet-clust'
     'er/*.log /root/.midonetrc \\\n  /var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do\n  [ ! -e "$file" ] || set -- "$@" "$file"\n'
-    "done\n[ $# -eq 0 ] || stat -L -c '\\''%Y %s %a %U %n'\\'' \"$@\"'\n"
-    "c_5='cat \"$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\"'\n"
-    "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfile=/var/log/midolman/upstart-stderr.log\n[ -f \"$file\" ] || { echo \"cannot open "
+    'done\n[ $# -eq 0 ] || stat -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
+    'c_5=\'cat "$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)"\'\n'
+    'c_6=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nfile=/var/log/midolman/upstart-stderr.log\n[ -f "$file" ] || { echo "cannot open '
     '$file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\'\n'
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 60000 '\\''event[.]agent[.]'\\'' /var/log/midolman/midolman.log /var/log/mid"
     "olman/midolman.event.log'\n"
@@ -262,63 +208,63 @@ SCRIPT: str = (
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
     "c_10='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
-    "/logback.xml \"$HOME/.midonetrc\"; do\n  [ -e \"$file\" ] || continue\n  section \"$file\"\n  grep -v '\\''^[[:space:]]*username'\\'' "
+    '/logback.xml "$HOME/.midonetrc"; do\n  [ -e "$file" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' '
     '"$file"\n  echo\ndone\'\n'
     "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''event[.]api[.]Nsdb'\\'' /var/log/midonet-cluster/midonet-cluster"
-    ".log /var/log/midonet-cluster/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomca"
+    '.log /var/log/midonet-cluster/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomca'
     't*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
-    "c_12='ip netns list\n[ \"$(id -u)\" = 0 ] || echo '\\''only root can list the processes in a namespace'\\'' >&2\nfor router in $("
-    "bgp_routers); do\n  section \"$router\"\n  for pid in $(bgp_pids \"$router\"); do\n    printf '\\''%s %s\\n'\\'' \"$pid\" \"$(tr '\\'"
-    "'\\000\\n'\\'' '\\''  '\\'' < \"/proc/$pid/cmdline\")\"\n  done\ndone'\n"
+    'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
+    'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
+    '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
     'c_13=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
     'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
     'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
-    "c_16='for router in $(bgp_routers); do\n  section \"$router\"\n  bgp_shell \"$router\" '\\''show ip bgp summary'\\''\ndone'\n"
-    "c_17='for router in $(bgp_routers); do\n  section \"$router\"\n  bgp_shell \"$router\" '\\''show running-config'\\''\ndone'\n"
+    'c_16=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp summary\'\\\'\'\ndone\'\n'
+    'c_17=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show running-config\'\\\'\'\ndone\'\n'
     'c_18=\'for router in $(bgp_routers); do\n  section "$router"\n  # What the operator of a peer said when he shut the session down stand'
-    "s only in FRR'\\''s JSON.\n  bgp_shell \"$router\" '\\''show ip bgp neighbors'\\'' |\n    awk '\\''{ print } /received \\(Ce"
-    "ase\\/Administrative/ { ended = 1 } END { exit ended }'\\'' ||\n    bgp_shell \"$router\" '\\''show ip bgp neighbors json'\\'' "
-    "| awk '\\''/^  \"/ { peer = $0 } /\"lastShutdownDescription\"/ { print peer; print }'\\''\ndone'\n"
-    "c_19='for router in $(bgp_routers); do\n  section \"$router\"\n  bgp_shell \"$router\" '\\''show ip bgp'\\'' |\n    awk '\\''NR "
+    's only in FRR\'\\\'\'s JSON.\n  bgp_shell "$router" \'\\\'\'show ip bgp neighbors\'\\\'\' |\n    awk \'\\\'\'{ print } /received \\(Ce'
+    'ase\\/Administrative/ { ended = 1 } END { exit ended }\'\\\'\' ||\n    bgp_shell "$router" \'\\\'\'show ip bgp neighbors json\'\\\'\' '
+    '| awk \'\\\'\'/^  "/ { peer = $0 } /"lastShutdownDescription"/ { print peer; print }\'\\\'\'\ndone\'\n'
+    'c_19=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\n    awk \'\\\'\'NR '
     "<= 1000 || /^Displayed|^Total/ { print; next } / 32768 / { if (/^ /) print before; print } { before = $0 }'\\''\ndone'\n"
-    "c_20='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n \"$(bg"
-    "p_namespaces)\" ] || set -- \"$@\" /var/log/frr/*.log\nlog_records 30000 '\\''NOTIFICATION|OPEN receipt failed|[Ee]rror|MD5|MAXPFX|[Cc"
-    "]onnect failed|not properly setup|No AFI'\\'' \"$@\"'\n"
+    'c_20=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
+    'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nlog_records 30000 \'\\\'\'NOTIFICATION|OPEN receipt failed|[Ee]rror|MD5|MAXPFX|[Cc'
+    ']onnect failed|not properly setup|No AFI\'\\\'\' "$@"\'\n'
     'c_21=\'file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\ncat "$file" || exit 1\necho\nsection envir'
     'onment\n[ ! -r "${file%/*}/cassandra-env.sh" ] || cat "${file%/*}/cassandra-env.sh"\'\n'
     "c_22='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
     "c_23='nodetool status'\n"
     'c_24=\'for word in info tpstats describecluster; do\n  section "$word"\n  nodetool "$word"\ndone\'\n'
-    "c_25='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''is now DOWN|messages were dropped'\\'' \"$(first_fil"
-    "e /var/log/cassandra/system.log /var/log/cassandra/cassandra.log)\"'\n"
+    'c_25=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nlog_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_fil'
+    'e /var/log/cassandra/system.log /var/log/cassandra/cassandra.log)"\'\n'
     "c_26='if command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn\nfi | grep -E '\\"
     "'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_27_legacy='show_datapath --show-dp --dump-dp'\n"
     "c_27_v5='show_datapath '\\''datapath --show'\\'' '\\''datapath --dump'\\'''\n"
     'c_27=\'c_either "$c_27_legacy" "$c_27_v5"\'\n'
     "c_28='midonet-cli -e '\\''list host'\\'''\n"
-    "c_29='zones=$(midonet-cli -e '\\''list tunnel-zone'\\'') || { printf '\\''%s\\n'\\'' \"$zones\"; exit 1; }\nprintf '\\''"
-    "%s\\n'\\'' \"$zones\"\nsection members\nprintf '\\''%s\\n'\\'' \"$zones\" | while read -r word id rest; do\n  [ \"$word\" = tzone ]"
-    " && printf '\\''tunnel-zone %s list member\\n'\\'' \"$id\"\ndone | midonet-cli'\n"
-    "c_30='hosts=$(midonet-cli -e '\\''list host'\\'') || { printf '\\''%s\\n'\\'' \"$hosts\"; exit 1; }\nprintf '\\''%s\\n'"
-    "\\'' \"$hosts\" | while read -r word id rest; do\n  [ \"$word\" = host ] && printf '\\''host %s list binding\\n'\\'' \"$id\"\ndone |"
+    'c_29=\'zones=$(midonet-cli -e \'\\\'\'list tunnel-zone\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$zones"; exit 1; }\nprintf \'\\\'\''
+    '%s\\n\'\\\'\' "$zones"\nsection members\nprintf \'\\\'\'%s\\n\'\\\'\' "$zones" | while read -r word id rest; do\n  [ "$word" = tzone ]'
+    ' && printf \'\\\'\'tunnel-zone %s list member\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
+    'c_30=\'hosts=$(midonet-cli -e \'\\\'\'list host\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$hosts"; exit 1; }\nprintf \'\\\'\'%s\\n\''
+    '\\\'\' "$hosts" | while read -r word id rest; do\n  [ "$word" = host ] && printf \'\\\'\'host %s list binding\\n\'\\\'\' "$id"\ndone |'
     " midonet-cli'\n"
-    "c_31='routers=$(midonet-cli -e '\\''list router'\\'') || { printf '\\''%s\\n'\\'' \"$routers\"; exit 1; }\nprintf '\\''%"
-    "s\\n'\\'' \"$routers\"\nsection ports\nprintf '\\''%s\\n'\\'' \"$routers\" | while read -r word id rest; do\n  [ \"$word\" = router"
-    " ] && printf '\\''router %s list port\\n'\\'' \"$id\"\ndone | midonet-cli'\n"
-    "c_32='rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf '\\''%s\\n'\\'' \"$"
+    'c_31=\'routers=$(midonet-cli -e \'\\\'\'list router\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$routers"; exit 1; }\nprintf \'\\\'\'%'
+    's\\n\'\\\'\' "$routers"\nsection ports\nprintf \'\\\'\'%s\\n\'\\\'\' "$routers" | while read -r word id rest; do\n  [ "$word" = router'
+    ' ] && printf \'\\\'\'router %s list port\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
+    'c_32=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
     'hosts"\n# An API that says nothing is not asked again, nor one without its database (503), nor one that refuses its own token (401): e'
     'ach\n# request is a failed login at Keystone.\ncase $hosts in\n  "### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9'
     '].[0-9]" "[45]0[13]*) exit 1 ;;\n  *"${nl}HTTP/"*) ;;\n  *) exit 1 ;;\nesac\n# Up to 2015.06 addresses have a slash, and these types l'
-    "ower versions. Each wrong guess is one more request.\ncase $hosts in *'\\''\"/'\\''*) versions='\\''v2 v3'\\'' ;; *) versio"
+    'ower versions. Each wrong guess is one more request.\ncase $hosts in *\'\\\'\'"/\'\\\'\'*) versions=\'\\\'\'v2 v3\'\\\'\' ;; *) versio'
     "ns='\\''v3 v2'\\'' ;; esac\n"
     'list() { rest_get "/$1" "collection.$2-${versions% *}" "collection.$2-${versions#* }" | rest_lean; }\nlists=$(together \'\\\'\'rest_ge'
     "t /tunnel_zones collection.TunnelZone-v1'\\'' '\\''list ports Port'\\'' '\\''list routers Router'\\'')\nprintf '\\''%s\\n'\\'' "
     '"$lists"\n'
-    "of() {\n  path=$1\n  shift\n  printf '\\''%s\\n'\\'' \"$lists\" | sed -n \"\\\\|^### $path\\$|,/^### /p\" | rest_ids \"$@\" | head -n "
-    "64\n}\n"
-    "peers() {\n  peers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)\n  printf '\\''%s\\n'\\'' \"$p"
-    "eers\"\n  printf '\\''%s'\\'' \"$peers\" | rest_ids peerAddr | head -n 64 | rest_each /bgps/ID/ad_routes collection.AdRoute-v1\n}\n"
+    'of() {\n  path=$1\n  shift\n  printf \'\\\'\'%s\\n\'\\\'\' "$lists" | sed -n "\\\\|^### $path\\$|,/^### /p" | rest_ids "$@" | head -n '
+    '64\n}\n'
+    'peers() {\n  peers=$(of /ports hostId networkAddress | rest_each /ports/ID/bgps collection.Bgp-v1)\n  printf \'\\\'\'%s\\n\'\\\'\' "$p'
+    'eers"\n  printf \'\\\'\'%s\'\\\'\' "$peers" | rest_ids peerAddr | head -n 64 | rest_each /bgps/ID/ad_routes collection.AdRoute-v1\n}\n'
     "members='\\''of /tunnel_zones | rest_each /tunnel_zones/ID/hosts collection.TunnelZoneHost-v1'\\''\ncase $versions in\n  v2*) together"
     ' "$members" peers ;;\n  *)\n    together "$members" \'\\\'\'of /routers asNumber | rest_each /routers/ID/bgp_peers collection.BgpPeer-'
     "v1'\\'' \\\n      '\\''of /routers asNumber | rest_each /routers/ID/bgp_networks collection.BgpNetwork-v1'\\'' \\\n      '\\''of /rout"
@@ -329,58 +275,58 @@ SCRIPT: str = (
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
     "c_34='rest_login || exit\nrest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |\n  rest_each /bridges"
     "/ID/dhcp collection.DhcpSubnet-v2'\n"
-    "c_35='uname -a\nhostname\ncat /proc/uptime\necho \"uid=$(id -u)\"\ncat /etc/os-release /etc/redhat-release 2>/dev/null'\n"
+    'c_35=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
     "c_36='ip -s -s -d link show || ip link show'\n"
     "c_37='ip addr show'\n"
     "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
     'u); do\n  case $table in\n    local | main | default | \\[*) ;;\n    *)\n      section "table $table"\n      ip -4 route show table "$'
-    "table\" 2>/dev/null\n      ;;\n  esac\ndone'\n"
+    'table" 2>/dev/null\n      ;;\n  esac\ndone\'\n'
     "c_39='ip -4 neigh show'\n"
     'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\n  places=$(while read -r device mount type rest; do\n    case $type in'
-    " nfs* | cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\n    case $device:$type:$mount in\n"
-    "      *[][*?\\\\]*) ;;\n      /*:*:* | *:tmpfs:* | *:overlay:*) printf '\\''%s\\n'\\'' \"$mount\" ;;\n    esac\n  done </proc/moun"
-    "ts)\n  text=$(df -P -k $places)\nfi\nprintf '\\''%s\\n'\\'' \"$text\"\nsection inodes\ndf -P -i $places'\n"
-    "c_41='cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E '\\''/(openvswitch|vxlan)\\.ko'\\'' \"/l"
-    "ib/modules/$(uname -r)/modules.builtin\"'\n"
+    ' nfs* | cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\n    case $device:$type:$mount in\n'
+    '      *[][*?\\\\]*) ;;\n      /*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\n    esac\n  done </proc/moun'
+    'ts)\n  text=$(df -P -k $places)\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
+    'c_41=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'ib/modules/$(uname -r)/modules.builtin"\'\n'
     "c_42='date '\\''+%s %z %Z'\\'''\n"
     "c_43='section chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking\nsection chronyc_sources\ncommand -v chronyc >/dev/nu"
-    "ll 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn\nsection ntpctl\ncommand -v ntpctl >/dev/null"
+    'll 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn\nsection ntpctl\ncommand -v ntpctl >/dev/null'
     " 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|phc2sys'\\'' | s"
     "ort -u\nsection timedatectl\ncommand -v timedatectl >/dev/null 2>&1 && timedatectl status'\n"
     "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root can "
     "list the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\n  asked=yes\n  if command -v ipt"
-    "ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then iptables-sa"
-    "ve -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n    # Witho"
+    'ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then iptables-sa'
+    've -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n    # Witho'
     "ut tables it prints nothing, and so it does for who is not root; the exit code tells.\n    tables=$(iptables-save -c) && printf '\\''%"
-    "s\\n'\\'' \"${tables:-# table filter is not loaded}\"\n    ;;\nesac\n[ \"$asked\" ] || echo '\\''# table filter is not loaded'\\'"
-    "'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables \"/lib/modules/$(uname -r)/modules."
-    "builtin\"\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\"
+    's\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n    ;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded\'\\\''
+    '\'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r)/modules.'
+    'builtin"\nthen echo \'\\\'\'# nf_tables is not loaded\'\\\'\'\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo \'\\'
     "''# these are all rules'\\''\nfi'\n"
-    "c_45='if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ \"$(id -u)\" = 0 ] || echo '\\''only root can se"
-    "e which processes own sockets'\\'' >&2\nfor namespace in $(bgp_namespaces); do\n  section \"$namespace\"\n  if command -v ss >/dev/nu"
+    'c_45=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can se'
+    'e which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if command -v ss >/dev/nu'
     'll 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone\'\n'
     "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n  /proc/sys/n"
-    "et/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n  /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_fi"
-    "lter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n  /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc"
-    "/sys/net/ipv4/ip_no_pmtu_disc \\\n  /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tc"
-    "p_tw_recycle \\\n  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ "
+    'et/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n  /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_fi'
+    'lter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n  /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc'
+    '/sys/net/ipv4/ip_no_pmtu_disc \\\n  /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tc'
+    'p_tw_recycle \\\n  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ '
     "-r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9"
     ']*/status\nfor bond in /proc/net/bonding/*; do\n  [ -r "$bond" ] || continue\n  section "bond ${bond##*/}"\n  cat "$bond"\ndone\'\n'
     "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
-    "${link##*/}\"\ndone'\n"
+    '${link##*/}"\ndone\'\n'
     "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\n  "
     'cat "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\n  echo\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/ap'
-    "parmor/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi"
+    'parmor/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi'
     "\nsection audit\n# To ordinary users even the directory is closed.\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\"
     "''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r /var/log/audit/audit.log ] ||\n  tail -c 2000000 /var/log/audit/audit.log | g"
-    "rep -E '\\''type=AVC|apparmor=\"(DENIED|ALLOWED)\"'\\'' | tail -n 200'\n"
+    'rep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\'\' | tail -n 200\'\n'
     "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
     "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
     "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
     "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
-    "c_50='section \"$(uname -n)\"\ngetent hosts \"$(uname -n)\"\npattern='\\''s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s"
+    'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
@@ -396,21 +342,21 @@ SCRIPT: str = (
     "c_57='printf cons | say $(zookeeper_at)'\n"
     "c_58='printf conf | say $(zookeeper_at)'\n"
     "c_59='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
-    "/zookeeper/zookeeper*.out'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH=\"${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s"
+    '/zookeeper/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s'
     'bin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE T'
-    "ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor"
+    'ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor'
     "e_adj; } 2>/dev/null\nnl='\n'\n"
-    "c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n"
+    'c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n'
     'c_mark() {\nprintf \'\\n==%s %s\\n\' "$nonce" "$*"\n}\n'
-    "c_work() {\nexec 3>&-\n(\n"
+    'c_work() {\nexec 3>&-\n(\n'
     'c_pid=\nread -r c_pid c_rest </proc/self/stat\necho "w $lane $c_pid" >&7\nexec </dev/null 2>&6 6>&- 7>&-\nMIDONET_COLLECTOR=$key/$1/\n'
     'export MIDONET_COLLECTOR\neval "c_text=\\$c_$1"\neval "$c_text"\n)\nprintf \'\\n%s %s\\n\' "$nonce" "$?" >&6\n}\n'
-    "c_report() {\nexec 7>&-\nrc=- text='' line='' more=''\nwhile IFS= read -r line; do\ncase $line in\n\"$nonce+\"*) [ \"$lane\" != b ] "
+    'c_report() {\nexec 7>&-\nrc=- text=\'\' line=\'\' more=\'\'\nwhile IFS= read -r line; do\ncase $line in\n"$nonce+"*) [ "$lane" != b ] '
     '|| printf \'\\n%s\' "${line#*+}" ;;\n"$nonce "*) rc=${line#* }; text=${text%"$nl"}; line=\'\' ;;\n*) text=$text$line$nl ;;\nesac\nif ['
     ' ${#text} -gt 4096 ]; then\nmore=$(tail -c 4096)\nline=\ncase $more in\n*"$nonce "*) rc=${more##*"$nonce "}; more=${more%"$nl$nonce "*'
     '} ;;\nesac\ntext="${text}[...]$nl$more"\nbreak\nfi\ndone\ntext=$text${line%%"$nonce"+*}\nc_now\nprintf \'\\n==%s err %s %s %s\\n%s\\n='
     '=%s end %s\\n\' "$nonce" "$1" "$rc" "$(((t - $2) * 10))" "$text" "$nonce" "$1" >&3\ncase $rc in 0 | 69) return "$rc" ;; esac\nreturn 1'
-    "\n}\n"
+    '\n}\n'
     'c_run() {\nc_now\nif [ "$t" -ge "$soft" ]; then\nc_mark skip "$1" >&3\nreturn\nfi\n'
     'c_limit=$((t + $2)) c_timeout=$2\n[ "$c_limit" -le "$soft" ] || c_limit=$soft\nc_mark out "$1" $(((t - zero) * 10)) $(((c_limit - t) *'
     ' 10)) >&3\necho "s $lane $1 $c_limit" >&7\nif [ "$lane" = b ]\nthen c_notes=$c_notes$(c_pipe "$@")\nelse c_pipe "$@"\nfi\n'
@@ -422,11 +368,11 @@ SCRIPT: str = (
     'c_ended() {\neval "c_code=\\$ended_$1"\n[ "$c_code" != "$2" ] || return 0\nc_mark left "$3" "$1" >&3\nreturn 1\n}\nif command -v head '
     '>/dev/null\nthen c_cap() { exec head -c "$1"; }\nelse c_cap() { exec cat; }\nfi\n'
     'c_low() {\nrenice -n 10 -p "$c_shell" >/dev/null\n}\n'
-    "c_lane() {\nexec 3>&1\nlane=$1 c_notes=''\nread -r c_shell c_rest </proc/self/stat\necho \"l $lane $c_shell\" >&7\n$2\n}\n"
+    'c_lane() {\nexec 3>&1\nlane=$1 c_notes=\'\'\nread -r c_shell c_rest </proc/self/stat\necho "l $lane $c_shell" >&7\n$2\n}\n'
     "c_ticker() {\ntrap 'kill $!; exit' TERM\nexec >&7 3>&-\nwhile sleep 1 & wait $!; do echo t; done\n}\n"
-    "c_keeper() {\nexec >/dev/null 3>&-\nlimit_a='' limit_b=''\nwhile read -r event a b c; do\ncase $event in\nl) eval \"shell_$a=$b\" ;;"
+    'c_keeper() {\nexec >/dev/null 3>&-\nlimit_a=\'\' limit_b=\'\'\nwhile read -r event a b c; do\ncase $event in\nl) eval "shell_$a=$b" ;;'
     '\ns) eval "item_$a=$b limit_$a=$c work_$a=\'\' stage_$a=0" ;;\nw) eval "work_$a=$b" ;;\ne) eval "limit_$a=\'\'" ;;\nt)\nc_now\nc_watch'
-    " a\nc_watch b\n[ -d \"/proc/$shell_a\" ] || [ -d \"/proc/$shell_b\" ] || break\n;;\nq) break ;;\nesac\ndone\nc_find '[0-9]*' ''\n[ -z "
+    ' a\nc_watch b\n[ -d "/proc/$shell_a" ] || [ -d "/proc/$shell_b" ] || break\n;;\nq) break ;;\nesac\ndone\nc_find \'[0-9]*\' \'\'\n[ -z '
     '"$victims" ] || kill -KILL $victims\n}\n'
     'c_watch() {\neval "limit=\\$limit_$1 stage=\\$stage_$1 number=\\$item_$1 worker=\\$work_$1 shell=\\$shell_$1"\n[ -n "$limit" ] && [ "$'
     't" -ge "$limit" ] || return 0\nc_find "$number" "$worker"\ncase $stage:$victims in\n0:?*) kill -TERM $victims ;;\n[12]:?*) kill -KILL '
@@ -441,187 +387,187 @@ SCRIPT: str = (
     '/proc/$process/environ"\ndone\nc_grow "$victims"\nvictims=${grown# }\n}\n'
     'c_grow() {\ngrown=$1\nwhile :; do\nmore=\nfor process in $news; do\ncase $grown in *" $process "*) continue ;; esac\neval "line=\\$par'
     'ent_$process"\ncase $grown in *" $line "*) grown="$grown$process " more=1 ;; esac\ndone\n[ -n "$more" ] || return 0\ndone\n}\n'
-    "c_lanes() {\nexec 7>&1 >&3\nc_ticker &\n"
+    'c_lanes() {\nexec 7>&1 >&3\nc_ticker &\n'
     'c_tick=$!\nif [ -n "$buffer" ]\nthen\n{ exec 3>&-; c_lane b c_slow; } | { exec 3>&- 7>&-; exec tail -c "$buffer"; } | (\nc_lane a c_se'
     'rial\nexec 3>&- 7>&-\nexec cat\n)\nelse c_lane a c_serial\nfi\nkill "$c_tick"\nwait\necho q >&7\n}\n'
     'c_main() {\nset -- /proc/[0-9]*\nbefore=" $* "\nc_now\nzero=$t\nsoft=$((t + soft))\nc_generation\n'
     'c_epoch=$(date +%s.%N)\nc_now\nc_mark hello 1 "$c_epoch" "$generation" $(((t - zero) * 10))\nc_lanes | (c_keeper)\nc_now\nc_mark bye $'
-    "(((t - zero) * 10))\n}\n"
-    "c_generation() {\ngeneration=-\nif [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]\nthen generation=v5\ne"
+    '(((t - zero) * 10))\n}\n'
+    'c_generation() {\ngeneration=-\nif [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]\nthen generation=v5\ne'
     'lse\nfor file in /usr/share/midolman/midolman-*.jar /usr/share/midonet-api; do\n[ ! -e "$file" ] || generation=legacy\ndone\nfi\n[ "$g'
     'eneration" != - ] || c_package_generation\n}\n'
-    "c_package_generation() { :; }\n"
+    'c_package_generation() { :; }\n'
     "c_package_generation() {\nif command -v dpkg-query >/dev/null\nthen file=$(dpkg-query -W -f '${Version}\\n' midolman midonet-api midon"
     "et-cluster 2>/dev/null)\nelif command -v rpm >/dev/null\nthen file=$(rpm -q --qf '%{VERSION}\\n' midolman midonet-api midonet-cluster "
-    "| grep -v ' ')\nelse file=\nfi\nfile=${file%%\"$nl\"*}\nfile=${file#*:}\ncase $file in\n20[0-9][0-9].* | 1.*) generation=legacy ;;\n[2"
-    "-9].*) generation=v5 ;;\nesac\n}\n"
+    '| grep -v \' \')\nelse file=\nfi\nfile=${file%%"$nl"*}\nfile=${file#*:}\ncase $file in\n20[0-9][0-9].* | 1.*) generation=legacy ;;\n[2'
+    '-9].*) generation=v5 ;;\nesac\n}\n'
     'c_either() {\ncase $generation in\nlegacy) eval "$1" ;;\nv5) eval "$2" ;;\n*)\nif c_text=$(eval "$2")\nthen printf \'%s\\n\' "$c_text"'
     '\nelse eval "$1"\nfi\n;;\nesac\n}\n'
     'c_filter() {\n(ulimit -t $(($2 / 200 + 1)); eval "$4")\ncase $(($? % 128)) in 9 | 24) cat >/dev/null; printf \'\\n%s -\\n\' "$nonce" >'
-    "&6 ;; esac\n}\n"
-    "c_scrub() {\n"
+    '&6 ;; esac\n}\n'
+    'c_scrub() {\n'
     'c_text=$(sed "$1" && echo x) || return\n'
-    "c_blanks=$IFS\nset -f\nIFS=$open\nset -- ${c_text%x}\nIFS=$c_blanks\n"
-    "c_value='' c_depth=0 c_hidden=0 c_last='' c_sum=unknown\n[ $# -eq 0 ] || printf %s \"$1\"\n[ $# -eq 0 ] || shift\nfor c_text do\n"
+    'c_blanks=$IFS\nset -f\nIFS=$open\nset -- ${c_text%x}\nIFS=$c_blanks\n'
+    'c_value=\'\' c_depth=0 c_hidden=0 c_last=\'\' c_sum=unknown\n[ $# -eq 0 ] || printf %s "$1"\n[ $# -eq 0 ] || shift\nfor c_text do\n'
     'c_depth=$((c_depth + 1))\nwhile [ "$c_depth" -gt 0 ]; do\ncase $c_text in\n*"$close"*)\n'
     'c_value=$c_value${c_text%%"$close"*}\n'
     'c_text=${c_text#*"$close"}\n'
-    "c_depth=$((c_depth - 1))\n;;\n*)\n"
+    'c_depth=$((c_depth - 1))\n;;\n*)\n'
     'c_value=$c_value$c_text\ncontinue 2\n;;\nesac\ndone\nc_hide\nprintf \'%s%s\' "$c_shown" "$c_text"\n'
-    "c_value=\ndone\n}\n"
-    "c_hide() {\n"
-    "c_after=${c_value##*[![:space:]]}\n"
+    'c_value=\ndone\n}\n'
+    'c_hide() {\n'
+    'c_after=${c_value##*[![:space:]]}\n'
     'c_value=${c_value%"$c_after"}\ncase $c_value in\n[\\"\\\']*[,\\;])\n'
     'c_after=${c_value#"${c_value%?}"}$c_after\n'
-    "c_value=${c_value%?}\n;;\nesac\n"
-    "c_before=\ncase $c_value in\n\\\"*\\\"*\\\" | \\'*\\'*\\') ;;\n\\\"*\\\" | \\'*\\')\n"
+    'c_value=${c_value%?}\n;;\nesac\n'
+    'c_before=\ncase $c_value in\n\\"*\\"*\\" | \\\'*\\\'*\\\') ;;\n\\"*\\" | \\\'*\\\')\n'
     'c_before=${c_value%"${c_value#?}"}\n'
-    "c_after=$c_before$c_after\n"
-    "c_value=${c_value#?}\n"
+    'c_after=$c_before$c_after\n'
+    'c_value=${c_value#?}\n'
     'c_value=${c_value%?}\n;;\nesac\n[ "$c_value" = "$c_last" ] || c_name_it\n'
-    "c_last=$c_value\n"
-    "c_shown=$c_before${c_value:+$c_name}$c_after\n}\n"
-    "c_name_it() {\n"
-    "c_name='***REDACTED***'\n[ \"$c_value\" != zebra_password ] || c_name='***REDACTED(default)***'\n"
+    'c_last=$c_value\n'
+    'c_shown=$c_before${c_value:+$c_name}$c_after\n}\n'
+    'c_name_it() {\n'
+    'c_name=\'***REDACTED***\'\n[ "$c_value" != zebra_password ] || c_name=\'***REDACTED(default)***\'\n'
     'c_hidden=$((c_hidden + 1))\n[ -n "$token_key" ] && [ "$c_name" = \'***REDACTED***\' ] && [ "$c_hidden" -le 200 ] || return 0\nif [ "$c'
     '_sum" = unknown ]; then\n'
-    "c_sum=\ncase $(command -v printf) in\n/*) ;;\n*)\nif command -v sha256sum\nthen c_sum=sha256sum\nelif busybox sha256sum </dev/null\nth"
-    "en c_sum='busybox sha256sum'\nelif command -v openssl\nthen c_sum='openssl dgst -sha256'\nfi >/dev/null 2>&1\n;;\nesac\nfi\n[ -n \""
+    'c_sum=\ncase $(command -v printf) in\n/*) ;;\n*)\nif command -v sha256sum\nthen c_sum=sha256sum\nelif busybox sha256sum </dev/null\nth'
+    'en c_sum=\'busybox sha256sum\'\nelif command -v openssl\nthen c_sum=\'openssl dgst -sha256\'\nfi >/dev/null 2>&1\n;;\nesac\nfi\n[ -n "'
     '$c_sum" ] || return 0\n'
     'c_digest=$(printf \'%s%s\' "$token_key" "$c_value" | $c_sum)\n'
-    "c_digest=${c_digest##*= }\n"
+    'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n'
-    "c_memory() {\n"
-    "c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA"
-    "vailable:)\n"
-    "c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n}\n"
+    'c_memory() {\n'
+    'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
+    'vailable:)\n'
+    'c_free=$c_size\nbreak\n;;\nesac\ndone </proc/meminfo\n}\n'
     'c_room() {\nc_memory\n[ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ] || {\nc_mark skip "$1" $((c_free / 1000)) >&3\nreturn 1\n}\n}\n'
-    "section() {\nprintf '### %s\\n' \"$*\"\n}\n"
+    'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
-    "c_guarded() {\nexec 4<&0\n"
+    'c_guarded() {\nexec 4<&0\n'
     'c_seconds=$1\nshift\n"$@" <&4 4<&- &\n'
     'c_child=$!\n(\nexec >/dev/null 2>&1 4<&-\ntrap \'kill $!; exit\' TERM\nsleep "$c_seconds" &\nwait $!\nkill "$c_child"\n) &\n'
     'c_guard=$!\nexec 4<&-\nwait "$c_child"\n'
     'c_code=$?\nkill "$c_guard" 2>/dev/null\nwait "$c_guard" 2>/dev/null\nreturn "$c_code"\n}\n'
     "c_network() {\nnet=none\nif command -v bash >/dev/null && ! bash -c ': 3<>/dev/tcp/127.0.0.1/none' 2>&1 | grep -q 'No such file'\nthen"
-    " net=bash\nelif command -v nc >/dev/null\nthen net=nc\nelif command -v ncat >/dev/null\nthen net=ncat\nelif busybox nc --help 2>&1 | g"
+    ' net=bash\nelif command -v nc >/dev/null\nthen net=nc\nelif command -v ncat >/dev/null\nthen net=ncat\nelif busybox nc --help 2>&1 | g'
     "rep -q 'PORT'\nthen net='busybox nc'\nfi\n}\n"
-    "say() {\nc_network\n"
+    'say() {\nc_network\n'
     'c_wait=${patience_s:-2}\ncase $net in\nnone)\necho "no tool for TCP here: neither bash with /dev/tcp, nc, ncat nor busybox nc" >&2\nre'
     'turn 69\n;;\nbash)\nc_guarded $((c_wait + 4)) bash -c \'\ntrap "" PIPE\nexec 3<>"/dev/tcp/$1/$2" || exit 1\ncat >&3\nwait=$3 code=1 dd'
     '=$(command -v dd)\nwhile IFS= read -r -d "" -n 1 -t $wait byte <&3; do\nif [ -n "$byte" ]; then printf %s "$byte"; else printf "\\\\00'
     '0"; fi\n[ -z "$dd" ] || ! read -t 0 <&3 || dd bs=65536 count=1 2>/dev/null <&3\nwait=1 code=0\ndone\nexit $code\' bash "$1" "$2" "$c_w'
     'ait"\n;;\nbusybox*) c_guarded $((c_wait + 2)) $net -w "$c_wait" "$1" "$2" ;;\n*)\nexec 5>&1\n'
     'c_text=$(c_guarded $((c_wait + 2)) $net -v -w "$c_wait" "$1" "$2" 2>&1 >&5 5>&-)\n'
-    "c_code=$?\nexec 5>&-\ncase $c_text in *') open'* | *succeeded* | *[Cc]onnected*) return 0 ;; esac\n[ -z \"$c_text\" ] || printf '%s\\"
+    'c_code=$?\nexec 5>&-\ncase $c_text in *\') open\'* | *succeeded* | *[Cc]onnected*) return 0 ;; esac\n[ -z "$c_text" ] || printf \'%s\\'
     'n\' "$c_text" >&2\nreturn "$c_code"\n;;\nesac\n'
     'c_code=$?\ncase $net:$c_code in\nbash:143)\necho "connect: timed out" >&2\nreturn 1\n;;\n*:143) return 0 ;;\nesac\nreturn "$c_code"\n}'
-    "\n"
-    "ask_api() {\npatience_s=6\n"
+    '\n'
+    'ask_api() {\npatience_s=6\n'
     'c_at=$(api_at "$1")\n'
-    "c_answer=$(printf 'GET /midonet-api/ HTTP/1.0\\r\\nHost: localhost\\r\\nAccept: */*\\r\\n\\r\\n' | say $c_at)\nprintf '%s\\n' \"$c_"
+    'c_answer=$(printf \'GET /midonet-api/ HTTP/1.0\\r\\nHost: localhost\\r\\nAccept: */*\\r\\n\\r\\n\' | say $c_at)\nprintf \'%s\\n\' "$c_'
     'answer"\n[ -n "$c_answer" ] || case $(connect $c_at) in *\' open\') return 1 ;; esac\n}\n'
-    "connect() {\nc_network\n"
-    "c_host=${1#[}\n"
+    'connect() {\nc_network\n'
+    'c_host=${1#[}\n'
     'c_host=${c_host%]}\ncase $net in\nnone)\necho "connect $1 $2 no_tool neither bash with /dev/tcp, nc, ncat nor busybox nc"\nreturn 69\n'
     ';;\nbash) c_text=$(c_guarded 2 bash -c \': 3<>"/dev/tcp/$1/$2"\' bash "$c_host" "$2" 2>&1 </dev/null) ;;\nbusybox*) c_text=$(c_guarded'
     ' 3 $net -w 2 "$c_host" "$2" -e true 2>&1 </dev/null) ;;\n*) c_text=$(c_guarded 3 $net -v -w 2 "$c_host" "$2" 2>&1 </dev/null) ;;\nesac'
-    "\n"
+    '\n'
     "c_code=$?\ncase $net:$c_code:$c_text in\nbash:0:* | *:*[Cc]onnected* | *:*succeeded* | *:*') open'*) c_text=open ;;\n*refused*) c_text"
-    "=refused ;;\n*unreachable* | *'o route to'*) c_text=\"unreachable ${c_text##*: }\" ;;\n*'not known'* | *'not resolve'* | *'lookup"
+    '=refused ;;\n*unreachable* | *\'o route to\'*) c_text="unreachable ${c_text##*: }" ;;\n*\'not known\'* | *\'not resolve\'* | *\'lookup'
     " fail'* | *'bad address'* | *'forward host'* | *'name resolution'* | *'ervname'*)\n"
-    "c_text=unresolved ;;\n*'imed out'* | *TIMEOUT* | *:143:*) c_text=timeout ;;\n*:0:*) c_text=open ;;\n*:1:) c_text=\"timeout no word fr"
+    'c_text=unresolved ;;\n*\'imed out\'* | *TIMEOUT* | *:143:*) c_text=timeout ;;\n*:0:*) c_text=open ;;\n*:1:) c_text="timeout no word fr'
     'om $net" ;;\n*) c_text="unreachable ${c_text##*"$nl"}" ;;\nesac\necho "connect $1 $2 $c_text"\n}\n'
     'bgp_namespaces() {\nfor c_file in /var/run/netns/mbgp* /var/run/netns/bgp-*; do\n[ ! -e "$c_file" ] || printf \'%s\\n\' "${c_file##*/}'
     '"\ndone\n}\n'
-    "bgp_routers() {\n"
+    'bgp_routers() {\n'
     'c_names=$(bgp_namespaces)\nif [ -n "$c_names" ]; then\nprintf \'%s\\n\' "$c_names"\nelif [ -n "$(bgp_pids vrf:)" ] || grep -qs \'^rout'
-    "er bgp' /etc/frr/*.conf /etc/quagga/*.conf; then\nbgp_shell vrf: 'show bgp vrfs' 2>&1 |\nawk '$1 == \"DFLT\" || $1 == \"VRF\" { print "
+    'er bgp\' /etc/frr/*.conf /etc/quagga/*.conf; then\nbgp_shell vrf: \'show bgp vrfs\' 2>&1 |\nawk \'$1 == "DFLT" || $1 == "VRF" { print '
     '"vrf:" $6; found = 1 } END { if (NR && !found) print "vrf:" }\'\nfi\n}\n'
     'bgp_pids() {\ncase $1 in vrf:*) ;; *)\nip netns pids "$1"\nreturn ;;\nesac\nfor c_file in /proc/[0-9]*; do\n'
     'c_name=\nread -r c_name 2>/dev/null <"$c_file/comm"\n[ "$c_name" = bgpd ] || continue\n'
     'c_name=$(readlink "$c_file/ns/net") && [ "$c_name" != "$(readlink /proc/self/ns/net)" ] || printf \'%s\\n\' "${c_file#/proc/}"\ndone\n'
-    "}\n"
-    "bgp_shell() {\ncase $2 in\n'show '*) ;;\n*)\necho \"bgp_shell only shows, it was given: $2\" >&2\nreturn 64\n;;\nesac\nVTYSH_HISTFILE="
+    '}\n'
+    'bgp_shell() {\ncase $2 in\n\'show \'*) ;;\n*)\necho "bgp_shell only shows, it was given: $2" >&2\nreturn 64\n;;\nesac\nVTYSH_HISTFILE='
     "/dev/null HOME=/nonexistent\nexport VTYSH_HISTFILE HOME\ncase $1:$2 in\nvrf:*:'show ip bgp' | vrf:*:'show ip route')\n"
-    "c_name=$(bgp_shell \"$1\" 'show ip bgp summary' | awk '/^RIB entries/ && $3 + 0 > most { most = $3 + 0 } END { print most + 0 }')\ni"
+    'c_name=$(bgp_shell "$1" \'show ip bgp summary\' | awk \'/^RIB entries/ && $3 + 0 > most { most = $3 + 0 } END { print most + 0 }\')\ni'
     'f [ "$c_name" -gt 50000 ]; then\necho "not asked for: the table has $c_name entries" >&2\nreturn 1\nfi\n;;\nesac\ncase $1 in\nvrf:?*)'
-    "\ncase $2 in\n'show ip bgp '*) vtysh -c \"show bgp vrf ${1#*:} ${2#show ip bgp }\" ;;\n'show ip '*) vtysh -c \"$2 vrf ${1#*:}\" ;;\n'"
+    '\ncase $2 in\n\'show ip bgp \'*) vtysh -c "show bgp vrf ${1#*:} ${2#show ip bgp }" ;;\n\'show ip \'*) vtysh -c "$2 vrf ${1#*:}" ;;\n\''
     'show running-config\')\nvtysh -c "$2" | awk -v vrf="${1#*:}" \'\n/^[^ ]/ { other = /^router bgp / && vrf != ($4 ~ /^(vrf|view)$/ ? $5 '
     ': "default") }\n!other\'\n;;\n*) vtysh -c "$2" ;;\nesac\nreturn\n;;\nvrf:)\nvtysh -c "$2"\nreturn\n;;\nesac\n'
     'c_name=${1%_ns}\nfor c_file in "/var/run/frr/$c_name" "/var/run/frr/$1"; do\nif [ -d "$c_file" ]; then\nip netns exec "$1" vtysh -N "$'
     '{c_file##*/}" -c "$2"\nreturn\nfi\ndone\nip netns exec "$1" vtysh -c "$2"\n}\n'
-    "c_rest() {\n"
-    "c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul"
+    'c_rest() {\n'
+    'c_method=$1 c_paths=$2 c_patience=${rest_seconds:-$((c_timeout > 2000 ? c_timeout / 200 : 10))}\nshift 2\nif command -v curl >/dev/nul'
     'l; then\n{\nprintf \'silent\\nshow-error\\ninclude\\nmax-time = %s\\nrequest = %s\\nwrite-out = "\\\\n=== end\\\\n"\\n\' "$c_patience"'
     ' "$c_method"\nfor c_path in $c_paths; do printf \'url = "%s%s"\\n\' "$rest_url" "$c_path"; done\nfor c_header in "$@"; do printf \'hea'
     'der = "%s"\\n\' "$c_header"; done\n[ "$c_method" = GET ] || printf \'header = "Content-Length: 0"\\n\'\n} | curl -K -\nreturn\nfi\ncas'
     'e $rest_url in\nhttp://*) c_host=${rest_url#http://} ;;\n*)\necho "curl is not installed, and $rest_url is not plain HTTP" >&2\nreturn'
-    " 69\n;;\nesac\n"
+    ' 69\n;;\nesac\n'
     'c_base=/${c_host#*/}\n[ "/$c_host" != "$c_base" ] || c_base=\n'
     "c_host=${c_host%%/*}\ncase $c_host in *:*[0-9]) ;; *) c_host=$c_host:80 ;; esac\nfor c_path in $c_paths; do\n{\nprintf '%s %s%s HTTP/1"
     '.0\\r\\nHost: %s\\r\\n\' "$c_method" "$c_base" "$c_path" "$c_host"\nfor c_header in "$@"; do printf \'%s\\r\\n\' "$c_header"; done\n[ '
     '"$c_method" = GET ] || printf \'Content-Length: 0\\r\\n\'\nprintf \'\\r\\n\'\n} | patience_s=$c_patience say "${c_host%:*}" "${c_host#'
-    "#*:}\" || [ $? -ne 69 ] || return 69\nprintf '\\n=== end\\n'\ndone\n}\n"
+    '#*:}" || [ $? -ne 69 ] || return 69\nprintf \'\\n=== end\\n\'\ndone\n}\n'
     'c_answers() {\nc_memory\n{\n(c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))\n[ -z "$(c_cap 1)" ] || echo \'a res'
-    "ponse is too large for the free memory of this host' >&2\n} | tr -d '\\r' | awk -v RS='}' -v paths=\"$1\" '\nfunction show(text, e"
+    'ponse is too large for the free memory of this host\' >&2\n} | tr -d \'\\r\' | awk -v RS=\'}\' -v paths="$1" \'\nfunction show(text, e'
     'nd) {\nif (!begun) {\nbegun = head = 1\nprint "### " path[++shown]\n}\nif (!within) {\nif (text end == "=== end\\n") { begun = 0; retu'
     'rn }\nwanted = !head || text ~ /^(HTTP|[Cc]ontent-[Tt]ype|$)/\nif (text == "") head = 0\n}\nif (wanted) printf "%s%s", text, end\nwith'
     'in = end == ""\n}\nBEGIN { split(paths, path, " ") }\n{\nn = split((NR > 1 ? "}" : "") $0, line, "\\n")\nfor (i = 1; i < n; i++) show('
     'line[i], "\\n")\nif (line[n] != "") show(line[n], "")\n}\nEND { if (within) print "" }\' | sed \'\ns#\\("name" *: *"https\\{0,1\\}:\\)'
     '/#\\1\\\\/#g\ns#\\\\"http#\\\\u0022http#g\ns#"https\\{0,1\\}://[^"\\\\]*"#""#g\ns#\\("password" *: *"\\)[^"\\\\]*\\(\\\\.[^"\\\\]*\\)*'
     '"#\\1***REDACTED***"#g\ns#\\(/tokens/\\|find token: \\)[^",} \\\\]*#\\1***REDACTED***#g\'\n}\n'
-    "rest_login() {\n"
+    'rest_login() {\n'
     'c_file=$HOME/.midonetrc\nif [ ! -r "$c_file" ]; then\necho "$c_file cannot be read (it holds the API URL and credentials)" >&2\nreturn'
-    " 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | '')\necho \"$c_file "
+    ' 1\nfi\nrest_url=$(c_setting api_url)\nrest_url=${rest_url%/}\ncase $rest_url in\n*[!A-Za-z0-9:/._~@%\\[\\]-]* | \'\')\necho "$c_file '
     'has no valid api_url" >&2\nreturn 1\n;;\nesac\ncase $c_notes in\n*"${nl}token "*)\n'
     'c_text=${c_notes##*"${nl}token "}\nrest_token=${c_text%% *}\nsection login\nprintf \'%s\\n\' "${c_text#* }"\nreturn\n;;\n*"${nl}login"'
     '*)\necho "login failed and was not retried" >&2\nreturn 1\n;;\nesac\necho "$nonce+login" >&2\n'
-    "c_text=$(printf '%s:%s' \"$(c_setting username)\" \"$(c_setting password)\" | base64 | tr -d '\\n')\n"
+    'c_text=$(printf \'%s:%s\' "$(c_setting username)" "$(c_setting password)" | base64 | tr -d \'\\n\')\n'
     'c_text=$(rest_seconds=5 c_rest POST /login "Authorization: Basic $c_text" \\\n"X-Auth-Project: $(c_setting project_id | tr -d \'\\\\"'
-    "')\" 'Accept: */*') || [ $? -ne 69 ] || return 69\nrest_token=$(printf '%s\\n' \"$c_text\" | sed -n 's/.*\"key\"[[:blank:]]*:[[:blank"
+    '\')" \'Accept: */*\') || [ $? -ne 69 ] || return 69\nrest_token=$(printf \'%s\\n\' "$c_text" | sed -n \'s/.*"key"[[:blank:]]*:[[:blank'
     ':]]*"\\([^"\\\\]*\\)".*/\\1/p\')\nif [ -n "$rest_token" ]; then\n'
     'c_text=$(printf \'%s\\n\' "${c_text%%"$nl"*}" | tr -d \'\\r\')\nprintf \'%s+token %s %s\\n\' "$nonce" "${rest_token%%"$nl"*}" "$c_text'
     '" >&2\nsection login\nprintf \'%s\\n\' "$c_text"\nreturn\nfi\nprintf \'%s\\n\' "$c_text" | c_answers login\nreturn 1\n}\n'
     'c_setting() {\ntr -d \'\\r\' <"$c_file" | sed -n "/^[[:blank:]]*$1[[:blank:]]*[=:]/{s///; s/^[[:blank:]]*//; s/[[:blank:]]*\\$//; p; }'
     '" | tail -n 1\n}\n'
-    "rest_get() {\n"
-    "c_name=$1\nshift\nfor rest_type in \"$@\" '*/*'; do\ncase $rest_type in '*/*') ;; *) rest_type=application/vnd.org.midonet.$rest_typ"
-    "e+json ;; esac\n"
+    'rest_get() {\n'
+    'c_name=$1\nshift\nfor rest_type in "$@" \'*/*\'; do\ncase $rest_type in \'*/*\') ;; *) rest_type=application/vnd.org.midonet.$rest_typ'
+    'e+json ;; esac\n'
     'c_text=$(c_rest GET "$c_name" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$c_name")\ncase $c_text in "### $c_name${n'
     'l}HTTP/"[0-9]" 406"* | "### $c_name${nl}HTTP/"[0-9].[0-9]" 406"*) ;; *) break ;; esac\ndone\nprintf \'%s\\n\' "$c_text"\n}\n'
-    "rest_each() {\n"
-    "c_each=$1\nshift\n"
+    'rest_each() {\n'
+    'c_each=$1\nshift\n'
     'c_all=$(sed "s#.*#${c_each%%ID*}&${c_each#*ID}#")\n[ -n "$c_all" ] || return 0\nrest_get "${c_all%%"$nl"*}" "$@"\ncase $c_all in *"$nl'
     '"*) ;; *) return 0 ;; esac\nprintf \'%s\\n\' "${c_all#*"$nl"}" | awk \'{ printf "%s%s", $0, NR % 8 ? " " : "\\n" } END { print "" }\' '
-    "| while read -r c_1; do\nread -r c_2; read -r c_3; read -r c_4\ntogether 'c_few \"$c_1\"' 'c_few \"$c_2\"' 'c_few \"$c_3\"' 'c_few \"$"
-    "c_4\"'\ndone\n}\n"
+    '| while read -r c_1; do\nread -r c_2; read -r c_3; read -r c_4\ntogether \'c_few "$c_1"\' \'c_few "$c_2"\' \'c_few "$c_3"\' \'c_few "$'
+    'c_4"\'\ndone\n}\n'
     'c_few() {\n[ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"\n}\n'
-    "together() {\n"
+    'together() {\n'
     'c_one=$1\nshift\ncase $# in\n0) eval "$c_one" </dev/null ;;\n*) together "$@" | { eval "$c_one" </dev/null; cat; } ;;\nesac\n}\n'
     'rest_lean() {\nsed \'\ns/"hostInterfaces" *: *\\[\\({[^{}]*}[, ]*\\)*\\] *, *//g\ns/"[A-Za-z0-9]*" *: *null *, *//g\ns/"[A-Za-z0-9]*" '
     '*: *"" *, *//g\ns/, *"[A-Za-z0-9]*" *: *null//g\ns/, *"[A-Za-z0-9]*" *: *""//g\'\n}\n'
     'rest_ids() {\nawk -v RS=\'}\' -v fields="$*" \'\nBEGIN { n = split(fields, field, " ") }\n{\nif (match($0, /"id" *: *"[0-9a-fA-F-]+"/)'
     ') {\nid = substr($0, RSTART, RLENGTH)\nsub(/^"id" *: *"/, "", id)\nsub(/"$/, "", id)\nobject = ""\n}\nif (id == "") next\nobject = obj'
     'ect $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\'\n}\n'
-    "log_records() {\n"
-    "c_bytes=$1 c_words=$2 c_text='' c_since=''\nshift 2\nif [ -n \"$log_age_s\" ]; then\n"
+    'log_records() {\n'
+    'c_bytes=$1 c_words=$2 c_text=\'\' c_since=\'\'\nshift 2\nif [ -n "$log_age_s" ]; then\n'
     'c_since=$(date -d "@$(($(date +%s) - log_age_s))" \'+%Y-%m-%d %H:%M:%S\') ||\necho "the date command cannot compute the time $log_age_'
     's seconds ago" >&2\nfi\nfor c_file in "$@"; do\n[ -f "$c_file" ] || continue\n'
     'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\ntail -c "${log_bytes:-1000000}" "$c_file" '
     '|\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v since="$c_since" -v budget="$c_bytes" -v words="$c_words" \'\nfunction ti'
-    "me(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9][0-"
+    'me(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9][0-'
     '9]/)) return ""\nreturn substr(text, RSTART, RLENGTH)\n}\nfunction digits(text) { gsub(/[^0-9]/, "", text); return text "" }\nfunction'
-    " keep(text, first) { n++; line[n] = text; start[n] = first }\nBEGIN { oldest = digits(since) }\n{\nsize += length($0) + 1\ntext = subs"
+    ' keep(text, first) { n++; line[n] = text; start[n] = first }\nBEGIN { oldest = digits(since) }\n{\nsize += length($0) + 1\ntext = subs'
     'tr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) { if (before != "") keep(before, 1); keep(text, before '
     '== ""); more = 1; wanted = 1 }\nelse if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] [0-9 ]['
-    "0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) { whole = NR; torn = n; from = time(text) }\nwanted = head ~ /(^|[ :\\[])(ERROR|WAR"
+    '0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) { whole = NR; torn = n; from = time(text) }\nwanted = head ~ /(^|[ :\\[])(ERROR|WAR'
     'N|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nif (wanted && oldest != "" && time(text) != "" && digits(time(text)) <'
-    " oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n}\nelse if (wanted && more < 5) { more++; keep(text, 0) }\nbefore = head ~ /"
+    ' oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n}\nelse if (wanted && more < 5) { more++; keep(text, 0) }\nbefore = head ~ /'
     '^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""\n}\nEND {\ncut = size >= limit + 0\nfirst = cut ? (whole ? torn : n) : 0\ni = n\nwhile (i '
-    "> first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left) from = i <"
+    '> first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left) from = i <'
     '= n ? time(line[i]) : "?"\nelse if (!cut) from = since\nelse if (from == "") from = "?"\nelse if (oldest != "" && digits(from) < oldes'
     't) from = since\nprintf "### %s%s\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\'\ndone\n[ -n "$c_t'
     'ext" ] || echo "no log: $*" >&2\n}\n'
@@ -634,22 +580,22 @@ SCRIPT: str = (
     'ngth(text) == 8 || text ~ /^0+FFFF0000/)) found[i] = "127.0.0.1"\nelse if (found[i] == "") found[i] = length(text) == 8 ? four(text) :'
     ' text ~ /^0+FFFF0000/ ? four(substr(text, 25)) : six(text)\n}\nEND {\nfor (i = 1; i < wanted && found[i] == ""; i++) ;\nif (found[i] ='
     '= "") i = 1\nprint (found[i] == "" ? "127.0.0.1" : found[i]), port[i]\n}\'\n}\n'
-    "zookeeper_config() {\n"
+    'zookeeper_config() {\n'
     "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\nfor c_file in $c_text; do\n"
-    "c_text=$(tr '\\000' '\\n' <\"$c_file\" | sed -n '/QuorumPeerMain$/{n;p;}')\n[ -f \"$c_text\" ] && [ -r \"$c_text\" ] || continue\nprin"
-    "tf '%s\\n' \"$c_text\"\nreturn 0\ndone\nfirst_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg\n}\n"
-    "show_datapath() {\n"
-    "c_text=$(mm-dpctl --timeout 5 $1 midonet)\n"
+    'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprin'
+    'tf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg\n}\n'
+    'show_datapath() {\n'
+    'c_text=$(mm-dpctl --timeout 5 $1 midonet)\n'
     'c_code=$?\n[ -z "$c_text" ] || printf \'%s\\n\' "$c_text"\n[ "$c_code" = 0 ] || return "$c_code"\n'
     'c_ports=$(printf \'%s\\n\' "$c_text" | awk \'$1 == "Port" { printf "%s ", $2 }\')\n'
-    "c_text=${c_text#*Flows}\n"
+    'c_text=${c_text#*Flows}\n'
     'c_text=${c_text%%"$nl"*}\n'
     'c_text=${c_text##*[ :]}\ncase $c_text in \'\' | *[!0-9]*) return 0 ;; esac\nsection tunnels\nif [ "$c_text" = 0 ] || [ "$c_text" -gt 1'
     '00000 ]; then\necho "0 of $c_text flows at 0"\nreturn 0\nfi\nc_now\nc_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_'
     'flows "$t" "$c_ports"\n}\n'
     'tunnel_flows() {\nnice -n 19 awk -v now="$1" -v ports="$2" \'\nfunction value(name) {\ntext = substr($0, index($0, name) + length(name'
-    "))\nreturn substr(text, 1, match(text, /[],}]/) - 1)\n}\nfunction add(peer) {\nflows[peer]++\npackets[peer] += p\nbytes[peer] += b\nif"
-    " (p && b >= 1200 * p) large[peer] += p\nif (p && b > mean[peer] * p) mean[peer] = b / p\nif (drop) dropped[peer] += p\nif (used > last"
+    '))\nreturn substr(text, 1, match(text, /[],}]/) - 1)\n}\nfunction add(peer) {\nflows[peer]++\npackets[peer] += p\nbytes[peer] += b\nif'
+    ' (p && b >= 1200 * p) large[peer] += p\nif (p && b > mean[peer] * p) mean[peer] = b / p\nif (drop) dropped[peer] += p\nif (used > last'
     '[peer]) last[peer] = used\n}\nfunction finish() {\nif (!flow) return\nseen++\nif (from != "") add(from " from")\nfor (peer in to) { ad'
     'd(peer " to"); delete to[peer] }\nif (drop && p && from == "") lost[input " drops"] += p\nfor (port in gone) { lost[port " gone"] += p'
     '; delete gone[port] }\nflow = 0\n}\n{ part = substr($0, 5, 3) }\npart == "  S" { if (/SetKey\\{Tunnel/) to[value("ipv4_dst=")] }\npart'
@@ -658,36 +604,36 @@ SCRIPT: str = (
     'Number=") + 0; if (/, TunnelSrc=/) from = value(", TunnelSrc=") }\npart == "act" || part == "Act" { acts = 1; drop = /empty|\\[\\]/ }'
     '\npart == "sta" || part == "Sta" { p = value("packets=") + 0; b = value("bytes=") + 0 }\npart == "las" || part == "Las" { used = $NF +'
     ' 0; whole = timed = 1 }\nNR > 1 && (part == "ow:" || part == "ow") { finish(); flow = 1; from = ""; p = b = used = whole = acts = drop'
-    " = 0 }\nNR == 1 && $2 ~ /^flow/ { announced = $1 }\nEND {\nif (whole || (!timed && acts && seen + 1 == announced)) finish()\nprint see"
+    ' = 0 }\nNR == 1 && $2 ~ /^flow/ { announced = $1 }\nEND {\nif (whole || (!timed && acts && seen + 1 == announced)) finish()\nprint see'
     'n + 0, "of", (announced == "" ? "?" : announced), "flows at", now\nfor (peer in flows)\nprintf "%s %.0f %.0f %.0f %.0f %.0f %.0f %.0f'
     '\\n", peer, flows[peer], packets[peer], bytes[peer], large[peer], mean[peer], dropped[peer], last[peer]\nif (ports != "") for (port in'
     ' lost) printf "port %s %.0f\\n", port, lost[port]\n}\'\n}\n'
     'zookeeper_port() {\nfor c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do\n[ -f "$c_fi'
     'le" ] && [ -r "$c_file" ] || continue\nsed -n \'\ns/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\ns/^[[:s'
     'pace:]]*server\\.[0-9][^;]*;\\(.*:\\)\\{0,1\\}\\([0-9][0-9]*\\)[[:space:]]*$/\\2/p\' "$c_file" | tail -n 1 | grep . && return\nbreak\n'
-    "done\necho 2181\n}\n"
+    'done\necho 2181\n}\n'
     'zookeeper_at() {\nlistening "$(zookeeper_port "$(zookeeper_config)")"\n}\n'
-    "cassandra_at() {\n"
-    "c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\n"
+    'cassandra_at() {\n'
+    'c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\n'
     'c_text=$(sed -n \'s/^native_transport_port:[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\' "$c_file" 2>/dev/null | tail -n 1)\nlistening "${c_'
     'text:-9042}"\n}\n'
-    "api_at() {\n"
-    "c_text=$(sed -n 's#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p' \"$HOME/.midonetrc\" 2>/dev/null | tail -n 1)\nlistenin"
+    'api_at() {\n'
+    'c_text=$(sed -n \'s#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p\' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)\nlistenin'
     'g "$1" $c_text\n}\n\n'
-    "c_serial() {\nc_run 42 500 1025\nc_low\nc_run 0 500 524289 'c_scrub \"$c_sed_process_arguments\"'\nc_run 1 500 16385\nc_run 2 500 6553"
-    "7 'c_scrub \"$c_sed_ini_secrets$nl$c_sed_process_arguments\"'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327"
-    "69\nc_run 10 500 65537 'c_scrub \"$c_sed_ini_secrets$nl$c_sed_xml_secrets\"'\nc_run 11 800 131073 'c_scrub \"$c_sed_ini_secrets\"'\nc_"
-    "run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 'c_scrub \"$c_sed_yaml_secrets$nl$"
-    "c_sed_process_arguments\"'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_"
-    "run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 "
-    "500 524289\nc_run 52 500 65537 'c_scrub \"$c_sed_ini_secrets\"'\nc_run 53 500 4097\nc_run 54 500 65537\nc_run 55 500 131073\nc_run 56 "
-    "500 4097\nc_run 57 500 1048577\nc_run 58 500 16385\n}\n"
-    "c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 32 && c_run 32 2000 67108865\nc_ended 32 0 33 && c_run 33 1000 8388609\nc_ended 32 "
-    "0 34 && c_run 34 1500 2097153\nc_room 3 && c_run 3 1000 65537 'c_scrub \"$c_sed_ini_secrets\"'\nc_run 7 800 131073 'c_scrub \"$c_sed_i"
-    "ni_secrets\"'\nc_run 16 1000 262145\nc_run 17 1000 262145 'c_scrub \"$c_sed_quagga_secrets\"'\nc_run 18 1000 262145\nc_run 19 1500 262"
-    "145\nc_run 20 800 98305 'c_scrub \"$c_sed_quagga_secrets\"'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r"
-    "un 25 800 98305 'c_scrub \"$c_sed_ini_secrets\"'\nc_room 27 && c_run 27 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47"
-    " 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 59 800 98305 'c_scrub \"$c_sed_ini_secrets\"'\nc_ende"
-    "d 32 69 28 && c_run 28 1500 4194305\nc_ended 28 0 29 && c_run 29 1500 4194305\nc_ended 28 0 30 && c_run 30 1500 8388609\nc_ended 28 0 "
-    "31 && c_run 31 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n"
+    'c_serial() {\nc_run 42 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
+    '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
+    'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
+    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_'
+    'run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 '
+    '500 524289\nc_run 52 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 53 500 4097\nc_run 54 500 65537\nc_run 55 500 131073\nc_run 56 '
+    '500 4097\nc_run 57 500 1048577\nc_run 58 500 16385\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 32 && c_run 32 2000 67108865\nc_ended 32 0 33 && c_run 33 1000 8388609\nc_ended 32 '
+    '0 34 && c_run 34 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
+    'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
+    '145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r'
+    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47'
+    ' 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 59 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
+    'd 32 69 28 && c_run 28 1500 4194305\nc_ended 28 0 29 && c_run 29 1500 4194305\nc_ended 28 0 30 && c_run 30 1500 8388609\nc_ended 28 0 '
+    '31 && c_run 31 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

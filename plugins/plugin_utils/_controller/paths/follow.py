@@ -93,6 +93,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "rejected": (),
     "refused": (),
     "no_handshake": (),
+    "no_new_connections": (),
     "lost_outside": (),
     "some_lost": _BETWEEN,
     "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
@@ -270,6 +271,8 @@ def _unbroken(there: Walk, back: Walk) -> Path:
     refused = answered and answered <= _RESET and (probed or (asked and asked <= {_SYN, _SHORT_SYN}))
     if refused and there.service.port:
         return _broken("refused", there, hops)
+    if (there.captured(b, capture="syn") or 0) >= SOME and back.captured(back.a, capture="syn") == 0:
+        return _broken("no_new_connections", there, there.hops)
     # A connection that gets beyond its SYN proves that the replies arrive.
     if asked <= {_SYN}:
         back.doubt_shared_flows()
@@ -308,9 +311,10 @@ def _unbroken(there: Walk, back: Walk) -> Path:
 
 def _icmp_doubts(there: Walk, back: Walk, probed: bool) -> Iterator[str]:
     """Names of the sentences that apply when the ICMP packets of the two directions don't match."""
+    only_replies = back.captured(back.a, "reply") and not back.captured(back.a, "error")
     if there.reached and back.sent and not _icmp_sizes(back):
         yield "maybe_no_replies"
-    if there.sent and _icmp_sizes(back) and not _icmp_sizes(there):
+    if there.sent and _icmp_sizes(back) and not _icmp_sizes(there) and not only_replies:
         yield "maybe_rejected"
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
     out, home = (packets_in(flow for flow in flows if flow["protocol"] == ICMP) for flows in (there.sent, back.arrived))

@@ -110,6 +110,8 @@ def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Servi
         for site in sites:
             here = points.setdefault(site.host, set())
             here |= {f"{kind}:{site.end['interface']}" for kind in (("port", "bgp") if site.end["outside"] else ("port",))}
+            if sites is receivers and service.protocol == _TCP and service.port:
+                here.add(f"syn:{site.end['interface']}")
             here.update([f"tunnel:{one}" for other in others if other.host != site.host for one in sorted(other.tunnel_addresses)][:1])
     params = {
         "capture_from": _ipv4(senders[0].end) or "any",
@@ -163,7 +165,7 @@ def _ipv4(end: End) -> list[str]:
 
 def _point(point: str) -> str:
     kind, _colon, link = point.partition(":")
-    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
+    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)", "syn": f"{link} (SYN)"}.get(kind, link)
 
 
 def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Results:

@@ -259,9 +259,13 @@ class Walk:
         captures = self.tools[site.host].captures if site.host in self.tools else {}
         return next((pairs for name, pairs in captures.items() if point in (name, name.partition(":")[0])), None)
 
-    def captured(self, site: Site, icmp: str = "") -> int | None:
-        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell. icmp: only "request", "reply" or "error"."""
-        point = f"port:{site.end['interface']}"
+    def captured(self, site: Site, icmp: str = "", capture: str = "port") -> int | None:
+        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell.
+
+        icmp     count only "request", "reply" or "error"
+        capture  "port" for all packets, "syn" for those of TCP handshakes
+        """
+        point = f"{capture}:{site.end['interface']}"
         pairs = self._capture(site, point)
         if pairs is None or (site.end["outside"] and not (self.a.end["floating"] or self.b.end["floating"])):
             return None

@@ -328,7 +328,7 @@ trace_answer:
   works_probes_only: Packets get from {a} to {b} and back, but only probes were seen. If {a} was sending traffic of its own, that never left
     the VM; check its firewall and routes.
   deaf_sender: '{a} does not reply to probes, so its own firewall may be dropping the replies from {b} too.'
-  impaired: 'Only some packets get there and back: something is wrong between {x} and {y}.'
+  impaired: Packets get there and back, but a fault between {x} and {y} may affect some of them.
   summary:
     - '{answer} Because: {cause}'
     - '{answer}'
@@ -358,14 +358,17 @@ trace_answer:
   no_handshake: 'No connection is established, because all TCP packets are the size of a SYN: the replies are lost after {other_tap} on {y}, or
     {b} ignores them.'
   pings_ignored: Pings from {a} are forwarded to {b}, which does not answer them, although it sends other packets.
-  maybe_no_replies: '{b} sends other traffic to {a}, which hides whether it answers the pings; -e midonet_capture=true shows that.'
+  maybe_no_replies: 'Other traffic from {b} to {a} hides whether it answers the pings; -e midonet_capture=true shows that.'
   bgp_filter: '{x} filters its announcements; `show ip bgp neighbors {peer} advertised-routes` shows what is left.'
   likely_tunnel: Not every hop could be checked, but packets are probably lost in the tunnel between {x} and {y}.
+  no_new_connections: Established connections from {a} to {b} work, but new ones are not accepted.
+  rule_drops: 'The firewall of {host} stops these tunnel packets: {rule}'
+  rule_may_drop: 'The firewall of {host} may be stopping these tunnel packets: {rule}'
   maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
   only_service: Only {traffic} was followed.
   detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external
     to {b}. If they should stay inside the cloud, a router lacks a route to {b}.'
-  maybe_rejected: '{b} also sends ICMP packets. Unless they are ping replies, its firewall may be rejecting some of the traffic.'
+  maybe_rejected: 'ICMP packets also come from {b}. Unless they are ping replies, a firewall may be rejecting some of the traffic.'
   one_way: That is normal if this traffic only goes one way.
   old_flows: The agent on {x} has no session with NSDB, so new connections may fail.
   maybe_tap: '{tap} on {x} may be dropping them: {reason}.'
@@ -418,6 +421,7 @@ trace_fix:
   pings_ignored: Check that the firewall of {b} lets echo requests in.
   own_mtu: Frames of {size} bytes plus the tunnel's headers exceed the MTU of {link} on {x} ({mtu}). Lower the MTU inside the VMs, or raise it
     in the whole underlay.
+  no_new_connections: Check the firewall, the connection tracking table and the service's listen queue in {b}.
   few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.

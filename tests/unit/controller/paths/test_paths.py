@@ -14,7 +14,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.to
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.path import with_tunnel_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import link_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
@@ -429,7 +431,7 @@ def test_causes_that_explain_a_path() -> None:
     causes = [cause("underlay.ping.quality", "c1", "c2"), cause("underlay.time.sources", "c1"), cause("agent.process.midolman", "c2")]
     path, why = paths.explained(trace(healthy()), ends, causes)
     assert (path["outcome"], why) == ("broken", causes[:1])
-    assert "Only some packets" in path["answer"]
+    assert "may affect some of them" in path["answer"]
     assert paths.explained(trace(healthy()), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
     facts = healthy()
     _flows(facts, "c2")[1].update(out_ports=[])
@@ -667,6 +669,30 @@ def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind:
     facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
     facts["c1"]["routes"] = [{"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0}]
     assert trace(facts)["kind"] == kind
+
+
+@pytest.mark.parametrize(
+    ("match", "words"),
+    [("ip saddr 172.16.0.1", "c2 stops"), ("limit rate over 9/second", "c2 may be stopping"), ("ip saddr 172.16.0.3", "")],
+)
+def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) -> None:
+    facts = healthy()
+    _flows(facts, "c2").pop()
+    text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
+    facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
+    finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
+    sites = [site for end in both(topology()) for site in paths.sites(topology(), facts, *end)]
+    answer = with_tunnel_rule(trace(facts), sites, [finding])["answer"]
+    assert words in answer and (match in answer) == bool(words)
+
+
+@pytest.mark.parametrize(("accepted", "kind"), [(0, "no_new_connections"), (9, "")])
+def test_an_established_connection_does_not_hide_unanswered_syns(accepted: int, kind: str) -> None:
+    text = f"syn:tap-c2 ready\nsyn:tap-c2 10.0.0.1 10.0.0.2 9\nsyn:tap-c2 10.0.0.2 10.0.0.1 {accepted}\n"
+    facts, (a, b) = healthy(), both(topology())
+    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+        one["protocol"] = 6
+    assert paths.follow(topology(), facts, a, b, paths.Service(6, 80), {"c2": results("capture", text)})["kind"] == kind
 
 
 def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
