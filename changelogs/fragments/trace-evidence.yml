@@ -11,3 +11,4 @@ bugfixes:
   - trace - other traffic in a shared flow no longer proves delivery, and packets that outgrow the host's MTU in the tunnel are named as such.
   - bgp - an outbound filter that lets no prefix through is reported, by ``bgp.routes.advertised`` and by trace (FRR only).
   - trace - names a firewall rule that stops only this pair's tunnel, and with a capture, new connections that fail while old ones work.
+  - trace - security group rules are matched by ICMP type, and against the fixed or floating address that the packets really have.

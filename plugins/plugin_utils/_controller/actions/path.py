@@ -182,13 +182,13 @@ def with_tunnel_rule(path: paths.Path, sites: Iterable[paths.Site], findings: It
 
     The firewall check does not fail for a rate limit, or while other hosts get through. Its `findings` are tried on this pair of hosts.
     """
-    if path["kind"] not in ("lossy", "lost_between", "not_delivered"):
+    if path["kind"] not in ("lossy", "lost_between", "not_delivered", "no_replies", "hidden"):
         return path
-    way = next(hop["way"] for hop in path["hops"] if hop["seen"] is False)
+    way = next((hop["way"] for hop in path["hops"] if hop["seen"] is False), "back")
     hosts, by_name = [hop["host"] for hop in path["hops"] if hop["way"] == way], {site.where: site for site in sites}
     sender, receiver = by_name[hosts[0]], by_name[hosts[-1]]
     source, destination = (min(site.tunnel_addresses, default="") for site in (sender, receiver))
-    for one in findings:
+    for one in findings if sender is not receiver else ():
         protocol, _slash, port = one.subject.key.removesuffix(" out").partition("/")
         site = sender if one.subject.key.endswith(" out") else receiver
         if (one.subject.name, one.subject.host) == ("tunnel", site.host) and site.facts and (firewall := site.facts["firewall"]):
@@ -213,7 +213,7 @@ def _topology(record: Record) -> Topology:
             if facts["topology"] and facts["topology"]["all_ports"] is not None:
                 return facts["topology"]
             reasons.append(f"{host}: {facts['about']['topology']['reason']}")
-    raise UserError(f"the API returned no virtual ports ({'; '.join(reasons[:3]) or 'the inventory has no API host'})")
+    raise UserError(f"the API returned no virtual ports ({'; '.join(reasons[:3]) or 'no API host is in the inventory and within --limit'})")
 
 
 def _find(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> list[str]:

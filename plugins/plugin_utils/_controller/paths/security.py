@@ -12,6 +12,7 @@ from ..texts import t
 from .ends import End, Service
 
 PROTOCOLS = {1: ("icmp", "1"), 6: ("tcp", "6"), 17: ("udp", "17"), 132: ("sctp", "132")}
+_ICMP, _ECHO_REQUEST = 1, 8
 
 
 def traffic(service: Service) -> str:
@@ -22,7 +23,7 @@ def traffic(service: Service) -> str:
 def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool | None, str]:
     """Whether the security groups have rules for new connections from a to b (None: not known), and the same in words.
 
-    MidoNet's copy of the groups counts before Neutron's, because that is what the agents enforce.
+    MidoNet's copy of the groups counts before Neutron's, because that is what the agents enforce. ICMP means pings.
     """
     source = next((one for one in (topology["neutron_copy"], topology["neutron"]) if one and one["security_group_rules"] is not None), None)
     unknown = None, t("groups.unknown")
@@ -31,7 +32,8 @@ def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool 
     names = {one["id"]: one["name"] or one["id"] for one in source["security_groups"] or ()}
     members = {one["id"]: one["security_groups"] for one in source["ports"] or ()}
     allowed = []
-    for own, other, direction in ((a, b, "egress"), (b, a, "ingress")):
+    by_floating = b["asked"] in b["floating"]
+    for own, other, direction in ((a, _as_seen(b, by_floating), "egress"), (b, _as_seen(a, by_floating), "ingress")):
         if own["outside"]:
             continue
         groups = members.get(own["port"], own["security_groups"])
@@ -48,6 +50,11 @@ def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool 
     return (True, "; ".join(allowed)) if all(allowed) else unknown
 
 
+def _as_seen(end: End, by_floating: bool) -> End:
+    """An end as the other one's rules see it. Traffic to a floating address is translated, and remote groups only hold fixed addresses."""
+    return {**end, "addresses": end["floating"], "security_groups": []} if by_floating and not end["outside"] else end
+
+
 def _allows(rule: Rule, other: End, service: Service, names: dict[str, str]) -> bool:
     """Whether a rule lets packets through; what is not understood does."""
     if rule["ether_type"] == "ipv6":
@@ -58,6 +65,9 @@ def _allows(rule: Rule, other: End, service: Service, names: dict[str, str]) -> 
     first, _colon, last = (rule["ports"] or "").partition(":")
     if service.port and first.isdecimal() and not int(first) <= service.port <= int(last if last.isdecimal() else first):
         return False
+    # In an ICMP rule, the first number is the type.
+    if service.protocol == _ICMP and first.isdecimal() and int(first) != _ECHO_REQUEST:
+        return False
     if rule["remote_group"]:
         groups = [] if other["outside"] else other["security_groups"]
         return groups is None or rule["remote_group"] in {*groups, *(names.get(group) for group in groups)}
@@ -67,6 +77,6 @@ def _allows(rule: Rule, other: End, service: Service, names: dict[str, str]) -> 
 def _covers(network: str | None, other: End) -> bool:
     try:
         inside = ipaddress.ip_network(network or "0.0.0.0/0", strict=False)
-        return not other["addresses"] or any(ipaddress.ip_address(one) in inside for one in (*other["addresses"], *other["floating"]))
+        return not other["addresses"] or any(ipaddress.ip_address(one) in inside for one in other["addresses"])
     except ValueError:
         return True

@@ -542,7 +542,7 @@ class Walk:
             return t("drop.unknown_mac", vm=self.b.name)
         macs = {flow["to_mac"] for flow in self.matching(self.a) or () if flow["active"] and flow["to_mac"] and not flow["arp"]}
         if macs - {b["mac"]} and not self._is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
-            self.doubts.append(t("trace_answer.no_router_mac", a=self.a.name, mac=min(macs)))
+            return t("drop.no_router_mac", vm=self.a.name, mac=min(macs))
         return t("drop.unknown")
 
     def _is_of(self, addresses: list[str], end: End) -> bool:

@@ -374,7 +374,6 @@ trace_answer:
   maybe_tap: '{tap} on {x} may be dropping them: {reason}.'
   maybe_large: '{x} sends larger packets than {y} receives, so the path MTU may be too low; -e midonet_probe=true tests that.'
   maybe_lossy: 'The tunnel may be losing packets: {x} sent {total}, and {y} received {n} in about the same time.'
-  no_router_mac: '{a} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway.'
   rp_filter: The reverse path filter (rp_filter) of {y} is dropping packets; check its route back to {x}.
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
@@ -482,6 +481,7 @@ drop:
   no_router: no router connects their networks
   unknown_mac: probably because the MAC address of {vm} is unknown to its network
   unknown: the flow does not say why; -e midonet_mm_trace=true does
+  no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
 
 locate:
@@ -1986,6 +1986,7 @@ sentences:
   "midonet_from and midonet_to are both {0}": ""
   "{0}{1} works only with {2}, and not on a record": ""
   "the API returned no virtual ports ({0})": ""
+  "no API host is in the inventory and within --limit": ""
   "query needs the Python package jmespath on the controller: pip install jmespath": ""
   " at character {0}": ""
   "query: syntax error{0} of {1}; see https://jmespath.org": ""

@@ -400,6 +400,8 @@ OUT = {**RULE, "direction": "egress"}
         ([OUT, {**RULE, "protocol": "tcp", "ports": "22:23"}], {"protocol": 6, "to_port": 22}, "does not say why"),
         ([OUT, {**RULE, "remote_group": "g-web"}], {}, "does not say why"),
         ([OUT, {**RULE, "remote": "10.0.0.0/24"}], {}, "does not say why"),
+        ([OUT, {**RULE, "protocol": "icmp", "ports": "0:0"}], {}, "(web) lets icmp in"),
+        ([OUT, {**RULE, "protocol": "icmp", "ports": "8:0"}], {}, "does not say why"),
         ([OUT, {**RULE, "direction": None}], {}, "does not say why"),
     ],
 )
@@ -420,6 +422,18 @@ def test_the_security_group_that_drops(rules: list[dict[str, Any]], more: dict[s
     path = paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "dropped"
     assert says in path["answer"]
+
+
+@pytest.mark.parametrize("asked", ["10.0.0.2", "198.51.100.2"])
+@pytest.mark.parametrize(
+    ("rule", "admits"),
+    [({"remote": "10.0.0.1/32"}, "10.0.0.2"), ({"remote_group": "g-web"}, "10.0.0.2"), ({"remote": "198.51.100.1/32"}, "198.51.100.2")],
+)
+def test_rules_see_floating_addresses_only_in_traffic_to_one(asked: str, rule: dict[str, str], admits: str) -> None:
+    told: Any = topology()
+    a, b = ({**end, "floating": [f"198.51.100.{host[1]}"], "security_groups": ["g-web"]} for end, host in both(told))
+    told["neutron"] = {"ports": [], "security_groups": [{"id": "g-web", "name": "web"}], "security_group_rules": [OUT, {**RULE, **rule}]}
+    assert paths.security.verdict(told, a, {**b, "asked": asked}, paths.Service(6, 22))[0] == (asked == admits)
 
 
 def test_causes_that_explain_a_path() -> None:
