@@ -12,3 +12,4 @@ bugfixes:
   - bgp - an outbound filter that lets no prefix through is reported, by ``bgp.routes.advertised`` and by trace (FRR only).
   - trace - names a firewall rule that stops only this pair's tunnel, and with a capture, new connections that fail while old ones work.
   - trace - security group rules are matched by ICMP type, and against the fixed or floating address that the packets really have.
+  - trace - an uplink that drops incoming packets is named before the network outside.

@@ -708,6 +708,7 @@ ansible_facts:
                 link: {description: The interface., type: str}
                 received: {description: 'Number of packets received, before any filter.', type: int}
                 sent: {description: Number of packets sent., type: int}
+                refused: {description: Number of incoming packets that the device dropped or counted as errors., type: int}
                 dropped_in: {description: Number of packets dropped by its ingress qdisc., type: int}
                 dropped_out: {description: Number of outgoing packets dropped by the device or its root qdisc., type: int}
                 filtered: {description: 'Number of packets dropped by its clsact qdisc, in either direction.', type: int}

@@ -1111,7 +1111,8 @@ path_flows() {
   # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
   c_counters() {
     section counters
-    awk 'sub(/:/, " ") { print $1, "received", $3; print $1, "sent", $11; print $1, "dropped_out", $13 }' /proc/net/dev
+    awk 'sub(/:/, " ") { print $1, "received", $3; print $1, "sent", $11; print $1, "dropped_out", $13
+      print $1, "refused", $4; print $1, "refused", $5 }' /proc/net/dev
     tc -s qdisc show 2>/dev/null | awk '
       $1 == "qdisc" { link = $5; name = $2 == "ingress" ? "dropped_in" : $2 == "clsact" ? "filtered" : $6 == "root" ? "dropped_out" : "" }
       $1 == "Sent" && name && sub(/,/, "", $7) { print link, name, $7 }'

@@ -40,6 +40,7 @@ class Counters(TypedDict):
     link: Annotated[str, "The interface."]
     received: Annotated[int, "Packets received, before any filter (count)."]
     sent: Annotated[int, "Packets sent (count)."]
+    refused: Annotated[int, "Incoming packets that the device dropped or counted as errors (count)."]
     dropped_in: Annotated[int, "Packets dropped by its ingress qdisc (count)."]
     dropped_out: Annotated[int, "Outgoing packets dropped by the device or its root qdisc (count)."]
     filtered: Annotated[int, "Packets dropped by its clsact qdisc, in either direction (count)."]
@@ -60,7 +61,7 @@ _ITEM, _ROUND = "overlay.path", 2
 _PART = "flows "
 _NOBODY = "0.0.0.0"
 _ARP = 0x0806
-_COUNTERS = ("received", "sent", "dropped_in", "dropped_out", "filtered")
+_COUNTERS = ("received", "sent", "refused", "dropped_in", "dropped_out", "filtered")
 _Key = Tuple[Any, ...]
 
 

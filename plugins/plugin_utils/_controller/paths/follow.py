@@ -100,6 +100,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "uplink_down": _ROUTING + AGENT_CHECKS,
     "not_announced": _ROUTING,
     "never_came": _ROUTING,
+    "at_uplink": _ROUTING,
     "hidden": _BETWEEN,
     "no_replies": _BETWEEN,
 }
@@ -108,7 +109,7 @@ PLACES: dict[str, tuple[str, ...]] = {
 IMPAIRED = "impaired"
 
 # These follow from missing packets alone, so every earlier hop must have been seen.
-_CONCLUDED = ("silent", "lost_between", "never_came")
+_CONCLUDED = ("silent", "lost_between", "never_came", "at_uplink")
 _MUTE = ("silent", "never_left")
 _PARTIAL = ("lossy", "some_lost", "lost_outside", "few_answers")
 
@@ -186,10 +187,12 @@ def _stopped(there: Walk, walk: Walk) -> Path:
         there.doubt_shared_flows()
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
     in_tunnel = walk.stop == "lost_between" and bool(walk.sent)
-    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == LINKS) for hop in (walk.hops if there.reached else hops))
+    # Nor do earlier hops, once the receiver's host has seen the packets go to the tap.
+    reached = there.reached or (any(flow["sources"] for flow in there.arrived) and there.is_delivered())
+    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == LINKS) for hop in (walk.hops if reached else hops))
     if (unanswered or walk.stop in _CONCLUDED) and blind:
         undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
-        return _broken("no_replies" if undecided and not there.reached else "hidden", walk, hops, there.reached)
+        return _broken("no_replies" if undecided and not reached else "hidden", walk, hops, reached)
     if not unanswered:
         return _broken(walk.stop, walk, hops)
     sent, arrived, counters = packets_in(there.sent), packets_in(there.arrived), there.b.counters
@@ -206,7 +209,8 @@ def _rejected(there: Walk, back: Walk) -> bool:
     """Whether all answers are ICMP errors. Flows often match any ICMP type, but an echo reply is exactly as long as its request."""
     if any(flow["protocol"] != ICMP for flow in back.sent):
         return False
-    requests = {flow["mean_bytes"] for flow in there.sent if flow["more"]}
+    unshared = [flow for flow in there.arrived if flow["protocol"] not in (None, ICMP)]
+    requests = {flow["mean_bytes"] for flow in there.sent or (unshared if there.a.flows() is None else ()) if flow["more"]}
     errors = {size for one in requests for size in (_SHORTEST_ERROR, min(one + _QUOTE, _LONGEST_ERROR))}
     pings, answers = _icmp_sizes(there), _icmp_sizes(back)
     if requests:  # errors about several kinds of packets share a flow
@@ -386,7 +390,7 @@ def _taken(walks: list[Walk]) -> Walk:
     if walk.a.end["outside"] and walk.b.end["floating"]:
         address = walk.b.end["floating"][0]
         states = {one.a.where: _announces(one.a, address) for one in walks}
-        missing = set(states.values()) == {False} and not walk.entered and walk.stop in ("never_came", "lost_between")
+        missing = set(states.values()) == {False} and not walk.entered and walk.stop in ("never_came", "at_uplink", "lost_between")
         if missing:
             walk.hops, walk.stop, walk.wrong = [], "not_announced", address
         if walk.stop and not walk.entered and not any(states.values()):
@@ -464,7 +468,7 @@ def _broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Pa
     a, b, last, before = walk.a, walk.b, hops[-1]["host"], []
     if walk.way == "back" and (reached or all(hop["seen"] for hop in hops if hop["way"] == "there")):
         before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
-        if kind not in ("never_came", "hidden", "lossy"):
+        if kind not in ("never_came", "at_uplink", "hidden", "lossy"):
             before.append(t("trace_answer.way_back"))
     if walk.at_receiver and kind != "not_announced":
         if any(hop["evidence"] == FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops):

@@ -89,6 +89,10 @@ class Walk:
         missing = self.stop in ("never_left", "never_came", "dropped") or (self.stop == "lost_between" and not self.entered)
         if missing and not taken and self.held_back(missing=True):
             self.stop, self.fix = "tap_filter", ""
+        link, refused = self.a.link, self.a.counters["refused"] if self.a.counters else 0
+        if self.stop == "never_came" and link and refused >= FEW:
+            self.doubts.append(t("trace_answer.maybe_uplink", tap=link["name"], x=self.a.where, n=refused, mtu=str(link["mtu"])))
+            self.stop = "at_uplink"
         return self
 
     def held_back(self, missing: bool) -> bool:

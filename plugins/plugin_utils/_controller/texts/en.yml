@@ -364,6 +364,8 @@ trace_answer:
   no_new_connections: Established connections from {a} to {b} work, but new ones are not accepted.
   rule_drops: 'The firewall of {host} stops these tunnel packets: {rule}'
   rule_may_drop: 'The firewall of {host} may be stopping these tunnel packets: {rule}'
+  at_uplink: No packet from {a} for {b} enters the datapath of a gateway.
+  maybe_uplink: '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these; its MTU is {mtu}.'
   maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
   only_service: Only {traffic} was followed.
   detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external
@@ -421,6 +423,7 @@ trace_fix:
   own_mtu: Frames of {size} bytes plus the tunnel's headers exceed the MTU of {link} on {x} ({mtu}). Lower the MTU inside the VMs, or raise it
     in the whole underlay.
   no_new_connections: Check the firewall, the connection tracking table and the service's listen queue in {b}.
+  at_uplink: Check the MTU and the receive errors of {tap} on {x} (ip -s -s link show {tap}), then routes and firewalls outside the cloud.
   few_answers: Look for a firewall rule, a rate limit or high load inside {b}, then for a filter on {other_tap} of {y}.
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.

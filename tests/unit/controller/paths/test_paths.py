@@ -89,7 +89,9 @@ def healthy() -> dict[str, Any]:
             },
             "path_flows": {
                 "seconds": 5.0,
-                "counters": [{"link": f"tap-{host}", "received": 50, "sent": 50, "dropped_in": 0, "dropped_out": 0, "filtered": 0}],
+                "counters": [
+                    {"link": f"tap-{host}", "received": 50, "sent": 50, "refused": 0, "dropped_in": 0, "dropped_out": 0, "filtered": 0}
+                ],
                 "flows": [
                     flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{peer[1]}"]),
                     flow(other, own, TUNNEL, [TAP], tunnel_from=f"172.16.0.{peer[1]}"),
@@ -707,6 +709,26 @@ def test_an_established_connection_does_not_hide_unanswered_syns(accepted: int, 
     for one in _flows(facts, "c1") + _flows(facts, "c2"):
         one["protocol"] = 6
     assert paths.follow(topology(), facts, a, b, paths.Service(6, 80), {"c2": results("capture", text)})["kind"] == kind
+
+
+@pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
+def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, kind: str) -> None:
+    told: Any = topology()
+    told["all_ports"][1]["kind"] = "router"
+    facts = healthy()
+    _flows(facts, "c2").clear()
+    _count(facts, "c2", refused=dropped)
+    assert (
+        paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(17))["kind"]
+        == kind
+    )
+
+
+def test_the_receivers_host_suffices_to_tell_that_it_does_not_answer() -> None:
+    facts = healthy()
+    BREAKS["no_answer"][0](facts)
+    del facts["c1"]
+    assert trace(facts)["kind"] == "no_answer"
 
 
 def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
