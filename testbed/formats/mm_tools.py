@@ -45,11 +45,7 @@ def meter(packets, size):
 
 def rendered(value):
     """A value or a key as HOCON is rendered: a text without quotes where it needs none."""
-    bare = (
-        isinstance(value, str)
-        and re.fullmatch(r"[A-Za-z][A-Za-z0-9-]*", value)
-        and not value.startswith(("include", "true", "false", "null"))
-    )
+    bare = isinstance(value, str) and re.fullmatch(r"[A-Za-z][A-Za-z0-9-]*", value) and not value.startswith(("include", "true", "false", "null"))
     return value if bare else json.dumps(value)
 
 

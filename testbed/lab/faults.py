@@ -159,11 +159,7 @@ def forget(fleet: Fleet) -> None:
         clean = "ip neigh flush all; ip route flush cache; "
         if host.role in AGENT_KINDS:
             clean += "for log in /var/log/midolman/upstart-stderr.log /var/log/midolman/midolman.log; do : >$log; done; "
-            clean += (
-                "while read -r short namespace rest; do ip -n $namespace neigh flush all; done </etc/lab-bgp; "
-                if host.role == "gateway"
-                else ""
-            )
+            clean += "while read -r short namespace rest; do ip -n $namespace neigh flush all; done </etc/lab-bgp; " if host.role == "gateway" else ""
         run(*enter(host), "/bin/bash", "-c", clean + "true")
 
 

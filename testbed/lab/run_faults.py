@@ -124,9 +124,7 @@ def troubleshoot(directory: Path) -> dict[str, Any]:
     command = ["ip", "netns", "exec", CONTROLLER, str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.troubleshoot",
                "-i", str(INVENTORY), "-e", f"midonet_record_dir={directory}", "-e", f"midonet_host_deadline={HOST_SECONDS}"]  # fmt: skip
     settings = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build")}
-    ran = subprocess.run(
-        command, env={**os.environ, **settings}, cwd=ROOT, capture_output=True, text=True, timeout=RUN_SECONDS, check=False
-    )
+    ran = subprocess.run(command, env={**os.environ, **settings}, cwd=ROOT, capture_output=True, text=True, timeout=RUN_SECONDS, check=False)
     found = sorted(directory.glob("*/diagnosis.json"))
     if ran.returncode not in (0, 2) or not found:
         raise LabError(f"troubleshoot ended with {ran.returncode}: {' '.join((ran.stdout + ran.stderr).split())[-600:]}")
@@ -238,15 +236,11 @@ def write_junit(path: Path, results: list[Result]) -> None:
     bad = [one for one in results if one.verdict not in GOOD]
     suite = ElementTree.Element("testsuite", name="faults", tests=str(len(results)), failures=str(len(bad)))
     for one in results:
-        case = ElementTree.SubElement(
-            suite, "testcase", classname="faults", name=f"{one.id} {one.title}", time=f"{sum(one.seconds.values()):.1f}"
-        )
+        case = ElementTree.SubElement(suite, "testcase", classname="faults", name=f"{one.id} {one.title}", time=f"{sum(one.seconds.values()):.1f}")
         if one.verdict == "waits":
             ElementTree.SubElement(case, "skipped", message=one.why)
         elif one.verdict not in GOOD:
-            ElementTree.SubElement(
-                case, "failure", message=f"{one.verdict}: {one.why}"
-            ).text = f"named: {', '.join(one.named) or 'nothing'}"
+            ElementTree.SubElement(case, "failure", message=f"{one.verdict}: {one.why}").text = f"named: {', '.join(one.named) or 'nothing'}"
     path.write_bytes(ElementTree.tostring(suite, encoding="utf-8", xml_declaration=True))
 
 

@@ -121,11 +121,7 @@ class Trial:
             process.communicate()
             problem = self.must("down", MIDONET_LAB_CACHE=str(place))
             stays = [path.name for path in place.iterdir() if path.suffix != ".lock"]
-            runs = [
-                line
-                for line in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout.splitlines()
-                if str(place) in line
-            ]
+            runs = [line for line in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout.splitlines() if str(place) in line]
             return problem or ", ".join(stays + runs)
         finally:
             shutil.rmtree(place, ignore_errors=True)

@@ -27,12 +27,7 @@ from simulator.write import write, write_flows  # noqa: E402
 
 
 def fleet(
-    hosts: int,
-    generation: Generation,
-    seed: int,
-    wanted: tuple[str | inject.Fault, ...] = (),
-    laid: tuple[str, ...] | None = None,
-    oddity: str = "",
+    hosts: int, generation: Generation, seed: int, wanted: tuple[str | inject.Fault, ...] = (), laid: tuple[str, ...] | None = None, oddity: str = ""
 ) -> tuple[World, inject.Expected]:
     """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
@@ -58,9 +53,7 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
     parser.add_argument("--peculiar", choices=list(peculiar.every()), default="", metavar="NAME", help="one of peculiar.yml")
     parser.add_argument("--lose", type=float, default=0.0, help="the share of the evidence that is lost to time-outs (0 to 1)")
-    parser.add_argument(
-        "--heavy", action="store_true", help="also what a run over a fleet leaves out: Neutron's lists, every rule and lease"
-    )
+    parser.add_argument("--heavy", action="store_true", help="also what a run over a fleet leaves out: Neutron's lists, every rule and lease")
     parser.add_argument("--flows", type=Path, metavar="DIRECTORY", help="write there what mm-dpctl would dump of every agent's flows")
     parser.add_argument("--out", type=Path, help="the directory of the record: new or empty")
     parser.add_argument("--list", action="store_true", help="list faults, traps and peculiar fleets")

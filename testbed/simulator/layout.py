@@ -149,9 +149,7 @@ def new_host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> H
     )
     host.links["lo"] = Link("lo", addresses=["127.0.0.1/8"], mtu=65536, kind="loopback", rx=_traffic(chance, 900), tx=_traffic(chance, 900))
     for link, mine, code, speed in ((MANAGEMENT, f"{management}/10", 0, 1000), (UNDERLAY, f"{address}/24", 1, 10_000)):
-        host.links[link] = Link(
-            link, mac(code, number), [mine], rx=_traffic(chance, 200_000), tx=_traffic(chance, 200_000), speed_mbps=speed
-        )
+        host.links[link] = Link(link, mac(code, number), [mine], rx=_traffic(chance, 200_000), tx=_traffic(chance, 200_000), speed_mbps=speed)
     host.routes.append(Route("default", rack.gateway, UNDERLAY))
     host.filesystems["/"] = Filesystem("/dev/sda1", "/", 41151808, round(chance.uniform(0.08, 0.55), 4))
     host.filesystems["/run"] = Filesystem("tmpfs", "/run", 3288264, 0.0004, 0.0012)
@@ -189,9 +187,7 @@ def _traffic(chance: random.Random, most: int) -> Counters:
 
 
 def _add_agent(fleet: Fleet, host: Host, chance: random.Random) -> None:
-    host.agent = Agent(
-        identity(chance), root_key="/midonet/v1" if fleet.generation == "legacy" else "/midonet", uptime_s=host.uptime_s - 90
-    )
+    host.agent = Agent(identity(chance), root_key="/midonet/v1" if fleet.generation == "legacy" else "/midonet", uptime_s=host.uptime_s - 90)
     host.agent.max_flow_count = 20_000 if fleet.generation == "legacy" else 1_500_000
     misses = chance.randint(10_000, 900_000)
     host.datapath = Datapath(
@@ -234,15 +230,11 @@ def add_services(fleet: Fleet) -> None:
     ensemble = [(number, host.address, False) for number, host in enumerate(servers, start=1)]
     for number, host in enumerate(servers, start=1):
         host.zookeeper = ZooKeeper(number, list(ensemble), latency_ms=(0, round(chance.uniform(0.1, 4), 3), chance.randint(20, 300)))
-        host.filesystems["/var/lib/zookeeper"] = Filesystem(
-            "/dev/sdc1", "/var/lib/zookeeper", 10190136, round(chance.uniform(0.05, 0.5), 4)
-        )
+        host.filesystems["/var/lib/zookeeper"] = Filesystem("/dev/sdc1", "/var/lib/zookeeper", 10190136, round(chance.uniform(0.05, 0.5), 4))
     nodes = fleet.of("cassandra")
     for host in nodes:
         host.cassandra = Cassandra(host.address, [node.address for node in nodes[:2]], identity(chance), owns=f"{100 / len(nodes):.1f}%")
-        host.filesystems["/var/lib/cassandra"] = Filesystem(
-            "/dev/sdd1", "/var/lib/cassandra", 51343840, round(chance.uniform(0.02, 0.4), 4)
-        )
+        host.filesystems["/var/lib/cassandra"] = Filesystem("/dev/sdd1", "/var/lib/cassandra", 51343840, round(chance.uniform(0.02, 0.4), 4))
     for host in fleet.of("api"):
         host.api = Api()
     for host in fleet.agents:

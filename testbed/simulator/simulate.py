@@ -87,15 +87,7 @@ class World:
         if not (rack.uplink and far.uplink):
             return Way("lost", route.link, hop)
         smallest = min(rack.path_mtu, far.path_mtu)
-        return Way(
-            "arrives",
-            route.link,
-            hop,
-            min(smallest, on.mtu),
-            link.mtu,
-            rack.gateway if smallest < min(on.mtu, link.mtu) else "",
-            owner.name,
-        )
+        return Way("arrives", route.link, hop, min(smallest, on.mtu), link.mtu, rack.gateway if smallest < min(on.mtu, link.mtu) else "", owner.name)
 
     def pings(self, host: Host, source: str, address: str, size: int) -> Way:
         """The way of an echo request of `size` bytes; "lost" too when the answer does not come back."""
@@ -302,9 +294,7 @@ def _without_module(host: Host) -> None:
 def _ensemble(found: World) -> None:
     """Which servers serve: a majority of the voters of a list that reach each other, one of them leading."""
     fleet = found.fleet
-    servers = [
-        host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write
-    ]
+    servers = [host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write]
     for host in servers:
         if host.zookeeper and not host.zookeeper.servers:
             found.serving.add(host.name)
@@ -316,18 +306,14 @@ def _ensemble(found: World) -> None:
     # A number that two servers have belongs to the one whose address the list has for it.
     members = []
     for number, mine in in_lists.items():
-        right = [
-            host for host in mine if host.zookeeper and any(one[0] == number and one[1] == host.address for one in host.zookeeper.servers)
-        ]
+        right = [host for host in mine if host.zookeeper and any(one[0] == number and one[1] == host.address for one in host.zookeeper.servers)]
         members += right[:1]
     if not members:
         return
     assert members[0].zookeeper
     listed = max((host.zookeeper.servers for host in members if host.zookeeper), key=len)
     voters = [host for host in members if host.zookeeper and (host.zookeeper.my_id, host.address, False) in listed]
-    linked = [
-        host for host in voters if sum(_elects(found, host, other) for other in voters) > len([one for one in listed if not one[2]]) // 2
-    ]
+    linked = [host for host in voters if sum(_elects(found, host, other) for other in voters) > len([one for one in listed if not one[2]]) // 2]
     needed = len([one for one in listed if not one[2]]) // 2 + 1
     if len(linked) < needed:
         return
@@ -404,9 +390,7 @@ def _consequences(found: World, host: Host) -> None:
         found.sessions.pop(host.name, None)
     elif agent.running and host.name not in found.sessions and not _is_starting(agent):
         message = "have been disconnected for 30000 milliseconds, so exiting"
-        agent.log.insert(
-            0, (age, "WARN", "ZookeeperConnectionWatcher", "KeeperState is Disconnected, will shutdown in 30000 milliseconds.")
-        )
+        agent.log.insert(0, (age, "WARN", "ZookeeperConnectionWatcher", "KeeperState is Disconnected, will shutdown in 30000 milliseconds."))
         agent.events.append((age, "WARN", "Nsdb", "DISCONNECT Disconnected from the NSDB cluster."))
         _restart_loop(host, _EXIT_WITHOUT_ZOOKEEPER, "ZookeeperConnectionWatcher", message, age)
     down = not agent.running or host.name not in found.sessions
@@ -424,10 +408,7 @@ def _logs(found: World, host: Host) -> None:
     if server and server.running and server.can_write and host.powered:
         for number, address, _observer in server.servers:
             if number != server.my_id and not _elected_by(found, host, address):
-                where, said = (
-                    "WorkerSender[myid={0}]:QuorumCnxManager@382",
-                    f"Cannot open channel to {number} at election address /{address}:3888",
-                )
+                where, said = "WorkerSender[myid={0}]:QuorumCnxManager@382", f"Cannot open channel to {number} at election address /{address}:3888"
                 server.log += [(ago, "WARN", where.format(server.my_id), said) for ago in range(age, 0, -60)]
     if node and node.running and host.powered:
         away = [one.cassandra.address for one in found.fleet.of("cassandra") if one.cassandra and not found.gossips(host, one)]

@@ -194,14 +194,7 @@ def _rules(fleet: Fleet) -> Iterator[Row]:
     """The security group's accept rules, and each VM's chain: accept replies, jump to the group, drop the rest."""
     group = _group_chain(fleet)
     for place, number in enumerate((_PROTOCOLS[one] for one in fleet.group_admits), start=1):
-        yield {
-            "id": f"{group[:9]}{number:04x}{group[13:]}",
-            "chainId": group,
-            "type": "accept",
-            "position": place,
-            "dlType": 2048,
-            "nwProto": number,
-        }
+        yield {"id": f"{group[:9]}{number:04x}{group[13:]}", "chainId": group, "type": "accept", "position": place, "dlType": 2048, "nwProto": number}
     for chain in (_chain_id(vm, place) for _host, vm in _vms(fleet) for place in ("1", "2")):
         for place, rule in enumerate((
             {"type": "accept", "matchReturnFlow": True},

@@ -91,9 +91,7 @@ def _dropped(host: Host) -> Iterator[_Flow]:
         yield _Flow(port, (vm.mac, _ALL_MACS), "arp", ("0.0.0.0", vm.address), 1, packets=1, size=42, used=used)
         yield _Flow(port, (vm.mac, _ALL_MACS), "ip4", ("0.0.0.0", "255.255.255.255"), 17, (68, 67), packets=2, size=342, used=used)
         yield _Flow(port, (vm.mac, "33:33:00:00:00:02"), "ip6", (local, "ff02:0:0:0:0:0:0:2"), 58, (133, 0), packets=3, size=70, used=used)
-        yield _Flow(
-            port, (vm.mac, "01:00:5e:00:00:fb"), "ip4", (vm.address, "224.0.0.251"), 17, (5353, 5353), packets=2, size=87, used=used
-        )
+        yield _Flow(port, (vm.mac, "01:00:5e:00:00:fb"), "ip4", (vm.address, "224.0.0.251"), 17, (5353, 5353), packets=2, size=87, used=used)
 
 
 def _word(vm: Vm, place: int) -> str:
@@ -127,9 +125,7 @@ def _local(host: Host, number: int) -> _Flow:
     client = (1024 + number % 60_000, (22, 53, 80, 443, 3306)[number // 60_000 % 5])
     packets = drawn_between(1, 90_000, "flow", host.name, number)
     action = (f"Output{{port={ports.get(far.tap, 5)}}}",)
-    return _Flow(
-        ports.get(vm.tap, 5), (vm.mac, far.mac), "ip4", (vm.address, far.address), 6, client, None, action, packets, 540, 4_000_100 + number
-    )
+    return _Flow(ports.get(vm.tap, 5), (vm.mac, far.mac), "ip4", (vm.address, far.address), 6, client, None, action, packets, 540, 4_000_100 + number)
 
 
 # ---- the keys, which both generations print in the same words
@@ -192,15 +188,11 @@ def _new(flow: _Flow) -> Iterator[str]:
     if flow.tunnel:
         key, source, target = flow.tunnel
         fields.append(f"TunnelKey={key}, TunnelSrc={source}, TunnelDst={target}, TunnelTOS=0, TunnelTTL=64")
-    fields.append(
-        f"EthSrc={flow.macs[0]}, EthDst={flow.macs[1]}, EtherType={_ETHER[flow.kind]:04X}, NetworkSrc={flow.addresses[0]}, NetworkDst={flow.addresses[1]}"
-    )
+    fields.append(f"EthSrc={flow.macs[0]}, EthDst={flow.macs[1]}, EtherType={_ETHER[flow.kind]:04X}, NetworkSrc={flow.addresses[0]}, NetworkDst={flow.addresses[1]}")
     if flow.kind == "arp":
         fields.append(f"ArpOp={flow.protocol}")
     else:
-        fields.append(
-            f"NetworkProto={_NAMES[flow.protocol]}, NetworkTTL={255 if flow.kind == 'ip6' else 64}, NetworkTOS=0, FragmentType=None"
-        )
+        fields.append(f"NetworkProto={_NAMES[flow.protocol]}, NetworkTTL={255 if flow.kind == 'ip6' else 64}, NetworkTOS=0, FragmentType=None")
     if flow.kind == "ip4":
         fields.append(f"SrcPort={flow.ports[0]}, DstPort={flow.ports[1]}")
     masks = [mask for _key, mask in _keys(flow)]

@@ -94,11 +94,7 @@ def packages(host: Host) -> tuple[str, str, int]:
         lines.append(f"python-midonetclient {version}")
     text = "".join(f"{line}\n" for line in lines)
     # rpm has nothing to say of what is not there.
-    complaint = (
-        ""
-        if text or rpm
-        else "".join(f"dpkg-query: no packages found matching {name}*\n" for name in ("midolman", "midonet", "python-midonetclient"))
-    )
+    complaint = "" if text or rpm else "".join(f"dpkg-query: no packages found matching {name}*\n" for name in ("midolman", "midonet", "python-midonetclient"))
     return text, complaint, 1 if complaint else 0
 
 
@@ -203,9 +199,7 @@ def metrics(host: Host, agent: Agent) -> str:
 def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
     """Files of the API server and of midonet-cli, each below its name."""
     port = 8080 if generation == "legacy" else 8181
-    client = (
-        f"### /root/.midonetrc\n[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\npassword = ***REDACTED***\nproject_id = admin\n\n"
-    )
+    client = f"### /root/.midonetrc\n[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\npassword = ***REDACTED***\nproject_id = admin\n\n"
     if generation == "v5":
         return f"### /etc/midonet-cluster/logback.xml\n{logback('midonet-cluster', 'INFO')}\n{client}"
     parameters = {
@@ -217,8 +211,7 @@ def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
         "zookeeper-midolman_root_key": "/midonet/v1",
     }
     rows = "".join(
-        f"  <context-param>\n    <param-name>{name}</param-name>\n    <param-value>{value}</param-value>\n  </context-param>\n"
-        for name, value in parameters.items()
+        f"  <context-param>\n    <param-name>{name}</param-name>\n    <param-value>{value}</param-value>\n  </context-param>\n" for name, value in parameters.items()
     )
     web = f'<?xml version="1.0" encoding="UTF-8"?>\n<web-app>\n  <display-name>MidoNet API</display-name>\n{rows}</web-app>\n'
     where = "/usr/share/midonet-api/WEB-INF"

@@ -10,12 +10,7 @@ from collections.abc import Iterable, Mapping
 from simulator.model import Generation, Link, Route, network_of
 
 _TAIL_B = "addrgenmode eui64 numtxqueues 1 numrxqueues 1 gso_max_size 65536 gso_max_segs 65535 tso_max_size 65536 tso_max_segs 65535 gro_max_size 65536 "
-_KIND_B = {
-    "tun": "tun type tap pi off vnet_hdr on persist on ",
-    "bridge": "bridge forward_delay 1500 hello_time 200 max_age 2000 ",
-    "veth": "veth ",
-    "dummy": "dummy ",
-}
+_KIND_B = {"tun": "tun type tap pi off vnet_hdr on persist on ", "bridge": "bridge forward_delay 1500 hello_time 200 max_age 2000 ", "veth": "veth ", "dummy": "dummy "}
 
 
 def flags(link: Link) -> str:
@@ -38,9 +33,7 @@ def state(link: Link) -> str:
 
 
 def _head(number: int, link: Link, generation: Generation, mode: str) -> str:
-    queue = {"loopback": "noqueue", "bridge": "noqueue", "veth": "noqueue" if generation == "v5" else "pfifo_fast"}.get(
-        link.kind, "mq" if generation == "legacy" else "fq_codel"
-    )
+    queue = {"loopback": "noqueue", "bridge": "noqueue", "veth": "noqueue" if generation == "v5" else "pfifo_fast"}.get(link.kind, "mq" if generation == "legacy" else "fq_codel")
     name = f"{link.name}@if{number + 40}" if link.kind == "veth" and generation == "v5" else link.name
     length = "" if link.kind == "loopback" and generation == "legacy" else " qlen 1000" if generation == "v5" else "qlen 1000"
     return f"{number}: {name}: <{flags(link)}> mtu {link.mtu} qdisc {queue} state {state(link)} {mode}group default{length if generation == 'v5' else ' ' + length}"

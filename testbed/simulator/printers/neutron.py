@@ -20,14 +20,9 @@ def lists(fleet: Fleet) -> str:
     parts: dict[str, Rows]
     if old:
         parts = {
-            "networks": [
-                {"id": one, "name": name, "subnets": f"{subnet} 10.9.0.0/16" if one == fleet.bridge_id else ""} for one, name in networks
-            ],
+            "networks": [{"id": one, "name": name, "subnets": f"{subnet} 10.9.0.0/16" if one == fleet.bridge_id else ""} for one, name in networks],
             "routers": [{"id": fleet.tenant_router_id, "name": "tenant-router", "external_gateway_info": "null"}],
-            "ports": [
-                {"id": vm.port, "name": "", "mac_address": vm.mac, "fixed_ips": json.dumps({"subnet_id": subnet, "ip_address": vm.address})}
-                for _host, vm in machines
-            ],
+            "ports": [{"id": vm.port, "name": "", "mac_address": vm.mac, "fixed_ips": json.dumps({"subnet_id": subnet, "ip_address": vm.address})} for _host, vm in machines],
             "security_groups": [{"id": fleet.group_id, "name": "default", "description": "default"}],
             "agents": [],
         }

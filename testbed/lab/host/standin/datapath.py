@@ -152,15 +152,7 @@ def _where(lab):
 
 
 def _tunnel(lab, source, destination, ttl):
-    return {
-        "key": "Tunnel",
-        "tun_id": lab["vni"],
-        "ipv4_src": source,
-        "ipv4_dst": destination,
-        "tun_flag": 0,
-        "ipv4_tos": 0,
-        "ipv4_ttl": ttl,
-    }
+    return {"key": "Tunnel", "tun_id": lab["vni"], "ipv4_src": source, "ipv4_dst": destination, "tun_flag": 0, "ipv4_tos": 0, "ipv4_ttl": ttl}
 
 
 def _actions(lab, numbers, place, came_by_tunnel=False):
@@ -229,7 +221,5 @@ def datapath(lab):
         "index": 5,
         "supports_megaflows": True,
         "stats": {"flows": sum(map(len, counted.values())), "hits": hits, "lost": 0, "misses": misses},
-        "ports": [
-            {"no": number, "name": name, "type": kind, "stats": _counters(lab, interface)} for number, name, kind, interface in ports(lab)
-        ],
+        "ports": [{"no": number, "name": name, "type": kind, "stats": _counters(lab, interface)} for number, name, kind, interface in ports(lab)],
     }

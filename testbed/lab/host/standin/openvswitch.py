@@ -26,9 +26,7 @@ def _output(*command):
 
 def numbers():
     """{interface: its OpenFlow number} of the ports of the overlay's bridge."""
-    told = _output(
-        "ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE
-    )
+    told = _output("ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE)
     numbered = {name: int(number) for name, number in re.findall(r'^"?([^",]+)"?,(\d+)$', told, re.M)}
     return {name: numbered[name] for name in told.splitlines() if name in numbered}
 

@@ -49,24 +49,11 @@ def of(nsdb):
         ]  # fmt: skip
         return things
     things["bgp_peers"] = [
-        {
-            "id": peer["id"],
-            "routerId": router,
-            "address": peer["address"],
-            "asNumber": peer["asn"],
-            "keepAlive": 3,
-            "holdTime": 9,
-            "connectRetry": 10,
-        }
+        {"id": peer["id"], "routerId": router, "address": peer["address"], "asNumber": peer["asn"], "keepAlive": 3, "holdTime": 9, "connectRetry": 10}
         for peer in topology["upstream"]
     ]
     things["bgp_networks"] = [
-        {
-            "id": one["id"],
-            "routerId": router,
-            "subnetAddress": one["prefix"].split("/")[0],
-            "subnetLength": int(one["prefix"].split("/")[1]),
-        }
+        {"id": one["id"], "routerId": router, "subnetAddress": one["prefix"].split("/")[0], "subnetLength": int(one["prefix"].split("/")[1])}
         for one in topology["networks"]
     ]
     return things
@@ -78,21 +65,11 @@ def _neutron(topology):
     return {
         "networks": [{"id": network, "name": "network"}],
         "ports": [
-            {
-                "id": vm["port"],
-                "network_id": network,
-                "mac_address": vm["mac"],
-                "fixed_ips": [{"ip_address": vm["address"]}],
-                "security_groups": [],
-            }
+            {"id": vm["port"], "network_id": network, "mac_address": vm["mac"], "fixed_ips": [{"ip_address": vm["address"]}], "security_groups": []}
             for vm in vms
         ],
         "floating_ips": [
-            {
-                "id": _paired(network, vm["port"]),
-                "floating_ip_address": vm["address"].replace("10.0.0.", "198.51.100."),
-                "port_id": vm["port"],
-            }
+            {"id": _paired(network, vm["port"]), "floating_ip_address": vm["address"].replace("10.0.0.", "198.51.100."), "port_id": vm["port"]}
             for vm in vms
             if vm["address"].startswith("10.0.0.")
         ],
@@ -114,12 +91,7 @@ def _ports(topology, nsdb, network):
     for port in dict.fromkeys([*uplinks, *others]):
         binding = bound.get(port)
         host = binding["host_id"] if binding else None
-        row = {
-            "id": port,
-            "hostId": host,
-            "interfaceName": binding and binding["interface"],
-            "active": host is not None and nsdb.active(host, port),
-        }
+        row = {"id": port, "hostId": host, "interfaceName": binding and binding["interface"], "active": host is not None and nsdb.active(host, port)}
         if port in uplinks:
             address = uplinks[port]["address"]
             row |= {
