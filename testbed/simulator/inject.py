@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Inject faults into a fleet's model. The simulator reads these fields of testbed/faults/ID.yml:
 
-hosts       the hosts it falls on, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
-simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
-            words of FLEET_WORDS, or {fault: ID, with: {letter there: letter here}}; letters left out are chosen again.
-            {host: LETTER, item: ID, …} changes what the host prints, as in peculiar.py.
-            A path leads through attributes, keys and numbers; "links.underlay" and "links.uplink" are the host's own.
-            A text that begins with "$" is looked up: "$B.address"
-expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack. Of #NAME only interfaces count; >PEER is for the lab
-generation  legacy or v5, when it exists in one only
+    hosts       the hosts it falls on, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
+    simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
+                words of FLEET_WORDS, or {fault: ID, with: {letter there: letter here}}; letters left out are chosen again.
+                {host: LETTER, item: ID, …} changes what the host prints, as in peculiar.py.
+                A path leads through attributes, keys and numbers; "links.underlay" and "links.uplink" are the host's own.
+                A text that begins with "$" is looked up: "$B.address"
+    expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack. Of #NAME only interfaces count; >PEER is for the lab
+    generation  legacy or v5, when it exists in one only
 """
 
 from __future__ import annotations
@@ -129,9 +129,7 @@ def _choose(fleet: Fleet, wanted: str, letters: Mapping[str, Host], taken: set[s
     hosts = fleet.agents if group == "agent" else fleet.of(group)
     free = [host for host in hosts if host.name not in taken and (not near or host.rack == letters[near].rack)]
     if group == "zookeeper":
-        free = [
-            host for host in free if host.zookeeper and not any(one[0] == host.zookeeper.my_id and one[2] for one in host.zookeeper.servers)
-        ]
+        free = [host for host in free if host.zookeeper and not any(one[0] == host.zookeeper.my_id and one[2] for one in host.zookeeper.servers)]
     if not free:
         raise TooSmall(f"no host is left for {wanted}")
     return chance.choice(free)
