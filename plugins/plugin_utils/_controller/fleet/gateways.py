@@ -285,7 +285,9 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | 
     links = [link for link in daemon["links"] or () if link["name"] != "lo"] if daemon["links"] is not None else None
     addresses = [_plain(address) for address in daemon["addresses"] or ()] if daemon["addresses"] is not None else None
     pids = daemon["daemon_pids"]
-    filters_all = daemon["filters_out"] and {one["prefixes_sent"] for one in daemon["peers"] or () if one["state"] == "established"} == {0}
+    sent = {one["prefixes_sent"] for one in daemon["peers"] or () if one["state"] == "established"}
+    # With nothing to announce, the filter is not to blame.
+    filters_all = daemon["filters_out"] and sent == {0} and bool(_announced(daemon["routes"]))
     configured = daemon["configured"]
     running, written = _by_address(daemon["peers"]), _by_address(configured and configured["neighbours"])
     both = running is not None and written is not None and host.is_complete("bgp", "bgp.summary")
