@@ -2,7 +2,8 @@
 
 What MidoNet's datapath would do is done by a bridge (br-overlay) with the devices of the virtual machines and a VXLAN tunnel, both
 of the kernel or of Open vSwitch. Each flow is counted where it enters the bridge, by nftables or by Open vSwitch: the numbers are
-real. A flow is what one sender says to one receiver over one protocol; it is forgotten after a minute, as MidoNet forgets it.
+real. A flow is what one sender says to one receiver over one protocol, or one connection under a security group. It is forgotten
+after a minute, as MidoNet forgets it.
 """
 
 import json
@@ -12,14 +13,13 @@ from pathlib import Path
 
 from standin import openvswitch
 from standin.interfaces import members
+from standin.policy import DROPPED, ROUTER, TRACKED
 
 FLOW_SECONDS = 60
 COUNTERS = ["rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped"]
 TUNNEL = openvswitch.TUNNEL
 ETHERNET_HEADER = 14
-ROUTER = "router"
-# With this file flows look as they do under security groups: none for pings from local ports, any address for those from tunnels.
-TRACKING = Path("/run/lab-tracking")
+MARKS = (0, DROPPED, TRACKED, TRACKED | DROPPED)
 TABLE = """\
 table bridge midonet {{
   counter hits {{ }}
@@ -37,8 +37,8 @@ table bridge midonet {{
 }}
 """
 SET = """\
-  set {interface} {{
-    type ether_addr . ether_addr . ipv4_addr . ipv4_addr . inet_proto
+  set {name} {{
+    type {fields}
     flags dynamic,timeout
     counter
     timeout {seconds}s
@@ -46,12 +46,50 @@ SET = """\
   }}
 """
 FLOW = "ether saddr . ether daddr . ip saddr . ip daddr . ip protocol"
+FLOW_TYPE = "ether_addr . ether_addr . ipv4_addr . ipv4_addr . inet_proto"
+CONNECTION = "ip saddr . ip daddr . ip protocol . th sport . th dport"
+CONNECTION_TYPE = "ipv4_addr . ipv4_addr . inet_proto . inet_service . inet_service"
 # A lookup also increments the counter of an element, so hits are looked up in a set without counters.
 RULES = """\
-    iifname "{interface}" ether type ip update @{interface} {{ {flow} }}
     iifname "{interface}" ether type ip {flow} @known counter name hits update @known {{ {flow} }} accept
     iifname "{interface}" ether type ip counter name misses add @known {{ {flow} }}
 """
+
+
+def _counting(interface):
+    """(set, type, rule) for each set that counts an interface's packets.
+
+    nft 1.0.6 crashes on keys of more than five fields. So each mark (see policy.py) has its own set, INTERFACE/MARK, and connections
+    are counted without MAC addresses in INTERFACE/MARK/ports.
+    """
+    for mark in MARKS:
+        name, which = f"{interface}/{mark}", f'    iifname "{interface}" ether type ip meta mark {mark}'
+        yield name, FLOW_TYPE, f"{which} update @{name} {{ {FLOW} }}\n"
+        if mark & TRACKED and interface != TUNNEL:
+            yield f"{name}/ports", CONNECTION_TYPE, f"{which} ip protocol {{ tcp, udp }} update @{name}/ports {{ {CONNECTION} }}\n"
+
+
+def _sets(interface):
+    return "".join(SET.format(name=name, fields=fields, seconds=FLOW_SECONDS) for name, fields, _ in _counting(interface))
+
+
+def _rules(interface):
+    return "".join(rule for _, _, rule in _counting(interface)) + RULES.format(interface=interface, flow=FLOW)
+
+
+def flows_of(interface, sets):
+    """{(MACs, addresses, protocol, mark, ports if any): counters} of one interface, from {set: {key: counters}}."""
+    found = {}
+    for mark in MARKS:
+        counted = sets.get(f"{interface}/{mark}", {})
+        # Connection tracking reads a ping's identifier, which the kernel cannot match. So it has no flow, even if it is dropped.
+        hidden = ("icmp", "tcp", "udp") if mark & TRACKED and interface != TUNNEL else ()
+        found |= {(*flow, mark): counters for flow, counters in counted.items() if flow[4] not in hidden}
+        by_addresses = {flow[2:]: flow for flow in counted}
+        for key, counters in sets.get(f"{interface}/{mark}/ports", {}).items():
+            if flow := by_addresses.get(key[:3]):
+                found[(*flow, mark, *key[3:])] = counters
+    return found
 
 
 def _output(*command):
@@ -96,8 +134,8 @@ def account(lab, known=frozenset()):
     if new := sorted(there - known):
         table = TABLE.format(
             seconds=FLOW_SECONDS,
-            sets="".join(SET.format(interface=interface, seconds=FLOW_SECONDS) for interface in new),
-            rules="".join(RULES.format(interface=interface, flow=FLOW) for interface in new),
+            sets="".join(map(_sets, new)),
+            rules="".join(map(_rules, new)),
         )
         subprocess.run(["/usr/sbin/nft", "-f", "-"], input=table, check=False, text=True)
     return known | there
@@ -105,7 +143,13 @@ def account(lab, known=frozenset()):
 
 def accounted():
     """The interfaces whose flows the kernel counts."""
-    return frozenset(one["set"]["name"] for one in _table() if "set" in one)
+    return frozenset(one["set"]["name"].split("/")[0] for one in _table() if "set" in one)
+
+
+def forget():
+    """Remove all flows, as the agent removes those that a change of the topology makes invalid."""
+    flush = "".join(f"flush set bridge midonet {one['set']['name']}\n" for one in _table() if "set" in one)
+    subprocess.run(["/usr/sbin/nft", "-f", "-"], input=flush, check=False, text=True)
 
 
 def _table():
@@ -118,17 +162,18 @@ def _table():
 def _counted(lab):
     """({interface: {flow: (packets, bytes of frames, idle seconds)}}, hits, misses) as it was counted."""
     there = {interface for _, _, _, interface in ports(lab)}
-    flows, totals = {}, {"hits": 0, "misses": 0}
+    sets, totals = {}, {"hits": 0, "misses": 0}
     for one in _table():
         if "counter" in one:
             totals[one["counter"]["name"]] = one["counter"]["packets"]
-        # Those of an interface that was taken from the datapath went with it.
-        if "set" in one and one["set"]["name"] in there:
-            flows[one["set"]["name"]] = {
+        if "set" in one and one["set"]["name"] != "known":
+            sets[one["set"]["name"]] = {
                 tuple(elem["val"]["concat"]): (elem["counter"]["packets"], elem["counter"]["bytes"] + ETHERNET_HEADER * elem["counter"]["packets"],
                                                FLOW_SECONDS - elem["expires"])
                 for elem in (entry["elem"] for entry in one["set"].get("elem", []))
             }  # fmt: skip
+    # The flows of an interface that was taken from the datapath went with it.
+    flows = {interface: flows_of(interface, sets) for interface in there if interface}
     hits, misses = totals["hits"], totals["misses"]
     if lab["tunnels"] == "openvswitch":
         more = openvswitch.lookups()
@@ -175,14 +220,13 @@ def flows(lab):
     # `service outside`: what passes the router's cable is shown as passing the uplink.
     if ROUTER in numbers and "eth2" in numbers:
         numbers[ROUTER] = numbers.pop("eth2")
-    tracking = TRACKING.exists()
     for interface, number in numbers.items():
-        for (source, destination, ip_source, ip_destination, protocol), (packets, size, idle) in counted.get(interface, {}).items():
+        for (source, destination, ip_source, ip_destination, protocol, *more), (packets, size, idle) in counted.get(interface, {}).items():
+            # Open vSwitch's flows have no mark.
+            mark, *ends = more or [0]
             proto = protocols.get(protocol, protocol if isinstance(protocol, int) else 255)
             sender = lab["senders"].get(source)
             tunnelled = interface == TUNNEL and sender is not None
-            if tracking and proto == 1 and not tunnelled:
-                continue
             match = {"InputPortNumber": number}
             keys = [{"key": "Priority", "priority": 0}]
             masks = [{"key": "Priority", "priority": 0}]
@@ -205,10 +249,15 @@ def flows(lab):
                 {"key": "EtherType", "type": 0xFFFF},
                 {"key": "IPv4", "src": "255.255.255.255", "dst": "255.255.255.255", "proto": 255, "tos": 0, "ttl": 0, "frag": 255},
             ]
-            if tracking and tunnelled:
+            if mark & TRACKED and tunnelled:
                 masks[-1].update(src="0.0.0.0", dst="0.0.0.0", proto=0)
+            if ends:
+                match.update(SrcPort=ends[0], DstPort=ends[1])
+                keys.append({"key": protocol.upper(), "src": ends[0], "dst": ends[1]})
+                masks.append({"key": protocol.upper(), "src": 0xFFFF, "dst": 0xFFFF})
+            actions = [] if mark & DROPPED else _actions(lab, numbers, places.get(destination), tunnelled)
             found.append({
-                "keys": keys, "masks_per_key": masks, "match": match, "mask": masks, "actions": _actions(lab, numbers, places.get(destination), tunnelled),
+                "keys": keys, "masks_per_key": masks, "match": match, "mask": masks, "actions": actions,
                 "packets": packets, "bytes": size, "tcp_flag_names": [], "last_used_ms": now - int(1000 * idle),
             })  # fmt: skip
     return sorted(found, key=lambda flow: flow["last_used_ms"])

@@ -2,6 +2,8 @@
 
 import ipaddress
 
+from standin import policy
+
 
 def of(nsdb):
     """`nsdb` is nsdb.Nsdb or anything like it."""
@@ -27,7 +29,7 @@ def of(nsdb):
         "tunnel_zones": [topology["zone"]],
         "members": [{"tunnelZoneId": topology["zone"]["id"], "hostId": row["host_id"], "ipAddress": row["address"]} for row in topology["members"]],
         "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}],
-        "bridges": [{"id": topology["network_id"], "name": "network"}],
+        "bridges": [{"id": topology["network_id"], "name": "network", "adminStateUp": topology.get("network_state") != "down"}],
         "ports": _ports(topology, nsdb, network),
         "subnets": [{**subnet, "defaultGateway": "10.0.0.1", "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
@@ -62,19 +64,47 @@ def of(nsdb):
 def _neutron(topology):
     """MidoNet's copy of Neutron's objects in a fleet without Neutron."""
     network, vms = topology["network_id"], topology["vm_ports"]
+    shared = policy.behind_source_nat(topology)
     return {
-        "networks": [{"id": network, "name": "network"}],
+        "networks": [{"id": network, "name": "network", "admin_state_up": topology.get("network_state") != "down"}],
         "ports": [
-            {"id": vm["port"], "network_id": network, "mac_address": vm["mac"], "fixed_ips": [{"ip_address": vm["address"]}], "security_groups": []}
-            for vm in vms
+            *(_neutron_port(vm, network) for vm in vms),
+            *([_router_gateway(topology["router"]["id"])] if shared else []),
         ],
         "floating_ips": [
             {"id": _paired(network, vm["port"]), "floating_ip_address": vm["address"].replace("10.0.0.", "198.51.100."), "port_id": vm["port"]}
             for vm in vms
-            if vm["address"].startswith("10.0.0.")
+            if vm["address"].startswith("10.0.0.") and vm["address"] not in shared
         ],
-        "security_groups": [],
+        "security_groups": [_group(vm) for vm in vms if "rules" in vm],
     }
+
+
+def _neutron_port(vm, network):
+    return {
+        "id": vm["port"], "network_id": network, "admin_state_up": vm.get("state") != "down", "mac_address": vm["mac"],
+        "fixed_ips": [{"ip_address": vm["address"]}], "security_groups": [_group(vm)["id"]] if "rules" in vm else [],
+        "port_security_enabled": "rules" in vm, "allowed_address_pairs": [],
+    }  # fmt: skip
+
+
+def _router_gateway(router):
+    """The port that holds the router's address for source NAT."""
+    return {
+        "id": policy.derived_id(router, "gateway"), "network_id": policy.derived_id(router, "external"), "admin_state_up": True,
+        "mac_address": "fa:16:3e:ff:ff:fe", "fixed_ips": [{"ip_address": policy.SHARED_ADDRESS}], "device_id": router,
+        "device_owner": "network:router_gateway", "security_groups": [], "port_security_enabled": False, "allowed_address_pairs": [],
+    }  # fmt: skip
+
+
+def _group(vm):
+    group = policy.derived_id(vm["port"], "group")
+    rules = [
+        {"id": policy.derived_id(group, str(number)), **rule, "ethertype": "ipv4", "security_group_id": group, "remote_group_id": None,
+         "tenant_id": "admin"}
+        for number, rule in enumerate(vm["rules"])
+    ]  # fmt: skip
+    return {"id": group, "name": f"group-{vm['address']}", "description": "", "tenant_id": "admin", "security_group_rules": rules}
 
 
 def _paired(one, other):

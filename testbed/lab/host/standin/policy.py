@@ -1,0 +1,121 @@
+"""The virtual topology as nftables rules, applied where a packet enters the cloud: at a VM's tap, or at a gateway's router device.
+
+The rules only mark packets. datapath.py counts them with their marks, and then drops those marked DROPPED.
+"""
+
+import ipaddress
+import re
+import uuid
+
+# Bits of the packet mark. TRACKED: the packet reached a security group, so the real agent would have looked up its connection.
+DROPPED, TRACKED = 1, 2
+ROUTER, TUNNEL = "router", "tnvxlan"
+# The router's address for source NAT; `service outside` uses the same.
+SHARED_ADDRESS = "198.51.100.254"
+RULE = re.compile(r"(in|out):(?:any|(icmp|tcp|udp)(?:(?<=tcp|udp)/(\d+)(?:-(\d+))?)?)(?::([\d./]+))?")
+# There is no connection tracking: groups filter the packets that open a connection, and all others pass as replies.
+OPENING = ("tcp flags & (syn | ack) == syn", "icmp type echo-request", "udp dport < 32768")
+REFUSE = f"meta mark set meta mark | {DROPPED} accept"
+TRACK = f"meta mark set {TRACKED}"
+
+
+def parse(word):
+    """A rule such as in:tcp/22, out:any or in:udp/5000-5010:10.0.0.0/24, with Neutron's field names. Raises ValueError."""
+    found = RULE.fullmatch(word)
+    if not found:
+        raise ValueError(f"not a rule: {word}")
+    direction, protocol, low, high, prefix = found.groups()
+    low, high = (int(low), int(high or low)) if low else (None, None)
+    if low is not None and not low <= high <= 65535:
+        raise ValueError(f"not a port range: {word}")
+    return {
+        "direction": "ingress" if direction == "in" else "egress", "protocol": protocol, "port_range_min": low, "port_range_max": high,
+        "remote_ip_prefix": prefix and str(ipaddress.ip_network(prefix)),
+    }  # fmt: skip
+
+
+def derived_id(port, name):
+    """A stable ID for something that belongs to a port."""
+    return str(uuid.uuid5(uuid.UUID(port), name))
+
+
+def group(vm, words):
+    """The fields that give a VM's port a security group with these rules."""
+    return {"rules": [parse(word) for word in words], "chain": derived_id(vm["port"], "chain")}
+
+
+def _match(rule):
+    words = ["ether type ip"]
+    if rule["remote_ip_prefix"]:
+        words.append(f"ip {'saddr' if rule['direction'] == 'ingress' else 'daddr'} {rule['remote_ip_prefix']}")
+    if rule["protocol"]:
+        words.append(f"ip protocol {rule['protocol']}")
+    if rule["port_range_min"] is not None:
+        words.append(f"th dport >= {rule['port_range_min']} th dport <= {rule['port_range_max']}")
+    return " ".join(words)
+
+
+def _filter(vm, direction, which):
+    """One direction of a VM's group. `which` selects the VM's packets."""
+    allowed = [f"{which} {_match(rule)} return" for rule in vm["rules"] if rule["direction"] == direction]
+    return [*allowed, *(f"{which} {opening} {REFUSE}" for opening in OPENING)]
+
+
+def _sender(vm, tap):
+    which = f'iifname "{tap}"'
+    if vm.get("state") == "down":
+        return [f"{which} {REFUSE}"]
+    if "rules" not in vm:
+        return []
+    spoofed = [f"{which} ether saddr != {vm['mac']} {REFUSE}", f"{which} ip saddr != {vm['address']} {REFUSE}"]
+    return [*spoofed, f"{which} {TRACK}", *_filter(vm, "egress", which)]
+
+
+def _receiver(vm):
+    which = f"ether daddr {vm['mac']}"
+    if vm.get("state") in ("down", "unlearned"):
+        return [f"{which} {REFUSE}"]
+    return [f"{which} {TRACK}", *_filter(vm, "ingress", which)] if "rules" in vm else []
+
+
+def chains(topology, host_id):
+    """{chain: rules} of one host, in the agent's order: the sender's port, the network, the receiver's port."""
+    vms = topology["vm_ports"]
+    uplinks = {uplink["port"] for uplink in topology["uplinks"]}
+    taps = {row["port"]: row["interface"] for row in topology["bindings"] if row["host_id"] == host_id and row["port"] not in uplinks}
+    entrances = ", ".join(f'"{name}"' for name in [ROUTER, *taps.values()])
+    return {
+        "sender": [rule for vm in vms if vm["port"] in taps for rule in _sender(vm, taps[vm["port"]])],
+        "receiver": [rule for vm in vms for rule in _receiver(vm)],
+        "entrance": [
+            # Packets from a tunnel were filtered by the host that sent them.
+            *(f'iifname "{TUNNEL}" ether {end} {vm["mac"]} {TRACK}' for vm in vms if "rules" in vm for end in ("saddr", "daddr")),
+            f"iifname != {{ {entrances} }} accept",
+            "jump sender",
+            *([REFUSE] if topology.get("network_state") == "down" else []),
+            "jump receiver",
+        ],
+        "verdict": [f"meta mark & {DROPPED} != 0 drop", "meta mark set 0"],
+    }
+
+
+def script(topology, host_id):
+    """Input for `nft -f` that replaces a host's rules. Flows are counted between the two hooks, at priority 0."""
+    hooks = {"entrance": -10, "verdict": 10}
+    lines = ["add table bridge midonet"]
+    for name, rules in chains(topology, host_id).items():
+        hook = f" {{ type filter hook prerouting priority {hooks[name]}; }}" if name in hooks else ""
+        lines += [f"add chain bridge midonet {name}{hook}", f"flush chain bridge midonet {name}"]
+        lines += [f"add rule bridge midonet {name} {rule}" for rule in rules]
+    return "\n".join(lines) + "\n"
+
+
+def behind_source_nat(topology):
+    """Addresses of the VMs whose floating address was removed."""
+    return [vm["address"] for vm in topology["vm_ports"] if vm.get("floating") == "none"]
+
+
+def nat_script(topology):
+    """Input for `nft -f` in a gateway's routing namespace: fills the set that the rules of `service outside` look up."""
+    lines = ["add table ip floating", "add set ip floating shared { type ipv4_addr; }", "flush set ip floating shared"]
+    return "\n".join([*lines, *(f"add element ip floating shared {{ {address} }}" for address in behind_source_nat(topology))]) + "\n"
