@@ -3,12 +3,18 @@
 # Needs four computes and two gateways, as in the default fleet. PATTERN selects cases by name.
 # shellcheck disable=SC2016  # the lab's hosts expand these
 cd "$(dirname "$0")/../.." || exit
-pattern=${1:-.} wrong=0 records=$(mktemp -d)
-trap 'on compute1 "pkill -x ping"; on rtr1 "pkill -x ping"; rm -rf "$records"' EXIT
+pattern=${1:-.} wrong=0 records=$(mktemp -d) hush='pkill -x ping; pkill -x knock'
+trap 'on compute1 "$hush"; on rtr1 "pkill -x ping"; rm -rf "$records"' EXIT
 
 # on HOST COMMAND: there, $tap is the tap of its first VM, and `vm` runs a command inside that VM.
 on() { .venv/bin/python testbed/lab/lab.py exec "$1" bash -c '. /etc/lab.env; tap=${VMS%% *}; vm() { ip netns exec vm0 "$@"; }; '"$2" </dev/null >/dev/null 2>&1; }
-pings() { on compute1 "pkill -x ping; vm setsid -f ping -q -i 0.3 $*"; }
+pings() { on compute1 "$hush; vm setsid -f ping -q -i 0.3 $*"; }
+# knocks ADDRESS PORT: open a new TCP connection a few times a second.
+knocks() {
+  on compute1 "$hush; vm setsid -f bash -c 'printf knock >/proc/self/comm; while sleep 0.2; do timeout 0.3 bash -c \"read </dev/tcp/$1/$2\"; done'"
+}
+# nsdb WORDS: the command that changes the topology and waits for the agents, which read it every 2 seconds.
+nsdb() { echo "/opt/lab/nsdb $*; sleep 3"; }
 
 # try NAME EXPECTED [HOST BREAK UNDO]
 try() {
@@ -22,8 +28,8 @@ try() {
   [ -z "$3" ] || on "$3" "$5"
 }
 
-restore='/opt/lab/nsdb restore' port='/opt/lab/nsdb change vm_ports address=10.0.0.44' works='Packets get from|the replies leave the cloud'
-fdb='bridge fdb replace fa:16:3e:00:00:2c dev tnvxlan dst' forget='bridge fdb del fa:16:3e:00:00:2c dev tnvxlan'
+restore=$(nsdb restore) port='change vm_ports address=10.0.0.44' works='Packets get from|the replies leave the cloud'
+fdb='bridge fdb replace fa:16:3e:00:00:2c dev tnvxlan dst'
 drop='FORWARD -p udp --dport 6677 -j DROP' deaf='vm sysctl net.ipv4.icmp_echo_ignore_all' arp='vm ip neigh replace 10.0.0.44 dev eth0 lladdr'
 
 from=10.0.0.41 to=10.0.0.44 more=midonet_probe=true
@@ -32,8 +38,9 @@ try probe-lost 'none comes out at compute4' spine1 "iptables -I $drop" 'iptables
 more=
 pings $to
 try never-left '10.0.0.41 sends nothing|but none to' compute1 'vm iptables -I OUTPUT -j DROP' 'vm iptables -F'
-try port-down 'compute1 drops.*administratively down' compute1 "$port state=down; $forget" "$restore; $fdb 172.16.2.44"
-try unknown-mac 'compute1 drops.*MAC address' compute1 "$port state=unlearned; $forget" "$restore; $fdb 172.16.2.44"
+try port-down 'compute1 drops.*administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
+try unknown-mac 'compute1 drops.*MAC address' compute1 "$(nsdb "$port" state=unlearned)" "$restore"
+try network-down 'compute1 drops.*network.*down' compute1 "$(nsdb network down)" "$restore"
 try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
 try way-back 'Only the return path.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
 try two-faults 'none comes out at compute4.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}; $deaf=1" "iptables -F INPUT; $deaf=0"
@@ -55,7 +62,8 @@ pings $to
 try undone "$works"
 
 # Under security groups pings leave no flow.
-for host in compute1 compute4; do on $host "touch /run/lab-tracking; $port chain=00000000-0000-4000-8000-000000000001"; done
+open=$(nsdb groups $to in:any out:any)
+on compute1 "/opt/lab/nsdb groups $from in:any out:any; $open"
 try no-flow "$works"
 try no-flow-lost 'point of loss is unknown.*leave no flow' spine1 "iptables -I $drop" 'iptables -F FORWARD'
 more=midonet_capture=true
@@ -63,12 +71,27 @@ try capture-rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'v
 try capture "$works"
 try capture-wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
 try capture-firewall 'not delivered.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
-for host in compute1 compute4; do on $host "rm /run/lab-tracking; $restore"; done
+refused='compute1 drops.*security group' web=$(nsdb groups $to in:tcp/80 out:any)
+more=midonet_service=icmp try group-icmp "$refused" compute1 "$web" "$open"
+more=midonet_capture=true try group-icmp-capture "$refused" compute1 "$web" "$open"
+more=
+on compute1 'vm ip addr add 10.0.0.99/32 dev eth0'
+pings -I 10.0.0.99 $to
+try spoofed 'compute1 drops.*10.0.0.99'
+on compute1 'vm ip addr del 10.0.0.99/32 dev eth0'
+on compute4 'vm /usr/sbin/sshd -o PidFile=/run/vm-sshd.pid'
+knocks $to 22
+more=midonet_service=tcp/22
+try group-tcp-allowed "$works" compute1 "$(nsdb groups $to in:tcp/22)" "$open"
+try group-tcp "$refused" compute1 "$web" "$open"
+on compute4 'kill $(cat /run/vm-sshd.pid)'
+on compute1 "$hush; $restore"
 
 for host in rtr1 gw1 gw2 compute1; do on $host '/opt/lab/service outside start'; done
 to=external more=
 on compute1 'vm setsid -f ping -q -i 0.3 192.0.2.1'
 try out "$works"
+try out-source-nat "$works" compute1 "$(nsdb unfloat $from)" "$restore"
 try out-other-way-back "$works" rtr1 'ip route add 198.51.100.41 via 203.0.113.32' 'ip route del 198.51.100.41'
 try out-lost 'none comes out at gw1' gw1 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
 more=midonet_capture=true try out-upstream 'No packet from the outside.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
