@@ -700,6 +700,8 @@ ansible_facts:
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
+            window: {description: 'Times of the two readings of the counters by the host''s clock, in seconds since 1970.',
+              type: list, elements: float}
             counters:
               description: Packet counters of the interfaces.
               type: list
@@ -713,7 +715,7 @@ ansible_facts:
                 dropped_out: {description: Number of outgoing packets dropped by the device or its root qdisc., type: int}
                 filtered: {description: 'Number of packets dropped by its clsact qdisc, in either direction.', type: int}
             flows:
-              description: Flows between the VMs, in both directions.
+              description: Flows between the VMs, in both directions; null if they could not be read.
               type: list
               elements: dict
               contains:
@@ -734,6 +736,15 @@ ansible_facts:
                 more: {description: Number of packets between the samples; a lower bound., type: int}
                 mean_bytes: {description: 'Mean packet size between the samples, in bytes; 0 without packets.', type: int}
                 active: {description: Whether a packet used one of the flows between the samples., type: bool}
+            unread: {description: 'Why the flows could not be read; empty if they were, or were left alone.', type: str}
+            ports:
+              description: Totals of all flows by port; empty above 20,000 flows.
+              type: list
+              elements: dict
+              contains:
+                number: {description: Number of the datapath port., type: int}
+                received: {description: Number of packets of the flows that enter there., type: int}
+                sent: {description: Number of packets of the flows that output there., type: int}
         nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict}
         zookeeper: {description: 'See RV(midonet.diagnostics.zookeeper_info#module:zookeeper).', type: dict}
         cassandra: {description: 'See RV(midonet.diagnostics.cassandra_info#module:cassandra).', type: dict}

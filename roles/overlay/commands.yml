@@ -15,10 +15,10 @@ commands:
     cap: 1048576
 
   - id: overlay.path
-    describes: The flows between two VMs, sampled twice, five seconds apart. Only used by the trace playbook.
+    describes: The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
     groups: [compute, gateway]
     rounds: [2]
-    needs: [path_from, path_to, path_peers]
+    needs: [path_from, path_to, path_peers, path_dump]
     command:
       legacy: path_flows --dump-dp
       v5: path_flows 'datapath --dump'

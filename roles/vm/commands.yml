@@ -58,33 +58,45 @@ commands:
         [ "$1" != any ] || { echo ip; return; }
         printf "ip[$offset:4] = 0x%02x%02x%02x%02x or " $(echo "$*" | tr . ' ') | sed 's/ or $//'
       }
-      # pair OFFSET: a filter for the traced packets, whose IP header starts at this offset; without those that vm.probe injects.
+      # pair OFFSET FROM TO: a filter for the traced packets, whose IP header starts at this offset, and for ICMP errors about them.
       pair() {
-        set -- "$1" $capture_service
-        to_port='' from_port=''
-        [ "$3" = 0 ] || to_port=" and ip[$(($1 + 22)):2] = $3" from_port=" and ip[$(($1 + 20)):2] = $3"
-        printf '(((%s) and (%s)%s)' "$(among $(($1 + 12)) $capture_from)" "$(among $(($1 + 16)) $capture_to)" "$to_port"
-        printf ' or ((%s) and (%s)%s))' "$(among $(($1 + 12)) $capture_to)" "$(among $(($1 + 16)) $capture_from)" "$from_port"
-        printf ' and not (ip[4:2] = 0x4d44 and ip[8] = 1)'
-        [ "$2" = 0 ] || printf ' and ip[%s] = %s' $(($1 + 9)) "$2"
+        set -- "$@" $capture_service
+        to_port='' from_port='' protocol=ip
+        [ "$4" = 0 ] || protocol="ip[$(($1 + 9))] = $4"
+        [ "$5" = 0 ] || to_port=" and ip[$(($1 + 22)):2] = $5" from_port=" and ip[$(($1 + 20)):2] = $5"
+        printf '(%s and (((%s) and (%s)%s)' "$protocol" "$(among $(($1 + 12)) $2)" "$(among $(($1 + 16)) $3)" "$to_port"
+        printf ' or ((%s) and (%s)%s)))' "$(among $(($1 + 12)) $3)" "$(among $(($1 + 16)) $2)" "$from_port"
+        printf ' or (ip[%s] = 1 and (ip[%s] = 3 or ip[%s] = 11) and (%s))' $(($1 + 9)) $(($1 + 20)) $(($1 + 20)) "$(among $(($1 + 44)) $3)"
       }
       work=
       for point in $capture_points; do
         link=${point#*:}
         case $point in
-          port:*) filter=$(pair 0) ;;
-          syn:*) filter="$(pair 0) and tcp[13] & 2 != 0" ;;
+          # On a tap the VM's own address is left open: it may use a wrong one.
+          from:*) filter="arp or $(pair 0 any "$capture_to")" ;;
+          to:*) filter="arp or $(pair 0 "$capture_from" any)" ;;
+          uplink:*) filter=$(pair 0 "$capture_from" "$capture_to") ;;
           bgp:*) filter='ip and tcp port 179' ;;
           # VXLAN, or GRE with a key, on the interface that leads to this peer.
           tunnel:*)
             link=$(ip route get "$link" | sed -n 's/.* dev \([A-Za-z0-9._-]*\).*/\1/p')
-            filter="(udp and ip[28] = 8 and $(pair 50)) or (ip proto 47 and $(pair 42))"
+            filter="(udp and ip[28] = 8 and ip[48:2] = 0x800 and ($(pair 50 "$capture_from" "$capture_to")))"
+            filter="$filter or (ip proto 47 and ip[40:2] = 0x800 and ($(pair 42 "$capture_from" "$capture_to")))"
             ;;
         esac
         # Through a pipe: AppArmor lets tcpdump write only to some files.
-        work="$work tcpdump -i '$link' -p -n -q -t -l -s 96 -c 1000 '$filter' 2>&1 | cat >'$point' &"
+        work="$work tcpdump -i '$link' -p -n -q -e -tt -x -l -s 112 -c 1000 '$filter' 2>&1 | cat >'$point' &"
       done
-      undo_later "/var/run/midonet-undo.$tool_run.capture" 60 : "$work"
+      directory=/var/run/midonet-undo.$tool_run.capture
+      undo_later "$directory" 60 : "$work" || exit
+      # Packets are compared between hosts, so every capture must be running before the flows are sampled.
+      for point in $capture_points; do
+        for try in 1 2 3 4 5 6 7 8 9 10; do
+          ! grep -qsE '^listening on|^tcpdump: [^v]' "$directory/$point" || break
+          sleep 0.2 2>/dev/null || sleep 1
+        done
+      done
+    timeout: 15
 
   - id: vm.probe
     describes: >-
@@ -119,18 +131,36 @@ commands:
           *.mm_trace) tail -c "+$(($(cat offset) + 1))" /var/log/midolman/mm-trace.log | head -c 500000; echo ;;
           *.probe) tail -n 1 errors ;;
           *.capture)
-            # "POINT SOURCE DESTINATION [ICMP] PACKETS", and "POINT ready" or tcpdump's error. Of a tunnel packet only the outer header counts.
+            # libpcap holds packets back for up to a second.
+            sleep 1
+            # "POINT ready" or tcpdump's error, then the header fields of each packet (see packets.py). tcpdump's own text differs by version.
             awk '
-              function host(text) { split(text, part, /[.:]/); return part[1] "." part[2] "." part[3] "." part[4] }
+              function number(at, size,  value, digit) {
+                for (digit = 1; digit <= 2 * size; digit++) value = 16 * value + index("123456789abcdef", substr(hex, 2 * at + digit, 1))
+                return value
+              }
+              function address(at) { return number(at, 1) "." number(at + 1, 1) "." number(at + 2, 1) "." number(at + 3, 1) }
+              function words(at, count) { return number(at, 2) (count > 1 ? "," words(at + 2, count - 1) : "") }
+              function packet(at,  protocol, body, fields) {
+                protocol = number(at + 9, 1)
+                body = at + 4 * (number(at, 1) % 16)
+                if (number(at + 6, 2) % 8192) fields = 0
+                else if (protocol == 1) fields = words(body, 4) (number(body, 1) % 8 == 3 ? "," number(body + 12, 2) : "")
+                else fields = protocol == 6 ? words(body, 7) : protocol == 17 ? words(body, 3) : 0
+                return address(at + 12) " " address(at + 16) " " protocol " " words(at + 2, 3) " " fields
+              }
+              function finish() {
+                if (hex ~ /^00010800/) print head, address(14), address(24), 2054, "28,0,0", number(6, 2)
+                else if (hex ~ /^4/ && head !~ /^tunnel/) print head, packet(0)
+                else if (hex ~ /^4/) print head, packet(number(9, 1) == 17 ? 50 : 42), address(12), address(16), number(6, 2)
+                hex = ""
+              }
               /^listening on/ { print FILENAME, "ready" }
               /^tcpdump:/ && !/verbose output|WARNING/ { print FILENAME, $0 }
-              $1 == "IP" && $3 == ">" && !inner {
-                pair = FILENAME " " host($2) " " host($4)
-                packets[pair]++
-                if ($5 == "ICMP") packets[pair " " (/echo request/ ? "request" : /echo reply/ ? "reply" : "error")]++
-              }
-              { inner = FILENAME ~ /^tunnel/ && /vni [0-9]|instance [0-9]/ }
-              END { for (pair in packets) print pair, packets[pair] }' *:*
+              /^[0-9]+ packets? (captured|dropped by kernel)/ && $1 { print FILENAME, "full" }
+              /^[0-9]+[.][0-9]+ / { finish(); sub(/,/, "", $4); head = FILENAME " " $1 " " ($3 == ">" ? $2 " " $4 : "- -") }
+              $1 ~ /^0x[0-9a-f]+:$/ { $1 = ""; gsub(/ /, ""); hex = hex $0 }
+              END { finish() }' *:*
             ;;
         esac
         : >stop
@@ -142,4 +172,4 @@ commands:
         sleep 1
       done
     timeout: 20
-    cap: 1048576
+    cap: 2097152

@@ -1106,11 +1106,12 @@ tunnel_flows() {
 #:: path_flows
 # path_flows DUMP: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
 # addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
-# the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port.
+# the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
+# "PORT received|sent PACKETS" sum up the growth of all flows, if there are at most 20,000. With $path_dump=no only counters are read.
 path_flows() {
   # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
   c_counters() {
-    section counters
+    section "counters $(date +%s.%N)"
     awk 'sub(/:/, " ") { print $1, "received", $3; print $1, "sent", $11; print $1, "dropped_out", $13
       print $1, "refused", $4; print $1, "refused", $5 }' /proc/net/dev
     tc -s qdisc show 2>/dev/null | awk '
@@ -1120,25 +1121,48 @@ path_flows() {
   c_counters
   for c_pause in 0 5; do
     sleep "$c_pause"
+    [ "$path_dump" != no ] || continue
     c_now
     section "flows $t"
-    c_guarded 10 nice -n 19 mm-dpctl --timeout 8 $1 midonet | nice -n 19 awk -v from="$path_from" -v to="$path_to" -v peers="$path_peers" '
-      function any(words) {
-        gsub(/\./, "[.]", words)
-        gsub(/ /, "|", words)
-        return "(^|[^0-9a-fA-F.:])(" words ")([^0-9a-fA-F.:]|$)"
-      }
-      function finish() {
-        shared = flow ~ peers && flow ~ /[Mm]ask:/ && flow !~ /SetKey|[{ ](src|dst|sip|tip)=255[.]/
-        if (shared || (flow ~ from && flow ~ to)) printf "%s", flow
-        flow = ""
-      }
-      BEGIN { from = any(from); to = any(to); peers = "(ipv4_src|TunnelSrc)" any(peers) }
-      NR == 1 { print; next }
-      /^ *Flow:? *$/ { finish() }
-      { flow = flow $0 "\n" }
-      END { finish() }' || return
-  done
+    c_guarded 10 nice -n 19 mm-dpctl --timeout 8 $1 midonet
+    echo
+  done | nice -n 19 awk -v from="$path_from" -v to="$path_to" -v peers="$path_peers" '
+    function any(words) {
+      gsub(/\./, "[.]", words)
+      gsub(/ /, "|", words)
+      return "(^|[^0-9a-fA-F.:])(" words ")([^0-9a-fA-F.:]|$)"
+    }
+    # The number after a name; the text is left with what follows it.
+    function number(name) {
+      if (!match(text, name "[0-9]+")) return ""
+      found = substr(text, RSTART, RLENGTH)
+      text = substr(text, RSTART + RLENGTH)
+      sub(/^[^0-9]+/, "", found)
+      return found
+    }
+    function sum(key, packets) {
+      if (sample == 1) { before[key] = packets; return }
+      if (key in before && before[key] <= packets) packets -= before[key]
+      text = flow
+      grown[number("(InputPortNumber=|InPort[{])") " received"] += packets
+      while ((port = number("Output[{]port=")) != "") grown[port " sent"] += packets
+    }
+    function finish() {
+      shared = flow ~ peers && flow ~ /[Mm]ask:/ && flow !~ /SetKey|[{ ](src|dst|sip|tip)=255[.]/
+      if (shared || (flow ~ from && flow ~ to)) printf "%s", flow
+      text = flow
+      if (!many && match(flow, /[Aa]ctions:/)) { key = substr(flow, 1, RSTART); sum(key, number("packets=") + 0) }
+      flow = ""
+    }
+    BEGIN { from = any(from); to = any(to); peers = "(ipv4_src|TunnelSrc)" any(peers) }
+    /^### flows / { finish(); print; sample++; head = NR + 1; next }
+    NR == head { print; many += $1 + 0 > 20000; next }
+    /^ *Flow:? *$/ { finish() }
+    NF { flow = flow $0 "\n" }
+    END {
+      finish()
+      if (sample && !many) { print "### ports"; for (port in grown) printf "%s %.0f\n", port, grown[port] }
+    }' || return
   c_counters
 }
 

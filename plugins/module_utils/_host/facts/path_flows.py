@@ -46,12 +46,23 @@ class Counters(TypedDict):
     filtered: Annotated[int, "Packets dropped by its clsact qdisc, in either direction (count)."]
 
 
+class PortTotals(TypedDict):
+    """Growth of all flows of one datapath port between the samples. Flows that ended meanwhile are missing."""
+
+    number: Annotated[int, "Number of the datapath port."]
+    received: Annotated[int, "Packets of the flows that enter there (count)."]
+    sent: Annotated[int, "Packets of the flows that output there (count)."]
+
+
 class PathFlows(TypedDict):
     """Flows between two virtual machines, in both directions."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
+    window: Annotated[list[float], "Times of the two readings of the counters by the host's clock, in seconds since 1970."]
     counters: Annotated[list[Counters], "Packet counters of the interfaces."]
-    flows: Annotated[list[PathFlow], "Flows between the VMs, in both directions."]
+    flows: Annotated[list[PathFlow] | None, "Flows between the VMs, in both directions; null if they could not be read."]
+    unread: Annotated[str, "Why the flows could not be read; empty if they were, or were left alone."]
+    ports: Annotated[list[PortTotals], "Totals of all flows by port; empty above 20,000 flows."]
 
 
 ITEMS: Tuple[str, ...] = ("overlay.path",)
@@ -69,22 +80,46 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     """One object."""
     if evidence.output(_ITEM, _ROUND) is None:
         raise NotApplicable("the flows between the VMs were not requested")
-    parts = [part for part in sections(evidence.text(_ITEM, _ROUND)) if part.name.startswith(_PART)]
-    # A failed dump does not even have a flow count.
-    if len(parts) != 2 or not all(part.text.strip() for part in parts):
-        raise Missing(f"{_ITEM}: the flows could not be read twice")
-    output = evidence.output(_ITEM, _ROUND)
+    parts, output = list(sections(evidence.text(_ITEM, _ROUND))), evidence.output(_ITEM, _ROUND)
     if output is not None and (output.truncated or output.state != "ok"):
         raise Missing(f"{_ITEM}: the list of flows is incomplete")
-    if not all(re.match(r"[0-9]+ flow", part.text.strip()) and part.name[len(_PART) :].isdecimal() for part in parts):
+    readings, dumps = ([part for part in parts if part.name.startswith(name)] for name in ("counters", _PART))
+    window = [float(found[1]) for part in readings if (found := re.match(r"counters ([0-9]{1,12}(?:\.[0-9]+)?)", part.name))]
+    sampled = {
+        "seconds": round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
+        "window": window,
+        "counters": _counters([part.text for part in readings]),
+        "flows": None,
+        "unread": "",
+        "ports": [],
+    }
+    try:
+        totals = "".join(part.text for part in parts if part.name == "ports")
+        return {**sampled, **_flows(dumps), "ports": _ports(totals)} if dumps else sampled
+    except Missing as error:
+        return {**sampled, "unread": str(error)}
+
+
+def _flows(dumps: List[Section]) -> Dict[str, Any]:
+    """The fields `seconds` and `flows`. Raises Missing."""
+    # A failed dump does not even have a flow count.
+    if len(dumps) != 2 or not all(part.text.strip() for part in dumps):
+        raise Missing(f"{_ITEM}: the flows could not be read twice")
+    if not all(re.match(r"[0-9]+ flow", part.text.strip()) and part.name[len(_PART) :].isdecimal() for part in dumps):
         raise Missing(f"{_ITEM}: mm-dpctl printed no list of flows")
-    before, after = (_summed(part) for part in parts)
-    begin, end = (10 * int(part.name[len(_PART) :]) for part in parts)
+    before, after = (_summed(part) for part in dumps)
+    begin, end = (10 * int(part.name[len(_PART) :]) for part in dumps)
     return {
         "seconds": round((end - begin) / 1000, 3),
-        "counters": _counters([part.text for part in sections(evidence.text(_ITEM, _ROUND)) if part.name == "counters"]),
         "flows": [_grown(before.get(key), flow, begin) for key, flow in sorted(after.items(), key=str)],
     }
+
+
+def _ports(text: str) -> List[Dict[str, int]]:
+    ports: Dict[int, Dict[str, int]] = {}
+    for number, name, packets in re.findall(r"(?m)^([0-9]{1,10}) (received|sent) ([0-9]{1,20})$", text):
+        ports.setdefault(int(number), {"number": int(number), "received": 0, "sent": 0})[name] = int(packets)
+    return [ports[number] for number in sorted(ports)]
 
 
 def _counters(readings: List[str]) -> List[Dict[str, Any]]:

@@ -182,11 +182,11 @@ def with_tunnel_rule(path: paths.Path, sites: Iterable[paths.Site], findings: It
 
     The firewall check does not fail for a rate limit, or while other hosts get through. Its `findings` are tried on this pair of hosts.
     """
-    if path["kind"] not in ("lossy", "lost_between", "not_delivered", "no_replies", "hidden"):
+    if path["kind"] not in ("lossy", "lost_between", "not_sent", "not_delivered", "no_replies", "hidden"):
         return path
     way = next((hop["way"] for hop in path["hops"] if hop["seen"] is False), "back")
     hosts, by_name = [hop["host"] for hop in path["hops"] if hop["way"] == way], {site.where: site for site in sites}
-    sender, receiver = by_name[hosts[0]], by_name[hosts[-1]]
+    sender, receiver = by_name[hosts[0]], by_name[path["hosts"][-1] if path["kind"] == "not_sent" else hosts[-1]]
     source, destination = (min(site.tunnel_addresses, default="") for site in (sender, receiver))
     for one in findings if sender is not receiver else ():
         protocol, _slash, port = one.subject.key.removesuffix(" out").partition("/")

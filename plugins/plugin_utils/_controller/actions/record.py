@@ -263,12 +263,12 @@ class ActionModule(FleetAction):
 
 
 def flows_to_follow(record: Record, host: str) -> dict[str, Any]:
-    """The addresses to search a host's flows for; empty if it has too many flows."""
+    """The addresses to search a host's flows for, and whether it has few enough to print them."""
     words = record.manifest.get("path")
     if not words:
         return {}
     datapath = facts_of(record, host)["datapath"]
-    return words if datapath and (datapath["flows"] or 0) <= _MOST_FLOWS else {}
+    return {**words, "path_dump": "yes" if datapath and (datapath["flows"] or 0) <= _MOST_FLOWS else "no"}
 
 
 def record_named(options: Mapping[str, Any]) -> Record:

@@ -10,8 +10,9 @@ tools    the opt-in tools: what to run where, and what they saw
 from __future__ import annotations
 
 from . import security, tools
+from .answer import AGENT_CHECKS, PLACES, Path, explained
 from .ends import End, NotFound, Service, Site, find, inventory_name, sites
-from .follow import AGENT_CHECKS, PLACES, Path, explained, follow
+from .follow import follow
 from .walk import Hop
 
 __all__ = [

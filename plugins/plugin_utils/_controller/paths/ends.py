@@ -15,12 +15,15 @@ from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import Counters, PathFlow
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
-from ..texts import t
+from ..texts import t, translated
 
 # Any address outside.
 EXTERNAL = "external"
 
+ICMP, TCP, UDP = 1, 6, 17
+
 Way = Literal["there", "back"]
+Side = Literal["received", "sent"]  # as the host counts: it receives what the VM sends
 
 
 class End(TypedDict):
@@ -105,6 +108,28 @@ class Site:
         return next((one for one in (sampled["counters"] if sampled else ()) if one["link"] == self.end["interface"]), None)
 
     @property
+    def window(self) -> list[float]:
+        """When the counters were read, by the host's clock: two times, or none. All captures were running meanwhile."""
+        sampled = self.facts and self.facts["path_flows"]
+        return sampled["window"] if sampled and len(sampled["window"]) == 2 else []
+
+    def in_flows(self, side: Side) -> int:
+        """The tap's packets that flows counted between the samples, whoever they were for; a lower bound."""
+        sampled, number = self.facts and self.facts["path_flows"], self.port["number"] if self.port else None
+        total = next((one[side] for one in (sampled["ports"] if sampled else ()) if one["number"] == number), 0)
+        listed = (one for one in self.flows() or () if number in ([one["in_port"]] if side == "received" else one["out_ports"]))
+        return max(total, sum(one["more"] for one in listed))
+
+    def outside_flows(self, side: Side) -> int | None:
+        """The tap's packets that no flow counted; an upper bound, and negative if the tap lost some. None without counters."""
+        return self.counters[side] - self.in_flows(side) if self.counters else None
+
+    def without_flow(self) -> float:
+        """An estimate of the packets from the VM that left no flow, with the counter scaled to the time between the samples."""
+        longer = (self.window[1] - self.window[0]) / self.seconds if self.window else 1
+        return self.counters["received"] / max(1, longer) - self.in_flows("received") if self.counters else 0
+
+    @property
     def pinged(self) -> bool:
         """Whether its host tested the path MTU."""
         return bool(self.facts and self.facts["probes"] and self.facts["probes"]["ping_full_size"])
@@ -141,11 +166,11 @@ class Site:
     def why(self, subsystem: str) -> str:
         if self.facts is None:
             return t("unseen.silent", host=self.where) if self.host or self.end["outside"] else t("unseen.inventory", host=self.where)
-        about, datapath = self.facts["about"].get(subsystem), self.facts["datapath"]
+        about, datapath, sampled = self.facts["about"].get(subsystem), self.facts["datapath"], self.facts["path_flows"]
         if subsystem == "path_flows" and datapath is None:
             return self.why("datapath")
-        if subsystem == "path_flows" and datapath and about and about["state"] == "not_applicable":
-            return t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
+        if subsystem == "path_flows" and datapath and (sampled or (about and about["state"] == "not_applicable")):
+            return translated(sampled["unread"] if sampled else "") or t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
         return (about and about["reason"]) or t("unseen.other", host=self.where)
 
 

@@ -9,10 +9,10 @@ import ipaddress
 from ....module_utils._host.facts.topology import Topology
 from ....module_utils._host.parsers.neutron_list import Rule
 from ..texts import t
-from .ends import End, Service
+from .ends import ICMP, End, Service
+from .packets import ECHO
 
 PROTOCOLS = {1: ("icmp", "1"), 6: ("tcp", "6"), 17: ("udp", "17"), 132: ("sctp", "132")}
-_ICMP, _ECHO_REQUEST = 1, 8
 
 
 def traffic(service: Service) -> str:
@@ -66,7 +66,7 @@ def _allows(rule: Rule, other: End, service: Service, names: dict[str, str]) -> 
     if service.port and first.isdecimal() and not int(first) <= service.port <= int(last if last.isdecimal() else first):
         return False
     # In an ICMP rule, the first number is the type.
-    if service.protocol == _ICMP and first.isdecimal() and int(first) != _ECHO_REQUEST:
+    if service.protocol == ICMP and first.isdecimal() and int(first) != ECHO:
         return False
     if rule["remote_group"]:
         groups = [] if other["outside"] else other["security_groups"]

@@ -7,20 +7,21 @@ from __future__ import annotations
 import ipaddress
 import re
 import struct
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ....module_utils._host.collector.command import Output, is_word
 from ..texts import t
-from .ends import End, Service, Site
+from . import packets
+from .ends import ICMP, TCP, End, Service, Site
+from .packets import PROBE, Capture
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
 START, UNDO = 3, 4
-MOST_PACKETS = 1000  # of one capture
+_MOST_PACKETS = 1000  # of one capture
 PROBE_REPLIES = {(1, 66), (6, 54), (6, 60)}  # (protocol, frame bytes) of the sender's replies to probes: echo replies, or resets
-_ICMP, _TCP = 1, 6
-_PROBE = 0x4D44  # IP identification, ICMP identifier and TCP source port of probes
 
 _UUID = r"([0-9a-f-]{36})"
 # (stage, message of the agent, key of its explanation, whether it drops the packet). The messages are those in the sources of MidoNet
@@ -63,8 +64,7 @@ class Results:
     """What the tools saw on one host."""
 
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
-    captures: dict[str, dict[tuple[str, str], int]] = field(default_factory=dict)  # point → (source, destination) → packets
-    icmp: dict[tuple[str, str], dict[tuple[str, str], int]] = field(default_factory=dict)  # likewise by (point, kind of ICMP message)
+    captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
     dropped: str = ""  # why the simulation dropped the traced packets
     probed: bool = False  # probes were asked for
 
@@ -105,21 +105,22 @@ def _tracers(senders: Sequence[Site], receivers: Sequence[Site], service: Servic
 
 
 def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
+    a, b = senders[0].end, receivers[0].end
     points: dict[str, set[str]] = {}
-    for sites, others in ((senders, receivers), (receivers, senders)):
+    for kind, sites, others in (("from", senders, receivers), ("to", receivers, senders)):
         for site in sites:
             here = points.setdefault(site.host, set())
-            here |= {f"{kind}:{site.end['interface']}" for kind in (("port", "bgp") if site.end["outside"] else ("port",))}
-            if sites is receivers and service.protocol == _TCP and service.port:
-                here.add(f"syn:{site.end['interface']}")
+            here |= {f"{one}:{site.end['interface']}" for one in (("uplink", "bgp") if site.end["outside"] else (kind,))}
             here.update([f"tunnel:{one}" for other in others if other.host != site.host for one in sorted(other.tunnel_addresses)][:1])
+    # Without a floating address, the sender's packets go on with the address of a router.
+    translated = not (a["outside"] or a["floating"]) and (b["outside"] or b["asked"] in b["floating"])
     params = {
-        "capture_from": _ipv4(senders[0].end) or "any",
-        "capture_to": _ipv4(receivers[0].end) or "any",
+        "capture_from": "any" if translated else _ipv4(a) or "any",
+        "capture_to": _ipv4(b) or "any",
         "capture_service": [service.protocol or 0, service.port or 0],
     }
     for host, some in points.items():
-        does = t("tool.capture", points=", ".join(map(_point, sorted(some))), n=MOST_PACKETS)
+        does = t("tool.capture", points=", ".join(map(_point, sorted(some))), n=_MOST_PACKETS)
         yield Step(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, some))}, does)
 
 
@@ -128,17 +129,17 @@ def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service
     a, b = senders[0], receivers[0]
     if any(site.end["outside"] or site.end["asked"] in site.end["floating"] for site in (a, b)):
         return
-    if service.protocol not in (None, _ICMP) and not (service.protocol == _TCP and service.port):
+    if service.protocol not in (None, ICMP) and not (service.protocol == TCP and service.port):
         return
-    port = service.port if service.protocol == _TCP else None
-    packets: dict[str, list[str]] = {}
-    for site, other, ports in ((a, b, (port, _PROBE)), (b, a, (_PROBE, port))):
+    port = service.port if service.protocol == TCP else None
+    frames: dict[str, list[str]] = {}
+    for site, other, ports in ((a, b, (port, PROBE)), (b, a, (PROBE, port))):
         tap, mac = site.end["interface"] or "", (site.end["mac"] or "").replace(":", "")
         # Never a tunnel port, an uplink, or a trunk to a physical network.
         if re.fullmatch(r"tap[\w-]+", tap, re.ASCII) and re.fullmatch(r"[0-9a-f]{12}", mac):
             packet = _packet(_ipv4(other.end)[0], _ipv4(site.end)[0], ports if port else ())
-            packets.setdefault(site.host, []).extend([tap, f"{mac}020000004d440800{packet.hex()}"])
-    for host, words in packets.items():
+            frames.setdefault(site.host, []).extend([tap, f"{mac}020000004d440800{packet.hex()}"])
+    for host, words in frames.items():
         does = t("tool.probe", protocol="TCP" if port else "ICMP", taps=", ".join(words[::2]))
         yield Step(host, "vm.probe", {"probe_packets": words}, does)
 
@@ -147,10 +148,10 @@ def _packet(source: str, destination: str, ports: Sequence[int | None]) -> bytes
     """An IPv4 packet with a TTL of 1: a TCP SYN between two ports (RFC 9293), or without ports an echo request (RFC 792)."""
     addresses = ipaddress.IPv4Address(source).packed + ipaddress.IPv4Address(destination).packed
     if ports:
-        body = _checksummed(struct.pack("!HHIIBBH4x", *ports, 1, 0, 0x50, 0x02, 1024), 16, addresses + struct.pack("!HH", _TCP, 20))
+        body = _checksummed(struct.pack("!HHIIBBH4x", *ports, 1, 0, 0x50, 0x02, 1024), 16, addresses + struct.pack("!HH", TCP, 20))
     else:
-        body = _checksummed(struct.pack("!B3xHH24x", 8, _PROBE, 1), 2)
-    header = struct.pack("!BxHH2xBB2x", 0x45, 20 + len(body), _PROBE, 1, _TCP if ports else _ICMP) + addresses
+        body = _checksummed(struct.pack("!B3xHH24x", 8, PROBE, 1), 2)
+    header = struct.pack("!BxHH2xBB2x", 0x45, 20 + len(body), PROBE, 1, TCP if ports else ICMP) + addresses
     return _checksummed(header, 10) + body
 
 
@@ -165,7 +166,7 @@ def _ipv4(end: End) -> list[str]:
 
 def _point(point: str) -> str:
     kind, _colon, link = point.partition(":")
-    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)", "syn": f"{link} (SYN)"}.get(kind, link)
+    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
 
 
 def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Results:
@@ -185,8 +186,6 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
             lines = [t("tool.no_result")]
         elif tool == "capture":
             results.captures, lines = _captured(parts[tool])
-            for point, source, goal, kind, packets in re.findall(r"(?m)^(\S+) ([0-9.]+) ([0-9.]+) ([a-z]+) ([0-9]{1,9})$", parts[tool]):
-                results.icmp.setdefault((point, kind), {})[source, goal] = int(packets)
         elif tool == "mm_trace":
             results.dropped, lines = _simulated(parts[tool], ends)
         else:
@@ -197,26 +196,27 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
     return results
 
 
-def _captured(text: str) -> tuple[dict[str, dict[tuple[str, str], int]], list[str]]:
-    """The packets of each capture that ran without an error, and a line about every capture."""
-    errors = dict(re.findall(r"^(\S+) (tcpdump: .*)", text, re.MULTILINE))
-    captures: dict[str, dict[tuple[str, str], int]] = {
-        one: {} for one in re.findall(r"^(\S+) ready$", text, re.MULTILINE) if one not in errors
-    }
-    for point, source, destination, packets in sorted(re.findall(r"^(\S+) ([0-9.]+) ([0-9.]+) ([0-9]{1,9})$", text, re.MULTILINE)):
-        captures.get(point, {})[source, destination] = int(packets)
-    shown = {
-        point: ", ".join(t("tool.packets", n=n, a=a, b=b) for (a, b), n in list(pairs.items())[:4]) for point, pairs in captures.items()
-    }
-    return captures, [f"{_point(point)}: {summary or t('tool.no_packets')}" for point, summary in {**shown, **errors}.items()]
+def _captured(text: str) -> tuple[dict[str, Capture], list[str]]:
+    """The captures that ran without an error, and a line about every capture."""
+    captures, errors = packets.read(text)
+
+    def summary(capture: Capture) -> str:
+        pairs = Counter(
+            (one.tunnel_from or one.source, one.tunnel_to or one.destination) for one in capture.packets if one.protocol != packets.ARP
+        )
+        counts = [t("tool.packets", n=n, a=a, b=b) for (a, b), n in pairs.most_common(4)] or [t("tool.no_packets")]
+        return ", ".join([*counts, *([t("tool.full")] if capture.full else [])])
+
+    shown = {point: summary(capture) for point, capture in captures.items()}
+    return captures, [f"{_point(point)}: {said}" for point, said in {**shown, **errors}.items()]
 
 
 def _simulated(log: str, ends: Sequence[End]) -> tuple[str, list[str]]:
     """Why all traced packets were dropped, if they were, and the stages of one. Other people's tracers write to the same log."""
-    packets: dict[str, list[str]] = {}
+    by_packet: dict[str, list[str]] = {}
     for cookie, message in re.findall(r"\[cookie:(\d+)\] *(.{0,1000})", log):
-        packets.setdefault(cookie, []).append(message)
-    ours = [messages for messages in packets.values() if _is_between(" ".join(messages), ends)]
+        by_packet.setdefault(cookie, []).append(message)
+    ours = [messages for messages in by_packet.values() if _is_between(" ".join(messages), ends)]
     if not ours:
         return "", [t("tool.not_simulated")]
     stages = [

@@ -17,19 +17,22 @@ from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Topology
 from ..texts import t
 from . import security
-from .ends import End, Service, Site, Way, holds
-from .tools import MOST_PACKETS, Results
+from .ends import ICMP, TCP, End, Service, Site, Way, holds
+from .packets import Packet
+from .tools import Results
 
 _LARGE, SMALL = 1200, 1000  # bytes of a packet
 _DATAPATH, FLOWS, LINKS = "overlay.datapath", "overlay.path", "underlay.ip_link"
 CAPTURE, API, BGP = "vm.undo", "topology.rest", "bgp.routes"
-ICMP, TCP, ANY = 1, 6, Service()
+ANY = Service()
 _LEAST_OVERHEAD = 28  # bytes that a tunnel adds to a frame: IPv4, and GRE with a key
 _ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
 # Hosts don't sample at the same instant, so a smaller loss (share, packets) proves nothing.
 LOSS, FEW = 0.2, 5
 # One host's counts of requests and replies are taken together, so they prove a smaller loss (share, packets).
 PING_LOSS, SOME = 0.05, 3
+# Multicast, broadcast, DHCP and the metadata service: not the outside.
+_LOCAL = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
 DETOUR = "detour"  # packets take a way that is not followed
 
 # (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.
@@ -59,7 +62,10 @@ class Walk:
     tools: Mapping[str, Results]
     link_rule: LinkRule | None
     requests: int = 0  # on the way back: how many packets await a reply
+    absent: bool = False  # a capture proves that the sender sends none of the packets
+    lost: list[Packet] = field(default_factory=list)  # the packets that a capture saw it send in vain
     hops: list[Hop] = field(default_factory=list)
+    sample: int = 0  # how many packets a loss rate is based on, if not those of `sent`
     reason: str = ""
     wrong: str = ""
     fix: str = ""  # more exact than that of the place
@@ -79,9 +85,13 @@ class Walk:
         )
         return seen is False
 
+    def afresh(self, **changes: Any) -> Walk:
+        """A walk between the same sites that has looked at nothing yet."""
+        return replace(Walk(self.way, self.a, self.b, self.owners, self.topology, self.service, self.tools, self.link_rule), **changes)
+
     def run(self) -> Walk:
         """Look at each hop until packets end."""
-        self.stop = self._tap(self.a) or self._leaves() or self._forwarded()
+        self.stop = self.tap(self.a) or self._leaves() or self._forwarded()
         if self.stop in ("dropped", "wrong_host", "dropped_there", "wrong_port") and self.misaddressed():
             self.stop, self.fix = "wrong_mac", ""
         # A capture sees packets before the tap's filters do, a flow after them.
@@ -97,13 +107,12 @@ class Walk:
 
     def held_back(self, missing: bool) -> bool:
         """Whether the sender's tap drops its packets before the datapath. `missing`: none of them was seen there."""
-        counters = self.a.counters
-        if not counters or counters["received"] - packets_in(self.sent) < (1 if missing else SOME) or not self._filter(self.a, missing):
+        if (self.a.outside_flows("received") or 0) < (1 if missing else SOME) or not self.filters(self.a, missing):
             return False
         del self.hops[2:]
         return self.hop(self.a, t("hop.through", tap=self.a.end["interface"]), False, FLOWS)
 
-    def _filter(self, site: Site, missing: bool) -> bool:
+    def filters(self, site: Site, missing: bool) -> bool:
         """Whether a rule or queue of a tap drops these packets. Notes the evidence in `reason`, or in `doubts` if it is weak."""
         inbound, counters = site is self.a, site.counters
         protocols = {flow["protocol"] for flow in self.sent} or {self.service.protocol}
@@ -122,7 +131,7 @@ class Walk:
         drops = offered = 0
         if counters and inbound:
             # clsact counts both directions together. No more came in than is missing from the flows.
-            offered = counters["received"]
+            offered = (site.outside_flows("received") or 0) + packets_in(self.sent)
             drops = min(counters["dropped_in"] + counters["filtered"], offered - packets_in(self.sent))
         elif counters:
             drops, offered = counters["dropped_out"], counters["dropped_out"] + counters["sent"]
@@ -137,7 +146,7 @@ class Walk:
 
     def _address(self, of: Site, at: Site) -> str:
         """The address that an end has in the packets on a tap or uplink; empty if it is not certain."""
-        untranslated = of is at or of.end["outside"] or self._is_bridged()
+        untranslated = of is at or of.end["outside"] or self.is_bridged()
         addresses = of.end["addresses"] if untranslated else of.end["floating"] if at.end["outside"] else []
         return addresses[0] if len(addresses) == 1 else ""
 
@@ -145,14 +154,18 @@ class Walk:
         """Whether the sender uses another MAC address than the receiver's, although both are in one subnet."""
         addresses = [*self.a.end["addresses"][:1], *self.b.end["addresses"][:1]]
         on_link = any(all(holds(net["network"], one) for one in addresses) for net in self.topology["subnets"] or ())
-        mac = self._other_mac("to_mac", self.b) if self._is_bridged() and len(addresses) == 2 and on_link else ""
+        mac = self._other_mac("to_mac", self.b) if self.is_bridged() and len(addresses) == 2 and on_link else ""
         self.wrong = mac or self.wrong
         return bool(mac)
 
     def _other_mac(self, side: Literal["from_mac", "to_mac"], site: Site) -> str:
         """The MAC address that the sender's packets have in place of the site's own; empty if there is none."""
-        macs = {flow[side] for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"] and not flow["tunnel_from"]}
+        macs = self._macs(side)
         return min(map(str, macs), default="") if site.end["mac"] and macs.isdisjoint((site.end["mac"], None)) else ""
+
+    def _macs(self, side: Literal["from_mac", "to_mac"]) -> set[str | None]:
+        flows = (flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"] and not flow["tunnel_from"])
+        return {getattr(packet, side) for packet in self.lost} - {"-"} or {flow[side] for flow in flows}
 
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
@@ -163,13 +176,17 @@ class Walk:
         ours = packets_in(flow for flow in self.arrived if port["number"] in flow["out_ports"])
         # Some network cards update their counters only every two seconds.
         lost = passed is not None and passed <= min(ours - 3, ours * (0.5 if self.b.end["outside"] else 1 - LOSS))
-        arrived = self._on_wire() or all(flow["sources"] for flow in self.arrived)
-        if self._keeps_known_addresses() and ours >= SOME and arrived and self.captured(self.a):
-            lost = lost or self.captured(self.b) == 0
+        # A busy tap only shows that some packets are missing. They are ours if the answers are missing too, or the number fits.
+        if not lost and (missing := self.missing_at_tap()):
+            lost = not answered if self.way == "there" else missing <= ours + SOME
+            if not lost and self.way == "back":
+                reason = t("drop.counted", n=missing, total=self.b.in_flows("sent"))
+                self.doubts.append(t("trace_answer.maybe_tap", tap=port["name"], x=self.b.where, reason=reason))
+            passed = max(0, ours - missing)
         # With segmentation offload, TCP packets may exceed the MTU.
         whole = [flow for flow in self.sent if flow["protocol"] not in (None, TCP)]
         too_large = (lost or not answered) and mtu and largest_in(whole) > mtu + _ETHERNET
-        filtered = (ours or self.a.host == self.b.host) and self._filter(self.b, missing=not answered)
+        filtered = (ours or self.a.host == self.b.host) and self.filters(self.b, missing=not answered)
         if not (lost or too_large or filtered):
             return ""
         self.hop(self.b, t("hop.through", tap=port["name"]), False, FLOWS, passed)
@@ -178,42 +195,43 @@ class Walk:
             self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=port["name"])
         return "tap_mtu" if too_large else "tap_drops"
 
+    def missing_at_tap(self) -> int:
+        """How many of the packets that all flows send to the receiver's tap it did not count; 0 if that is few beside ours."""
+        missing = 0 if self.b.end["outside"] else -(self.b.outside_flows("sent") or 0)
+        return missing if missing >= max(SOME, LOSS * packets_in(self.arrived)) and self.arrived else 0
+
     def is_delivered(self) -> bool:
-        """Whether packets provably pass the receiver's tap: they were captured there, or it sent little else."""
-        counters = self.b.counters
-        return bool(self.captured(self.b) or (counters and 0 < counters["sent"] <= 2 * packets_in(self.arrived) + SOME))
+        """Whether packets provably pass the receiver's tap: its counter agrees with the flows, and has little else."""
+        rest, arrived = self.b.outside_flows("sent"), packets_in(self.arrived)
+        return rest is not None and 0 < rest + arrived <= 2 * arrived + SOME
 
     def _forwarded(self) -> str:
         flows = self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
-        if not any(flow["active"] and not flow["arp"] for flow in flows or ()):
-            captured = self.captured(self.a)
-            # Captures start moments apart, so another one may have missed a packet or two.
-            if captured and captured > 2:
-                return self._by_capture(captured)
-            if flows is None or (captured != 0 and self._may_leave_no_flow() and not self._is_quiet()):
-                self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
-                if self._traced():
-                    self.hop(self.a, t("hop.simulation"), False, CAPTURE)
-                    return self._dropped([])
-                return self._in() if flows is None else self._without_flow()
-        return self._out(flows or []) or self._in()
+        if self.absent:
+            return self._out([flow for flow in flows or () if flow["arp"]])
+        idle = not any(flow["active"] and not flow["arp"] for flow in flows or ())
+        if flows is None or (idle and self.may_leave_no_flow() and not self._is_quiet() and not self._foreign_sources()):
+            self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
+            if self._traced():
+                self.hop(self.a, t("hop.simulation"), False, CAPTURE)
+                return self._dropped([])
+            return self._in() if flows is None else self._without_flow()
+        return self._out(flows) or self._in()
 
     def _without_flow(self) -> str:
         """Follow pings that left no flow on the sender's host, by what arrives at the other one."""
         unseen, stop = self.hops[-1], self._in()
-        counters, arrived = self.a.counters, packets_in(self.arrived)
-        other_traffic = replace(self, service=ANY).matching(
-            self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"])
-        )
+        arrived = packets_in(self.arrived)
+        other_traffic = self.afresh(service=ANY).matching(self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"]))
         if arrived > SOME and not other_traffic and self._is_only_sender():
             self.reached = True
             # Unless the tap's counter agrees, some of the pings may be lost.
-            if counters and abs(counters["received"] - arrived) < SOME:
+            if self.a.counters and abs(self.a.without_flow() - arrived) < SOME:
                 unseen.update({"seen": True, "packets": arrived, "why": ""})
                 self.sent = self.arrived = [{**flow, "protocol": ICMP} for flow in self.arrived]
         elif stop == "lost_between" and self.way == "there":
-            pings = replace(self, doubts=[])
-            reason = pings._why_dropped([Service(ICMP)])
+            pings = self.afresh()
+            reason = pings.why_dropped([Service(ICMP)])
             if pings.fix and self.service.protocol:
                 self.hops[-1].update({"host": self.a.where, "place": t("hop.simulation"), "evidence": API})
                 return self._dropped([self.service])
@@ -231,81 +249,31 @@ class Walk:
         others = {port["name"] for port in datapath["ports"] or () if port["kind"] == "netdev"} - {self.a.end["interface"]}
         return 2 * sum(one["received"] for one in sampled["counters"] if one["link"] in others) < packets_in(self.arrived)
 
-    def _may_leave_no_flow(self) -> bool:
+    def may_leave_no_flow(self) -> bool:
         """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
         a, b = self.a.end, self.b.end
         if self.matching(
             self.a, lambda flow: flow["protocol"] == ICMP and bool(flow["out_ports"]) and not (flow["arp"] or flow["tunnel_from"])
         ):
             return False  # earlier pings did leave one
-        return self.service.protocol in (None, ICMP) and (a["filtered"] or b["filtered"] or not self._is_bridged())
+        return self.service.protocol in (None, ICMP) and (a["filtered"] or b["filtered"] or not self.is_bridged())
 
     def _is_quiet(self) -> bool:
         """Whether the sender's tap or uplink received too little for the packets to be among it, and none reached the other host."""
-        counters, arrived = self.a.counters, self.matching(self.b, self._arrives)
-        if not counters or any(flow["active"] and not flow["arp"] for flow in arrived or ()):
+        rest, arrived = self.a.outside_flows("received"), self.matching(self.b, self._arrives)
+        if rest is None or any(flow["active"] and not flow["arp"] for flow in arrived or ()):
             return False
-        return counters["received"] <= (self.requests / 2 if self.requests >= FEW else 0)
+        return rest <= (self.requests / 2 if self.requests >= FEW else 0)
 
-    def _is_bridged(self) -> bool:
+    def is_bridged(self) -> bool:
         """Whether packets pass no router, which might translate their addresses."""
         a, b = self.a.end, self.b.end
         return a["network"] == b["network"] and not any(end["asked"] in end["floating"] for end in (a, b))
 
-    def _keeps_known_addresses(self) -> bool:
-        """Whether packets match the captures' filter all the way. Behind a router's address they don't."""
-        return self._is_bridged() or all(end["floating"] or end["outside"] for end in (self.a.end, self.b.end))
-
     def _traced(self) -> str:
         return self.tools[self.a.host].dropped if self.way == "there" and self.a.host in self.tools else ""
 
-    def _capture(self, site: Site, point: str) -> Mapping[tuple[str, str], int] | None:
-        captures = self.tools[site.host].captures if site.host in self.tools else {}
-        return next((pairs for name, pairs in captures.items() if point in (name, name.partition(":")[0])), None)
-
-    def captured(self, site: Site, icmp: str = "", capture: str = "port") -> int | None:
-        """Packets from a to b that tcpdump saw on a tap or uplink; None when it cannot tell.
-
-        icmp     count only "request", "reply" or "error"
-        capture  "port" for all packets, "syn" for those of TCP handshakes
-        """
-        point = f"{capture}:{site.end['interface']}"
-        pairs = self._capture(site, point)
-        if pairs is None or (site.end["outside"] and not (self.a.end["floating"] or self.b.end["floating"])):
-            return None
-        some = self.tools[site.host].icmp.get((point, icmp), {}) if icmp else pairs
-        count = sum(n for (source, goal), n in some.items() if self._is_of([source], self.a.end) and self._is_of([goal], self.b.end))
-        return count if count or sum(pairs.values()) < MOST_PACKETS else None
-
-    def _by_capture(self, sent: int) -> str:
-        """Follow packets that left no flow through the captures."""
-        a, b, self.entered = self.a, self.b, True
-        self.hop(a, t("hop.datapath_for", vm=b.name), True, CAPTURE, sent)
-        delivered, arrived = self.captured(b), self._on_wire()
-        # Offloads merge TCP packets between the two captures, but not pings.
-        if delivered and (a.flows() is None or not arrived or delivered > min(arrived - FEW, arrived * (1 - LOSS))):
-            self.hop(b, t("hop.to", vm=b.name), True, CAPTURE, delivered)
-            return ""
-        if stop := self._tap(b):
-            return stop
-        out = self._capture(a, "tunnel")
-        peers = {goal: n for (source, goal), n in (out or {}).items() if source in a.tunnel_addresses}
-        watched = delivered == 0 if a.host == b.host else out is not None and bool(a.tunnel_addresses)
-        if not peers and ((self._keeps_known_addresses() and watched) or self._traced()):
-            self.hop(a, t("hop.datapath_out"), False, CAPTURE, 0)
-            return self._dropped([self.service if self.service.protocol or a.flows() is None else Service(ICMP)])
-        if peers and (stop := self._into_tunnel(set(peers), CAPTURE)):
-            return stop
-        if not peers or arrived is None or delivered is None:
-            self.hop(b, t("hop.to", vm=b.name), None, CAPTURE, why=t("unseen.capture"))
-            return ""
-        if self.hop(b, t("hop.wire", host=a.where), arrived > 0, CAPTURE, arrived):
-            return "too_large" if a.passes_small_only(b.tunnel_addresses) else "lost_between"
-        self.hop(b, t("hop.to", vm=b.name), False, CAPTURE, delivered)
-        self.wrong = str(delivered or "")
-        return "tap_drops" if self._filter(b, missing=not delivered) else "not_delivered"
-
-    def _tap(self, site: Site) -> str:
+    def tap(self, site: Site) -> str:
         """What is wrong with a tap or uplink."""
         stop = self._tap_fault(site)
         self.at_receiver = bool(stop) and site is self.b
@@ -348,20 +316,20 @@ class Walk:
         self.entered = True
         going = self.sent = [flow for flow in sent if flow["out_ports"]]
         # The agent also drops packets for a port that is not active.
-        if not going and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
-            return self._tap(self.b)
+        if not going and not self.b.end["outside"] and self.afresh().tap(self.b):
+            return self.tap(self.b)
         if self.hop(self.a, t("hop.datapath_out"), bool(going), FLOWS, packets_in(going)):
             return self._dropped(
                 [Service(flow["protocol"] or self.service.protocol, flow["to_port"] or self.service.port) for flow in sent]
             )
         if self.a.host == self.b.host:
             return ""
-        return self._into_tunnel({address for flow in going for address in flow["tunnel_to"]}, FLOWS)
+        return self.into_tunnel({address for flow in going for address in flow["tunnel_to"]}, FLOWS)
 
-    def _into_tunnel(self, peers: set[str], evidence: str) -> str:
+    def into_tunnel(self, peers: set[str], evidence: str) -> str:
         right = peers & self.b.tunnel_addresses
-        if not right and not self.b.end["outside"] and replace(self, hops=[])._tap(self.b):
-            return self._tap(self.b)
+        if not right and not self.b.end["outside"] and self.afresh().tap(self.b):
+            return self.tap(self.b)
         if not right and (gateway := self._detour(peers)):
             self.hop(self.a, t("hop.tunnel_in", host=gateway), True, evidence)
             self.wrong = gateway
@@ -375,7 +343,7 @@ class Walk:
 
     def _detour(self, peers: set[str]) -> str:
         """The gateway among the peers, if routed packets between two VMs go there. They may leave the cloud and come back."""
-        if self._is_bridged() or self.a.end["outside"] or self.b.end["outside"]:
+        if self.is_bridged() or self.a.end["outside"] or self.b.end["outside"]:
             return ""
         gateways = {port["host_id"] for port in self.topology["all_ports"] or () if port["kind"] == "router"}
         found = peers.intersection(one["address"] for one in self.topology["members"] or () if one["host_id"] in gateways)
@@ -388,26 +356,14 @@ class Walk:
         to_port = not flow["out_ports"] or self.b.port is None or self.b.port["number"] in flow["out_ports"]
         return to_port and flow["tunnel_from"] in self.a.tunnel_addresses
 
-    def _missing_from_captures(self) -> bool:
-        """Whether captures show that the packets never reach the receiver's host, whatever else a shared flow has counted."""
-        sent = self._keeps_known_addresses() and (self.captured(self.a) or 0) >= SOME
-        return sent and self._on_wire() == self.captured(self.b) == 0 and not any(flow["sources"] for flow in self.arrived)
-
-    def _exceeds_own_link(self, sent: list[PathFlow]) -> bool:
-        """Whether the packets, once in the tunnel, don't fit through the interface of the sender's host. Notes the fix."""
+    def exceeds_own_link(self, size: int) -> bool:
+        """Whether frames of this size, once in the tunnel, don't fit through the interface of the sender's host. Notes the fix."""
         route, links = self.a.route_to(self.b), self.a.facts["links"] if self.a.facts else None
         link = next((one for one in links or () if route and one["name"] == route["link"]), None)
-        # With segmentation offload, TCP packets may exceed the MTU.
-        size = largest_in(flow for flow in sent if flow["protocol"] != TCP)
         if not (link and link["mtu"] and size + _LEAST_OVERHEAD > link["mtu"]):
             return False
         self.fix = t("trace_fix.own_mtu", x=self.a.where, link=link["name"], mtu=str(link["mtu"]), size=str(size))
         return True
-
-    def _on_wire(self) -> int | None:
-        """Tunnel packets of this traffic that were captured on the receiver's host; None without a capture."""
-        pairs = self._capture(self.b, "tunnel")
-        return None if pairs is None else sum(n for (source, _goal), n in pairs.items() if source in self.a.tunnel_addresses)
 
     def doubt_shared_flows(self) -> None:
         """Mark the hops on the receiver's host as not checked if what they counted may be other traffic."""
@@ -418,7 +374,7 @@ class Walk:
     def _may_be_other_traffic(self) -> bool:
         """Whether everything that arrived may be other packets in a flow for any address."""
         sent, arrived, counters = self.sent, self.arrived, self.a.counters
-        if not sent or self.captured(self.b) or all(flow["sources"] for flow in arrived):
+        if not sent or all(flow["sources"] for flow in arrived):
             return False
         if largest_in(arrived) == largest_in(sent) and packets_in(arrived) < (1 + LOSS) * packets_in(sent) + SOME:
             return False
@@ -430,11 +386,11 @@ class Walk:
         flows = self.matching(self.b, (lambda flow: not flow["tunnel_from"]) if here else self._arrives)
         if flows is None:
             self.hop(self.b, t("hop.tunnel_out"), None, FLOWS, why=self.b.why("path_flows"))
-            return self._tap(self.b)
+            return self.tap(self.b)
         come = self.arrived = [flow for flow in flows if flow["active"] and not flow["arp"]]
         if not here and (stop := self._out_of_tunnel(flows)) is not None:
             return stop
-        stop = self._tap(self.b)
+        stop = self.tap(self.b)
         if stop or not come:
             return stop
         going = [flow for flow in come if flow["out_ports"]]
@@ -448,22 +404,21 @@ class Walk:
     def _out_of_tunnel(self, flows: list[PathFlow]) -> str | None:
         """None if packets come out of the tunnel. Otherwise where they end, which is empty if that cannot be told."""
         come = self.arrived
-        if self._missing_from_captures():
-            flows = come = self.arrived = []
         if not come and self.b.end["outside"] and not self.a.end["floating"]:
             self.hop(self.b, t("hop.tunnel_out"), None, FLOWS, why=t("unseen.nat", vm=self.a.name))
-            return self._tap(self.b)
+            return self.tap(self.b)
         sent = [flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"]]
         large = largest_in(sent) >= _LARGE
         self.large = large and all(flow["mean_bytes"] >= _LARGE for flow in sent)
-        if not come and not self.entered and replace(self, hops=[])._tap(self.b):
-            return self._tap(self.b)
+        if not come and not self.entered and self.afresh().tap(self.b):
+            return self.tap(self.b)
         # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
         if not come and sent and abs(_total(sent) - _total(flows)) <= 1:
             self.hop(self.b, t("hop.tunnel_from", host=self.a.where), None, FLOWS, why=t("unseen.sparse"))
-            return self._tap(self.b)
+            return self.tap(self.b)
         if self.hop(self.b, t("hop.tunnel_from", host=self.a.where), bool(come), FLOWS, packets_in(come)):
-            if self.large and self._exceeds_own_link(sent):
+            # With segmentation offload, TCP packets may exceed the MTU.
+            if self.large and self.exceeds_own_link(largest_in(flow for flow in sent if flow["protocol"] != TCP)):
                 return "too_large"
             return (
                 "too_large"
@@ -492,32 +447,36 @@ class Walk:
         flows = site.flows()
         if flows is None:
             return None
-        ours = [flow for flow in flows if self._is_of(flow["sources"], self.a.end) and self._is_of(flow["destinations"], self.b.end)]
+        ours = [flow for flow in flows if self.is_of(flow["sources"], self.a.end) and self.is_of(flow["destinations"], self.b.end)]
         return [flow for flow in ours if fits(flow) and self.service.has(flow, self.way)]
 
     def _why_nothing(self) -> str:
         """Why no flow of the sender's host is for packets from its address."""
+        if others := self._foreign_sources():
+            self.wrong = others[0]
+            return "wrong_address"
+        return "no_agent" if self.a.end["alive"] is False else "never_left"
+
+    def _foreign_sources(self) -> list[str]:
+        """Addresses other than its own with which the sender's port sends to the receiver."""
         port, own = self.a.port, {*self.a.end["addresses"], *self.a.end["floating"]}
-        others = [
+        return [
             address
             for flow in self.a.flows() or ()
             if (flow["in_port"] == port["number"] if port else flow["tunnel_from"] is None)
             and flow["active"]
             and not flow["arp"]
-            and self._is_of(flow["destinations"], self.b.end)
+            and self.is_of(flow["destinations"], self.b.end)
             and own.isdisjoint(flow["sources"])
+            and not self.a.end["outside"]
             for address in flow["sources"]
         ]
-        if others:
-            self.wrong = others[0]
-            return "wrong_address"
-        return "no_agent" if self.a.end["alive"] is False else "never_left"
 
     def _dropped(self, services: list[Service]) -> str:
-        self.reason = self._why_dropped(services)
+        self.reason = self.why_dropped(services)
         return "dropped"
 
-    def _why_dropped(self, services: list[Service]) -> str:
+    def why_dropped(self, services: list[Service]) -> str:
         a, b, topology = self.a.end, self.b.end, self.topology
         for site in (self.a, self.b):
             if site.end["admin_up"] is False:
@@ -544,17 +503,18 @@ class Walk:
         ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
         if ports and b["port"] not in ports:
             return t("drop.unknown_mac", vm=self.b.name)
-        macs = {flow["to_mac"] for flow in self.matching(self.a) or () if flow["active"] and flow["to_mac"] and not flow["arp"]}
-        if macs - {b["mac"]} and not self._is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
+        macs = set(filter(None, self._macs("to_mac")))
+        if macs - {b["mac"]} and not self.is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
             return t("drop.no_router_mac", vm=self.a.name, mac=min(macs))
         return t("drop.unknown")
 
-    def _is_of(self, addresses: list[str], end: End) -> bool:
+    def is_of(self, addresses: list[str], end: End) -> bool:
         """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
         known = {*end["addresses"], *end["floating"]}
         if end["outside"] and not known:
             vm = {*self.a.end["floating"], *self.b.end["floating"]}
-            return not any(one in vm or any(holds(net["network"], one) for net in self.topology["subnets"] or ()) for one in addresses)
+            inside = [*_LOCAL, *(net["network"] for net in self.topology["subnets"] or ())]
+            return not any(one in vm or any(holds(network, one) for network in inside) for one in addresses)
         return not addresses or not known or not known.isdisjoint(addresses)
 
 

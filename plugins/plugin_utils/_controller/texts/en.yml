@@ -299,7 +299,9 @@ trace_answer:
   wrong_address: '{a} sends packets for {b} with the address {wrong}, which does not belong to its port.'
   no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
   no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
-  no_answer_to_arp: '{a} sends ARP requests for {b}, but gets no reply.'
+  no_answer_to_arp:
+    - '{a} sends ARP requests for {wrong}, but gets no reply.'
+    - '{a} sends ARP requests for {b}, but gets no reply.'
   dropped: 'The agent on {x} drops packets from {a} to {b}: {reason}.'
   wrong_host: '{x} sends the packets for {b} to {wrong}, but {b} is on {y}.'
   lost_between: '{x} sends packets from {a} to {b} into the tunnel, and none comes out at {y}.'
@@ -307,9 +309,24 @@ trace_answer:
   dropped_there: Packets from {a} reach {y}, whose agent drops them before {b}.
   wrong_port: Packets from {a} reach {y}, which delivers them to another port instead of {b}.
   no_answer: Packets from {a} are handed to {b}, which does not answer.
-  not_delivered:
-    - Tunnel packets from {a} reach the interface of {y}, but only {wrong} of them are delivered to {b}.
-    - Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
+  not_delivered: Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
+  not_reassembled: 'Tunnel packets from {a} are fragmented on their way to {y}, and are not delivered to {b}: they are too large for the path.'
+  not_sent: The agent on {x} sends packets from {a} to {b} into the tunnel, but they never leave that host.
+  stuck: Packets from {a} to {b} are lost inside {x}, after they pass {tap}.
+  bounced: Packets from {a} leave the cloud through {y}, and are turned back outside.
+  replies_ignored: '{other_tap} on {y} passes the replies on, but {b} acts as if it had not received them.'
+  icmp_error: '{sender} answers "{error}".'
+  sizes: Packets of {lost} bytes and more are affected; those of up to {passed} are not.
+  share: This affects {n} of {total} packets.
+  only_openings: Only new connections are affected.
+  only_new: 'Established connections work, but new ones do not. {answer}'
+  few_lost: '{n} of {total} packets from {a} did not arrive; trace again with more traffic.'
+  only_replies: '{a} only replies to the pings of {b}. If it was sending traffic of its own, that never left the VM.'
+  maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
+  maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
+  maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
+  also: '{answer} There is a second fault: {other}'
+  would_drop: '{reason}.'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
   never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
@@ -344,20 +361,19 @@ trace_answer:
   on_link: '{x} treats {y} as directly connected ({network} dev {link}), but {y} reaches {x} through a router; check that route and the netmask.'
   bgp_shutdown: The BGP session of {x} with {peer} is administratively shut down.
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
-  few_answers: 'Pings from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
-  lost_outside: 'Pings from {a} leave the cloud through {y}, but some are lost outside: {wrong}.'
+  few_answers: 'Packets from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
+  lost_outside: 'Packets from {a} leave the cloud through {y}, but some or all are lost outside: {wrong}.'
   some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {wrong}.'
   replies: '{total} went out and {n} came back'
-  rejected: 'Packets from {a} are forwarded to {b}, which rejects them: its replies look like ICMP errors.'
+  rejected: 'Packets from {a} are forwarded to {b}, which rejects them with ICMP errors.'
   no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Most likely {b} is not answering, though the
     tap's counters cannot rule out a filter on the tap.
   works_inside: Packets from {a} reach {b}, and the replies leave the cloud through {tap} of {x}. If they don't arrive, they are lost outside
     the cloud; start at the upstream router.
   some_work: Some packets get from {a} to {b} and back, but possibly not all.
-  refused: 'Packets from {a} reach {b}, which seems to refuse the connection: all its TCP replies are the size of resets.'
+  refused: 'Packets from {a} reach {b}, which refuses the connection with TCP resets.'
   no_handshake: 'No connection is established, because all TCP packets are the size of a SYN: the replies are lost after {other_tap} on {y}, or
     {b} ignores them.'
-  pings_ignored: Pings from {a} are forwarded to {b}, which does not answer them, although it sends other packets.
   maybe_no_replies: 'Other traffic from {b} to {a} hides whether it answers the pings; -e midonet_capture=true shows that.'
   bgp_filter: '{x} filters its announcements; `show ip bgp neighbors {peer} advertised-routes` shows what is left.'
   likely_tunnel: Not every hop could be checked, but packets are probably lost in the tunnel between {x} and {y}.
@@ -419,7 +435,11 @@ trace_fix:
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
   no_handshake: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
-  pings_ignored: Check that the firewall of {b} lets echo requests in.
+  not_sent: Check the route from {x} to {y}, its ARP entry, the interface's queue, and the firewall rules for outgoing tunnel packets on {x}.
+  stuck: Add -e midonet_mm_trace=true to see what the agent on {x} decides. If it forwards them, check the routes, firewall and filters of {x}.
+  not_reassembled: Raise the MTU between {x} and {y} so that tunnel packets fit, or lower the MTU of the VMs' networks.
+  bounced: Check the routes, filters and MTU of the router or host that answers.
+  replies_ignored: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
   own_mtu: Frames of {size} bytes plus the tunnel's headers exceed the MTU of {link} on {x} ({mtu}). Lower the MTU inside the VMs, or raise it
     in the whole underlay.
   no_new_connections: Check the firewall, the connection tracking table and the service's listen queue in {b}.
@@ -443,7 +463,7 @@ unseen:
   shared: '{host} counts them together with other traffic; -e midonet_capture=true tells them apart'
   sparse: too few packets were sent to tell; send at least one a second
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
-  capture: a capture is missing, or a router changes the addresses
+  capture: the capture on {host} is missing or was full
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} is behind source NAT'
   silent: '{host} did not answer'
@@ -458,6 +478,7 @@ hop:
   from: from {vm}
   datapath_in: into the datapath
   datapath_for: for {vm} into the datapath
+  new_connections: new connections out of the datapath
   simulation: out of the simulation
   datapath_out: out of the datapath
   tunnel_in: into the tunnel to {host}
@@ -510,6 +531,15 @@ locate:
     - '{vm} is on {host}'
     - '{vm} is not on any host'
 
+icmp_error:
+  network: network unreachable
+  host: host unreachable
+  port: port unreachable
+  size: fragmentation needed, MTU {mtu}
+  banned: administratively prohibited
+  ttl: time to live exceeded
+  other: destination unreachable
+
 groups:
   unknown: the security groups are not known
   none: '{vm} has no security group'
@@ -548,6 +578,7 @@ simulation:
 # The opt-in tools of trace.
 tool:
   no_packets: no packets
+  full: then it was full
   debug: set the agent's log level to DEBUG for {n} min
   tracer: add a tracer for 20 packets ({match}), then remove it
   capture: run tcpdump on {points} (at most {n} packets and 60 s), then delete the output
@@ -1906,8 +1937,8 @@ sentences:
   "no data on NSDB connections was collected": ""
   "nsdb.sessions: {0}": ""
   "the flows between the VMs were not requested": ""
-  "{0}: the flows could not be read twice": ""
   "{0}: the list of flows is incomplete": ""
+  "{0}: the flows could not be read twice": ""
   "{0}: mm-dpctl printed no list of flows": ""
   "{0}: a flow was not understood": ""
   "underlay.activity does not include /proc/stat": ""
@@ -3284,6 +3315,7 @@ facts:
   "watchdog_disabled": ""
   "weight": ""
   "what": ""
+  "window": ""
   "without": ""
   "without_agent": ""
   "without_count": ""

@@ -1,0 +1,244 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The answer of a trace: its place, sentence and fix, and the causes that explain it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Literal, TypedDict
+
+from ..texts import t
+from . import security
+from .ends import ICMP, TCP, End, Service
+from .walk import BGP, DETOUR, FEW, FLOWS, LINKS, LOSS, SMALL, Hop, Walk, bytes_in, largest_in, packets_in
+
+
+class Path(TypedDict):
+    outcome: Literal["works", "broken", "unknown"]
+    kind: str  # a key of PLACES; empty when nothing is broken
+    answer: str
+    fix: str
+    hosts: list[str]  # where packets end, or between which hosts
+    hops: list[Hop]
+    checks: list[str]  # prefixes of the checks whose failures can explain it
+
+
+# Beginnings of the checks of what a VM's traffic needs on its own host.
+AGENT_CHECKS = ("agent.", "nsdb.", "topology.", "vm.", "overlay.datapath", "overlay.flow")
+_NETWORK = ("link", "addr", "route", "neigh", "ping.peer", "ping.quality", "firewall", "kernel", "port", "conflict")
+_BETWEEN = (*(f"underlay.{one}" for one in _NETWORK), *(f"overlay.{one}" for one in ("zone", "host", "datapath", "tunnel", "flow")))
+_MTU = ("underlay.mtu", "overlay.mtu")
+_ROUTING = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
+
+# The places where packets can end, with the checks whose causes can explain each. The wording is in trace_answer and trace_fix of en.yml.
+PLACES: dict[str, tuple[str, ...]] = {
+    "unbound": AGENT_CHECKS,
+    "no_tap": AGENT_CHECKS,
+    "tap_down": AGENT_CHECKS,
+    "not_plugged": AGENT_CHECKS,
+    "silent": (),
+    "never_left": ("agent.process.midolman", "overlay.datapath.lost"),
+    "tap_filter": (),
+    "wrong_address": (),
+    "wrong_mac": (),
+    "no_agent": AGENT_CHECKS,
+    "no_agent_there": _BETWEEN + AGENT_CHECKS,
+    "no_answer_to_arp": AGENT_CHECKS,
+    "dropped": AGENT_CHECKS,
+    "wrong_host": AGENT_CHECKS,
+    "lost_between": _BETWEEN,
+    "lossy": _BETWEEN,
+    "too_large": _BETWEEN,
+    "dropped_there": AGENT_CHECKS,
+    "wrong_port": AGENT_CHECKS,
+    "tap_drops": ("vm.",),
+    "tap_mtu": (),
+    "no_answer": (),
+    "no_answer_seen": (),
+    "few_answers": (),
+    "rejected": (),
+    "refused": (),
+    "no_handshake": (),
+    "no_new_connections": (),
+    "lost_outside": (),
+    "some_lost": _BETWEEN,
+    "bounced": (),
+    "replies_ignored": (),
+    "not_sent": _BETWEEN,
+    "stuck": ("underlay.firewall", "underlay.route", "underlay.link", *AGENT_CHECKS),
+    "not_reassembled": _MTU,
+    "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
+    "uplink_down": _ROUTING + AGENT_CHECKS,
+    "not_announced": _ROUTING,
+    "never_came": _ROUTING,
+    "at_uplink": _ROUTING,
+    "hidden": _BETWEEN,
+    "no_replies": _BETWEEN,
+}
+
+# Packets get through, and a cause of the diagnosis tells that not all of them do.
+IMPAIRED = "impaired"
+
+# These follow from missing packets alone, so every earlier hop must have been seen.
+_CONCLUDED = ("silent", "lost_between", "never_came", "at_uplink")
+MUTE = ("silent", "never_left")
+PARTIAL = ("lossy", "some_lost", "lost_outside", "few_answers")
+
+
+def stopped(there: Walk, walk: Walk) -> Path:
+    """The answer when no packets get beyond a hop. `walk` is the direction in which they stop."""
+    hops = there.hops if walk is there else there.hops + walk.hops
+    if walk.stop == DETOUR:
+        return unknown(t("trace_answer.detour", a=walk.a.name, b=walk.b.name, x=walk.a.where, gateway=walk.wrong), hops)
+    mute = walk.stop in MUTE
+    if mute and any(one.probed for one in walk.tools.values()):
+        return unknown(" ".join([t("trace_answer.no_reply", a=walk.a.name), *walk.doubts]), hops)
+    unanswered = mute and walk is not there
+    if unanswered:
+        there.doubt_shared_flows()
+    # Once flows show packets entering the tunnel, the state of the taps no longer matters.
+    in_tunnel = walk.stop == "lost_between" and bool(walk.sent)
+    # Nor do earlier hops, once the receiver's host has seen the packets go to the tap.
+    reached = there.reached or (any(flow["sources"] for flow in there.arrived) and there.is_delivered())
+    blind = any(hop["seen"] is None and not (in_tunnel and hop["evidence"] == LINKS) for hop in (walk.hops if reached else hops))
+    if (unanswered or walk.stop in _CONCLUDED) and blind:
+        undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
+        return broken("no_replies" if undecided and not reached else "hidden", walk, hops, reached)
+    if not unanswered:
+        return broken(walk.stop, walk, hops)
+    sent, arrived, answers = packets_in(there.sent), packets_in(there.arrived), there.b.outside_flows("received")
+    if sent - arrived >= FEW and bytes_in(there.arrived) / there.b.seconds < (1 - LOSS) * bytes_in(there.sent) / there.a.seconds:
+        there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
+    if there.sent and all(flow["protocol"] not in (None, ICMP, TCP) for flow in there.sent):
+        there.doubts.insert(0, t("trace_answer.one_way"))
+    # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
+    proven = there.is_delivered() and answers is not None and answers <= arrived / 2
+    return broken("no_answer" if proven else "no_answer_seen", there, hops)
+
+
+def unknown(answer: str, hops: list[Hop]) -> Path:
+    return {
+        "outcome": "unknown",
+        "kind": "",
+        "answer": answer,
+        "fix": "",
+        "hosts": [hop["host"] for hop in hops if not hop["seen"]][:1],
+        "hops": hops,
+        "checks": [],
+    }
+
+
+def works(there: Walk, back: Walk, doubts: list[str], extent: str) -> Path:
+    """The answer when every hop was seen. `extent` names the sentence that says where the evidence ends."""
+    a, b, hops = there.a, there.b, there.hops + back.hops
+    doubts = doubts + [t("trace_answer.old_flows", x=site.where) for site in (a, b) if site.end["alive"] is False][:1]
+    words = {"a": a.name, "b": b.name, "tap": back.b.end["interface"], "x": back.b.where}
+    if blind := [hop for hop in hops if hop["seen"] is None]:
+        path = unknown(" ".join([t("trace_answer.unknown", n=len(blind), total=len(hops), why=blind[0]["why"]), *doubts]), hops)
+        unseen_tunnel = a.host != b.host and None in (a.flows(), b.flows())
+        return {**path, "hosts": [a.where, b.where], "checks": ["underlay.firewall"]} if unseen_tunnel else path
+    if doubts:
+        return unknown(" ".join([t("trace_answer.some_work", **words), *doubts]), hops)
+    return {
+        "outcome": "works",
+        "kind": "",
+        "answer": t(f"trace_answer.{'works_inside' if a.end['outside'] else extent}", **words),
+        "fix": "",
+        "hosts": list(dict.fromkeys(hop["host"] for hop in hops)),
+        "hops": hops,
+        # If the tunnel works and no ping between the hosts does, the network only filters pings.
+        "checks": [one for one in (*_BETWEEN, *_MTU) if one != "underlay.ping.peer"],
+    }
+
+
+def of_service(path: Path, service: Service) -> Path:
+    """The answer for one kind of traffic, while others get through."""
+    return {**path, "answer": t("trace_answer.one_service", traffic=security.traffic(service), answer=path["answer"])}
+
+
+def with_another(path: Path, sentence: str) -> Path:
+    """The answer, with a second fault further along the path."""
+    return {**path, "answer": t("trace_answer.also", answer=path["answer"], other=sentence)}
+
+
+def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any]]) -> tuple[Path, list[Mapping[str, Any]]]:
+    """The path, and the causes of a diagnosis that can explain it: of the right kind, and about these hosts, taps and this direction.
+
+    If packets get through, a cause that is about both hosts means that not all of them do.
+    """
+    works, hosts = path["outcome"] == "works", set(path["hosts"])
+    on_path, taps = {"", *(hop["host"] for hop in path["hops"])}, {end["interface"] for end in ends}
+
+    def fits(finding: Mapping[str, Any]) -> bool:
+        check, subject = finding["check"], finding["subject"]
+        if check.startswith("underlay.firewall"):
+            side = path["hosts"][:1] if subject["key"].endswith(" out") else path["hosts"][-1:]
+            if subject["name"] != "tunnel" or (path["kind"] == "lost_between" and subject["host"] not in side):
+                return False
+        other_vm = subject["name"].startswith("tap") and subject["name"] not in taps
+        other_peer = subject["kind"] in ("pair", "route") and not on_path >= {subject["host"], subject["peer"]}
+        return check.startswith(tuple(path["checks"])) and not other_vm and not other_peer
+
+    fitting = []
+    for cause in causes:
+        about = {one["subject"][side] for one in cause["findings"] if fits(one) for side in ("host", "peer")}
+        if hosts <= about if works else hosts & about:
+            fitting.append(cause)
+    if works and fitting and len(hosts) > 1:
+        answer = t("trace_answer.impaired", x=path["hosts"][0], y=path["hosts"][1])
+        return {**path, "outcome": "broken", "kind": IMPAIRED, "answer": answer}, fitting
+    if path["outcome"] == "unknown" and fitting:
+        return {**path, "answer": t("trace_answer.likely_tunnel", x=path["hosts"][0], y=path["hosts"][1])}, fitting
+    return path, [] if works else fitting
+
+
+def broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Path:
+    """The answer for packets that end at a place. reached: the forward path works, even if not all of its hops were seen."""
+    a, b, last, before = walk.a, walk.b, hops[-1]["host"], []
+    forward = [hop["seen"] for hop in hops if hop["way"] == "there"]
+    if walk.way == "back" and (reached or (forward and all(forward))):
+        before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
+        if kind not in ("never_came", "at_uplink", "hidden", "lossy", "replies_ignored"):
+            before.append(t("trace_answer.way_back"))
+    if walk.at_receiver and kind != "not_announced":
+        if any(hop["evidence"] == FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops):
+            before.append(t("trace_answer.reaches", a=a.name, b=b.where))
+        a, b = b, a
+    words = {
+        "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
+        "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
+        "seconds": round(a.seconds), "total": walk.sample or packets_in(walk.sent), "option": "",
+        "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
+    }  # fmt: skip
+    after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
+    if kind in ("never_left", "never_came") and walk.service.protocol:
+        after.append(t("trace_answer.only_service", traffic=security.traffic(walk.service)))
+    if kind in ("lost_between", "not_sent"):
+        after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
+        out, home = a.route_to(b), b.route_to(a)
+        if out and home and not out["gateway"] and home["gateway"]:
+            after.append(t("trace_answer.on_link", x=a.where, y=b.where, network=out["destination"], link=out["link"]))
+    if kind in ("lost_between", "not_delivered"):
+        stack = b.facts and b.facts["stack"]
+        if stack and stack["delta"] and stack["delta"]["reverse_path_drops"]:
+            after.append(t("trace_answer.rp_filter", x=a.where, y=b.where))
+    announced = any(hop["evidence"] == BGP and hop["seen"] for hop in hops)
+    # An exact fix means that the reason is known already.
+    checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
+    largest = max((one.size for one in walk.lost), default=largest_in(walk.sent))
+    if PLACES[kind] is _BETWEEN and (kind not in ("lost_between", "not_sent") or not 0 < largest < SMALL / 2):
+        checks += _MTU
+    maybe_outside = kind == "hidden" and a.end["outside"] and words["why"] == t("unseen.no_flow")
+    if kind in MUTE and not b.end["outside"]:
+        words["option"] = "-e midonet_probe=true"
+    return {
+        "outcome": "broken",
+        "kind": kind,
+        "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after, *walk.doubts]),
+        "fix": walk.fix or t("trace_fix.hidden_outside" if maybe_outside else f"trace_fix.{kind}", **words),
+        "hosts": list(dict.fromkeys([a.where, b.where]))
+        if PLACES[kind] is _BETWEEN
+        else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],
+        "hops": hops,
+        "checks": checks,
+    }
