@@ -4,101 +4,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.path import with_tunnel_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
-# Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
-MACHINES = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
-TUNNEL = 3  # number of the tunnel's port everywhere; the tap has 7
-TAP = 7
-
-
-def port_of(address: str) -> str:
-    return f"0000000{address[-1]}-0000-0000-0000-000000000000"
-
-
-def topology() -> Topology:
-    told: Any = blank(Topology)
-    told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
-    told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
-    port = {"kind": "bridge", "device": "net", "peer": None, "vif": None, "mac": None, "admin_up": True, "active": True}
-    told["all_ports"] = [
-        {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
-    ]
-    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True}]
-    told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24"}]
-    told["leases"] = [
-        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
-        for address, host in MACHINES.items()
-    ]
-    told["table_entries"] = [
-        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in MACHINES
-    ]
-    return told  # type: ignore[no-any-return]
-
-
-def flow(source: str, destination: str, in_port: int, out_ports: list[int], **more: Any) -> dict[str, Any]:
-    usual = {
-        "protocol": 1,
-        "from_mac": None,
-        "to_mac": None,
-        "from_port": None,
-        "to_port": None,
-        "arp": False,
-        "tunnel_from": None,
-        "tunnel_to": [],
-        "packets": 50,
-        "more": 5,
-        "mean_bytes": 98,
-        "active": True,
-    }
-    return {"sources": [source], "destinations": [destination], "in_port": in_port, "out_ports": out_ports, **usual, **more}
-
-
-def healthy() -> dict[str, Any]:
-    """The facts of both hosts while the VMs ping each other."""
-    facts: dict[str, Any] = {}
-    for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
-        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
-        facts[host] = {
-            "about": {},
-            "firewall": None,
-            "stack": None,
-            "routes": [],
-            "routing_rules": [],
-            "neighbours": [],
-            "probes": {"ping": [], "ping_full_size": []},
-            "agent": {"host_id": f"id-{host}"},
-            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450}],
-            "datapath": {
-                "exists": True,
-                "delta": {"seconds": 9.0},
-                "ports": [{"name": f"tap-{host}", "number": TAP, "kind": "netdev", "delta": counters}],
-            },
-            "path_flows": {
-                "seconds": 5.0,
-                "counters": [
-                    {"link": f"tap-{host}", "received": 50, "sent": 50, "refused": 0, "dropped_in": 0, "dropped_out": 0, "filtered": 0}
-                ],
-                "flows": [
-                    flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{peer[1]}"]),
-                    flow(other, own, TUNNEL, [TAP], tunnel_from=f"172.16.0.{peer[1]}"),
-                ],
-            },
-        }
-    return facts
+from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, healthy, port_of, results, topology, under_security_groups
 
 
 def trace(facts: dict[str, Any]) -> paths.Path:
@@ -115,43 +34,35 @@ def test_what_works_is_followed_there_and_back() -> None:
     assert list(dict.fromkeys(hop["host"] for hop in path["hops"] if hop["way"] == "there")) == ["c1", "c2"]
 
 
-def _flows(facts: Any, host: str) -> list[dict[str, Any]]:
-    return facts[host]["path_flows"]["flows"]  # type: ignore[no-any-return]
-
-
-def _count(facts: Any, host: str, **counters: int) -> None:
-    facts[host]["path_flows"]["counters"][0].update(counters)
-
-
 BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "no_tap": (lambda facts: facts["c1"].update(links=[]), ["c1"], "c1 has no interface tap-c1"),
     "not_plugged": (lambda facts: facts["c1"]["datapath"].update(ports=[]), ["c1"], "not in the datapath of c1"),
     "tap_down": (lambda facts: facts["c1"]["links"][0].update(carrier=False), ["c1"], "no VM behind it"),
     "silent": (
-        lambda facts: (_count(facts, "c1", received=0), _flows(facts, "c1")[0].update(more=0)),
+        lambda facts: (count(facts, "c1", received=0), flows_of(facts, "c1")[0].update(more=0)),
         ["c1"],
         "sends nothing at all",
     ),
-    "never_left": (lambda facts: _flows(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
-    "no_answer_to_arp": (lambda facts: _flows(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
-    "wrong_address": (lambda facts: _flows(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
-    "dropped": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[]), ["c1"], "The agent on c1 drops"),
+    "never_left": (lambda facts: flows_of(facts, "c1").clear(), ["c1"], "but none to 10.0.0.2"),
+    "no_answer_to_arp": (lambda facts: flows_of(facts, "c1")[0].update(arp=True, out_ports=[]), ["c1"], "sends ARP requests"),
+    "wrong_address": (lambda facts: flows_of(facts, "c1")[0].update(sources=["10.0.0.7"]), ["c1"], "with the address 10.0.0.7"),
+    "dropped": (lambda facts: flows_of(facts, "c1")[0].update(out_ports=[]), ["c1"], "The agent on c1 drops"),
     "wrong_host": (
-        lambda facts: _flows(facts, "c1")[0].update(tunnel_to=["172.16.0.3"]),
+        lambda facts: flows_of(facts, "c1")[0].update(tunnel_to=["172.16.0.3"]),
         ["c1"],
         "to c3.example.org, but 10.0.0.2 is on c2",
     ),
-    "lost_between": (lambda facts: _flows(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
-    "too_large": (lambda facts: _flows(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
-    "lossy": (lambda facts: _flows(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
-    "tap_drops": (lambda facts: _count(facts, "c2", sent=2), ["c2"], "dropped at tap-c2"),
-    "wrong_mac": (lambda facts: _flows(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
-    "dropped_there": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
-    "wrong_port": (lambda facts: _flows(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
-    "no_answer": (lambda facts: (_flows(facts, "c2").pop(0), _count(facts, "c2", sent=5, received=0)), ["c2"], "which does not answer"),
-    "no_answer_seen": (lambda facts: _flows(facts, "c2").pop(0), ["c2"], "cannot rule out a filter"),
-    "tap_filter": (lambda facts: _count(facts, "c1", dropped_in=45), ["c1"], "dropped 45 of 50"),
-    "rejected": (lambda facts: _flows(facts, "c2")[0].update(mean_bytes=126), ["c2"], "rejects them"),
+    "lost_between": (lambda facts: flows_of(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
+    "too_large": (lambda facts: flows_of(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
+    "lossy": (lambda facts: flows_of(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
+    "tap_drops": (lambda facts: count(facts, "c2", sent=2), ["c2"], "dropped at tap-c2"),
+    "wrong_mac": (lambda facts: flows_of(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
+    "dropped_there": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
+    "wrong_port": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
+    "no_answer": (lambda facts: (flows_of(facts, "c2").pop(0), count(facts, "c2", sent=5, received=0)), ["c2"], "which does not answer"),
+    "no_answer_seen": (lambda facts: flows_of(facts, "c2").pop(0), ["c2"], "cannot rule out a filter"),
+    "tap_filter": (lambda facts: count(facts, "c1", dropped_in=45), ["c1"], "dropped 45 of 50"),
+    "rejected": (lambda facts: flows_of(facts, "c2")[0].update(mean_bytes=126), ["c2"], "rejects them"),
 }
 
 
@@ -176,7 +87,7 @@ def test_the_receivers_tap_is_looked_at_when_packets_have_come() -> None:
 
 def test_loss_in_the_tunnel_is_named_without_the_state_of_the_taps() -> None:
     facts = healthy()
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     facts["c1"]["links"] = None
     assert trace(facts)["kind"] == "lost_between"
     facts["c1"]["path_flows"] = None
@@ -186,7 +97,7 @@ def test_loss_in_the_tunnel_is_named_without_the_state_of_the_taps() -> None:
 @pytest.mark.parametrize("gateway", ["172.16.0.9", None])
 def test_a_route_that_bypasses_the_router_in_one_direction(gateway: str | None) -> None:
     facts = healthy()
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     route = {"destination": "172.16.0.0/16", "type": "unicast", "gateway": None, "link": "eth1", "metric": 0}
     facts["c1"]["routes"], facts["c2"]["routes"] = [route], [{**route, "gateway": gateway}]
     assert ("c1 treats c2 as directly connected (172.16.0.0/16 dev eth1)" in trace(facts)["answer"]) == bool(gateway)
@@ -194,31 +105,31 @@ def test_a_route_that_bypasses_the_router_in_one_direction(gateway: str | None) 
 
 def test_a_longer_interval_or_offload_is_not_loss() -> None:
     facts = healthy()
-    for one in _flows(facts, "c1"):
+    for one in flows_of(facts, "c1"):
         one["more"] = 20
     assert trace(facts)["outcome"] == "works"
-    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["protocol"] = 6
-    _flows(facts, "c1")[0].update(more=40, mean_bytes=49)
+    flows_of(facts, "c1")[0].update(more=40, mean_bytes=49)
     assert trace(facts)["outcome"] == "works"
 
 
 def test_a_vm_is_not_blamed_for_packets_that_are_too_large_for_its_tap() -> None:
     facts = healthy()
-    _flows(facts, "c2").pop(0)
+    flows_of(facts, "c2").pop(0)
     facts["c2"]["links"][0]["mtu"] = 68
     assert trace(facts)["kind"] == "tap_mtu"
 
 
 def test_replies_that_a_queue_drops_uncounted_do_not_count_as_delivered() -> None:
     facts = healthy()
-    _count(facts, "c1", sent=0)
+    count(facts, "c1", sent=0)
     assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("tap_drops", ["c1"])
 
 
 def test_a_loss_rate_comes_with_its_sample_size() -> None:
     facts = healthy()
-    _flows(facts, "c1")[0]["more"] = 14
+    flows_of(facts, "c1")[0]["more"] = 14
     assert "in a sample of 14." in trace(facts)["answer"]
 
 
@@ -228,8 +139,8 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
     told["all_ports"][1]["kind"] = "router"
     told["subnets"][0]["network"] = "10.0.0.0/31"
     facts = healthy()
-    del _flows(facts, "c1")[1], _flows(facts, "c2")[0]
-    _count(facts, "c2", received=received)
+    del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
+    count(facts, "c2", received=received)
     machine = paths.find(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
     path = paths.follow(told, facts, (machine, "c1"), (paths.find(told, "external"), None))
@@ -247,7 +158,7 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
 )
 def test_probes_are_told_from_the_senders_own_pings(out: int, home: int, size: int, outcome: str, words: str) -> None:
     facts, told = healthy(), topology()
-    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(more=out if one["sources"] == ["10.0.0.1"] else home, mean_bytes=size)
     a, b = both(told)
     path = paths.follow(told, facts, a, b, tools={"c1": results("probe", "")})
@@ -256,27 +167,27 @@ def test_probes_are_told_from_the_senders_own_pings(out: int, home: int, size: i
 
 def test_a_vm_that_answers_some_pings() -> None:
     facts = healthy()
-    _flows(facts, "c1")[0]["more"] = _flows(facts, "c2")[1]["more"] = 20
+    flows_of(facts, "c1")[0]["more"] = flows_of(facts, "c2")[1]["more"] = 20
     assert trace(facts)["kind"] == "few_answers"
 
 
 def test_a_small_loss_of_pings_is_reported_without_a_direction() -> None:
     facts = healthy()
-    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["more"] = 36
-    _flows(facts, "c1")[0]["more"] = 40
+    flows_of(facts, "c1")[0]["more"] = 40
     assert trace(facts)["kind"] == "some_lost"
 
 
 def test_a_burst_before_the_receivers_first_sample_is_not_lost() -> None:
     facts = healthy()
-    _flows(facts, "c2")[1].update(more=0, active=False)
+    flows_of(facts, "c2")[1].update(more=0, active=False)
     assert trace(facts)["outcome"] == "unknown"
 
 
 def test_other_traffic_from_the_receiver_is_not_an_answer() -> None:
     facts = healthy()
-    _flows(facts, "c2")[0]["protocol"] = _flows(facts, "c1")[1]["protocol"] = 17
+    flows_of(facts, "c2")[0]["protocol"] = flows_of(facts, "c1")[1]["protocol"] = 17
     assert trace(facts)["kind"] == "no_answer_seen"
 
 
@@ -292,7 +203,7 @@ def test_other_traffic_from_the_receiver_is_not_an_answer() -> None:
 )
 def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) -> None:
     facts = healthy()
-    _flows(facts, "c2").pop(0)
+    flows_of(facts, "c2").pop(0)
     text = f"table netdev x {{\nchain c {{\ntype filter hook {hook} priority filter; policy accept;\n{match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     path = trace(facts)
@@ -302,7 +213,7 @@ def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) ->
 @pytest.mark.parametrize(("reply", "kind"), [(54, "refused"), (74, "no_handshake"), (200, "")])
 def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, kind: str) -> None:
     facts, told = healthy(), topology()
-    for one in _flows(facts, "c1") + _flows(facts, "c2"):
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
     a, b = both(told)
     assert paths.follow(told, facts, a, b, paths.Service(6, 22))["kind"] == kind
@@ -322,7 +233,7 @@ def test_without_an_agent_nobody_decides() -> None:
     told, facts = topology(), healthy()
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
-    _flows(facts, "c1").clear()
+    flows_of(facts, "c1").clear()
     path = paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "no_agent"
 
@@ -338,7 +249,7 @@ def test_a_host_that_is_not_in_the_inventory() -> None:
 def test_one_service_of_many() -> None:
     facts = healthy()
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
-        _flows(facts, host).append({**_flows(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
+        flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
     one, other = ((paths.find(told, address), host) for address, host in MACHINES.items())
     assert paths.follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
@@ -349,7 +260,7 @@ def test_one_service_of_many() -> None:
 
 def test_only_the_way_back_is_broken() -> None:
     facts = healthy()
-    _flows(facts, "c1").pop()
+    flows_of(facts, "c1").pop()
     path = trace(facts)
     assert path["kind"] == "lost_between"
     assert path["answer"].startswith("Packets from 10.0.0.1 reach 10.0.0.2. Only the return path is broken. c2 sends packets")
@@ -420,7 +331,7 @@ def test_the_security_group_that_drops(rules: list[dict[str, Any]], more: dict[s
         "security_group_rules": rules,
     }
     facts = healthy()
-    _flows(facts, "c1")[0].update(out_ports=[], **more)
+    flows_of(facts, "c1")[0].update(out_ports=[], **more)
     path = paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "dropped"
     assert says in path["answer"]
@@ -450,9 +361,9 @@ def test_causes_that_explain_a_path() -> None:
     assert "may affect some of them" in path["answer"]
     assert paths.explained(trace(healthy()), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
     facts = healthy()
-    _flows(facts, "c2")[1].update(out_ports=[])
+    flows_of(facts, "c2")[1].update(out_ports=[])
     assert paths.explained(trace(facts), ends, causes)[1] == causes[2:]
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     firewall = cause("underlay.firewall.ports", "c2", name="tunnel", key="udp/6677")
     unrelated = [
         cause("underlay.firewall.ports", "c1", name="tunnel", key="udp/6677"),
@@ -478,7 +389,7 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     machine, outside = paths.find(told, "10.0.0.1"), paths.find(told, "external")
     assert paths.follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     path = paths.follow(told, facts, (machine, "c1"), (outside, None))
     assert (path["outcome"], path["kind"]) == ("unknown", "")
     machine["floating"] = ["198.51.100.7"]
@@ -499,7 +410,7 @@ def test_a_floating_address_must_be_announced(state: str, sent: int | None, filt
     told: Any = topology()
     told["all_ports"][1]["kind"] = "router"
     facts = healthy()
-    _flows(facts, "c2").clear()
+    flows_of(facts, "c2").clear()
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
@@ -559,15 +470,6 @@ def test_what_is_not_found() -> None:
         paths.find(told, "10.0.0.2")
 
 
-def both(told: Topology) -> list[Any]:
-    return [(paths.find(told, address), host) for address, host in MACHINES.items()]
-
-
-def results(tool: str, text: str) -> paths.tools.Results:
-    outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### undone\n")}
-    return paths.tools.read(outputs, [end for end, _host in both(topology())])
-
-
 def agent_log(case: str) -> str:
     return (Path(__file__).parents[3] / f"recorded/midonet-5.6.0/agent/mm-trace.log.{case}").read_text()
 
@@ -595,35 +497,10 @@ def test_pings_under_security_groups_leave_no_flow() -> None:
     told["all_ports"][1]["out_filter"] = "chain"
     facts = healthy()
     for host in facts:
-        _flows(facts, host).pop(0)
+        flows_of(facts, host).pop(0)
     a, b = both(told)
     assert paths.follow(told, facts, a, b)["outcome"] == "unknown"
     assert "no route" in paths.follow(told, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
-    # One capture after the other sees the packets.
-    text = {host: f"port:tap-{host} ready\ntunnel:x ready\n" for host in facts}
-    for host, line, kind in (
-        ("c1", "", "never_left"),
-        ("c1", "port:tap-c1 10.0.0.1 10.0.0.2 9", "dropped"),
-        ("c1", "tunnel:x 172.16.0.1 172.16.0.3 9", "wrong_host"),
-        ("c1", "tunnel:x 172.16.0.1 172.16.0.2 9", "lost_between"),
-        ("c2", "tunnel:x 172.16.0.1 172.16.0.2 9", "not_delivered"),
-        ("c2", "port:tap-c2 10.0.0.1 10.0.0.2 9", "no_answer"),
-        ("c2", "port:tap-c2 tcpdump: pcap_loop: The interface went down", ""),
-    ):
-        text[host] += line + "\n"
-        assert paths.follow(told, facts, a, b, tools={name: results("capture", text[name]) for name in text})["kind"] == kind
-
-
-def under_security_groups() -> tuple[Any, dict[str, Any]]:
-    """The topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
-    told: Any = topology()
-    told["all_ports"][1]["out_filter"] = "chain"
-    facts = healthy()
-    for host in facts:
-        _flows(facts, host).pop(0)
-        _flows(facts, host)[0].update(sources=[], destinations=[], protocol=None)
-        _count(facts, host, received=5, sent=5)
-    return told, facts
 
 
 @pytest.mark.parametrize(
@@ -631,8 +508,8 @@ def under_security_groups() -> tuple[Any, dict[str, Any]]:
 )
 def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, reply: int, outcome: str) -> None:
     told, facts = under_security_groups()
-    _count(facts, "c1", received=own)
-    _flows(facts, "c1")[0]["mean_bytes"] = reply
+    count(facts, "c1", received=own)
+    flows_of(facts, "c1")[0]["mean_bytes"] = reply
     facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
     facts["c1"]["path_flows"]["counters"].append({"link": "tap-other", "received": neighbour})
     assert paths.follow(told, facts, *both(told))["outcome"] == outcome
@@ -641,7 +518,7 @@ def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, 
 @pytest.mark.parametrize("protocol", [1, None])
 def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None) -> None:
     told, facts = under_security_groups()
-    _flows(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
+    flows_of(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
     a, b = both(told)
     assert paths.follow(told, facts, a, b, paths.Service(protocol))["outcome"] == "unknown"
 
@@ -650,38 +527,26 @@ def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None
 def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None, kind: str) -> None:
     told, facts = under_security_groups()
     told["all_ports"][1]["admin_up"] = False
-    _flows(facts, "c2").clear()
+    flows_of(facts, "c2").clear()
     a, b = both(told)
     path = paths.follow(told, facts, a, b, paths.Service(protocol))
     assert (path["kind"], "administratively down" in path["answer"]) == (kind, True)
 
 
-@pytest.mark.parametrize(("sends", "kind"), [("reply", ""), ("request", "pings_ignored"), ("error", "rejected")])
-def test_a_capture_tells_replies_from_other_icmp(sends: str, kind: str) -> None:
-    lines = ("ready", "10.0.0.1 10.0.0.2 9", "10.0.0.1 10.0.0.2 request 9", "10.0.0.2 10.0.0.1 9", f"10.0.0.2 10.0.0.1 {sends} 9")
-    tools = {"c2": results("capture", "".join(f"port:tap-c2 {line}\n" for line in lines))}
-    a, b = both(topology())
-    assert paths.follow(topology(), healthy(), a, b, tools=tools)["kind"] == kind
-
-
-@pytest.mark.parametrize(
-    ("received", "capture", "kind"), [(10, False, "no_replies"), (10, True, "lost_between"), (5, False, "no_answer_seen")]
-)
-def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received: int, capture: bool, kind: str) -> None:
+@pytest.mark.parametrize(("received", "kind"), [(10, "no_replies"), (5, "no_answer_seen")])
+def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received: int, kind: str) -> None:
     told, facts = under_security_groups()
-    _flows(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
-    _count(facts, "c1", received=received)
-    seen = {"c1": "port:tap-c1 ready\nport:tap-c1 10.0.0.1 10.0.0.2 5\n", "c2": "port:tap-c2 ready\ntunnel:x ready\n"}
-    tools = {host: results("capture", text) for host, text in seen.items() if capture}
+    flows_of(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
+    count(facts, "c1", received=received)
     a, b = both(told)
-    assert paths.follow(told, facts, a, b, paths.Service(6, 80), tools)["kind"] == kind
+    assert paths.follow(told, facts, a, b, paths.Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
 def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind: str) -> None:
     facts = healthy()
-    _flows(facts, "c2").pop()
-    _flows(facts, "c1")[0]["mean_bytes"] = size
+    flows_of(facts, "c2").pop()
+    flows_of(facts, "c1")[0]["mean_bytes"] = size
     facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
     facts["c1"]["routes"] = [{"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0}]
     assert trace(facts)["kind"] == kind
@@ -693,7 +558,7 @@ def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind:
 )
 def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) -> None:
     facts = healthy()
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
@@ -702,13 +567,56 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     assert words in answer and (match in answer) == bool(words)
 
 
-@pytest.mark.parametrize(("accepted", "kind"), [(0, "no_new_connections"), (9, "")])
-def test_an_established_connection_does_not_hide_unanswered_syns(accepted: int, kind: str) -> None:
-    text = f"syn:tap-c2 ready\nsyn:tap-c2 10.0.0.1 10.0.0.2 9\nsyn:tap-c2 10.0.0.2 10.0.0.1 {accepted}\n"
+@pytest.mark.parametrize(
+    ("out_ports", "answered", "kind"), [([TUNNEL], True, ""), ([TUNNEL], False, "no_new_connections"), ([], False, "dropped")]
+)
+def test_an_established_connection_does_not_hide_new_ones_that_fail(out_ports: list[int], answered: bool, kind: str) -> None:
     facts, (a, b) = healthy(), both(topology())
-    for one in _flows(facts, "c1") + _flows(facts, "c2"):
-        one["protocol"] = 6
-    assert paths.follow(topology(), facts, a, b, paths.Service(6, 80), {"c2": results("capture", text)})["kind"] == kind
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        ports = (30000, 80) if one["sources"] == ["10.0.0.1"] else (80, 30000)
+        one.update(protocol=6, from_port=ports[0], to_port=ports[1], more=50, packets=500)
+    for port in range(40000, 40004):
+        new = {"protocol": 6, "packets": 0, "more": 0, "mean_bytes": 0}
+        flows_of(facts, "c1").append(
+            flow("10.0.0.1", "10.0.0.2", TAP, out_ports, tunnel_to=["172.16.0.2"], from_port=port, to_port=80, **new)
+        )
+        if answered:
+            flows_of(facts, "c2").append(
+                flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], from_port=80, to_port=port, **new)
+            )
+    assert paths.follow(topology(), facts, a, b, paths.Service(6, 80))["kind"] == kind
+
+
+@pytest.mark.parametrize(("sent", "outcome", "words"), [(50, "works", "and back. If"), (45, "broken", "tap-c1"), (30, "unknown", "may be")])
+def test_other_flows_are_subtracted_from_a_busy_tap(sent: int, outcome: str, words: str) -> None:
+    facts = healthy()
+    facts["c1"]["path_flows"]["ports"] = [{"number": TAP, "received": 50, "sent": 50}]
+    count(facts, "c1", sent=sent)
+    path = trace(facts)
+    assert (path["outcome"], words in path["answer"]) == (outcome, True)
+
+
+def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
+    told, facts = under_security_groups()
+    flows_of(facts, "c1").clear()
+    for host, received in (("c1", 45), ("c2", 40)):
+        facts[host]["path_flows"]["ports"] = [{"number": TAP, "received": 40, "sent": 0}]
+        count(facts, host, received=received)
+    assert paths.follow(told, facts, *both(told))["kind"] == "no_answer"
+
+
+def test_a_second_fault_at_the_receiver_is_named_too() -> None:
+    facts = healthy()
+    flows_of(facts, "c2").clear()
+    facts["c2"]["links"][0]["carrier"] = False
+    assert re.search("none comes out at c2.*second fault: tap-c2 of 10.0.0.2 on c2 is down", trace(facts)["answer"])
+
+
+def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
+    told, facts = under_security_groups()
+    flows_of(facts, "c2").clear()
+    flows_of(facts, "c1")[:] = [flow("10.0.0.99", "10.0.0.2", TAP, [])]
+    assert paths.follow(told, facts, *both(told))["kind"] == "wrong_address"
 
 
 @pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
@@ -716,8 +624,8 @@ def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, 
     told: Any = topology()
     told["all_ports"][1]["kind"] = "router"
     facts = healthy()
-    _flows(facts, "c2").clear()
-    _count(facts, "c2", refused=dropped)
+    flows_of(facts, "c2").clear()
+    count(facts, "c2", refused=dropped)
     assert (
         paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(17))["kind"]
         == kind
@@ -733,9 +641,9 @@ def test_the_receivers_host_suffices_to_tell_that_it_does_not_answer() -> None:
 
 def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
     facts = healthy()
-    _flows(facts, "c2").pop(0)
-    _flows(facts, "c1")[0].update(more=16, mean_bytes=838)
-    _flows(facts, "c2")[0].update(more=8, mean_bytes=218)
+    flows_of(facts, "c2").pop(0)
+    flows_of(facts, "c1")[0].update(more=16, mean_bytes=838)
+    flows_of(facts, "c2")[0].update(more=8, mean_bytes=218)
     assert trace(facts)["kind"] == "too_large"
 
 
@@ -745,20 +653,20 @@ def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
     told["all_ports"].append({**told["all_ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
     facts, (a, b) = healthy(), both(told)
     b[0]["network"] = network
-    _flows(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
+    flows_of(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
     path = paths.follow(told, facts, a, b)
     assert (path["kind"], "c3.example.org" in path["answer"]) == (kind, True)
 
 
 def test_a_shared_flow_counts_only_for_its_own_port() -> None:
     facts = healthy()
-    _flows(facts, "c1")[0].update(mean_bytes=1400)
-    _flows(facts, "c2")[1].update(sources=[], destinations=[], protocol=None)
+    flows_of(facts, "c1")[0].update(mean_bytes=1400)
+    flows_of(facts, "c2")[1].update(sources=[], destinations=[], protocol=None)
     assert "MTU may be too low" in trace(facts)["answer"]
-    _flows(facts, "c2")[1].update(more=200)
-    _count(facts, "c2", sent=200)
+    flows_of(facts, "c2")[1].update(more=200)
+    count(facts, "c2", sent=200)
     assert trace(facts)["outcome"] == "works"
-    _flows(facts, "c2")[1].update(out_ports=[9])
+    flows_of(facts, "c2")[1].update(out_ports=[9])
     assert trace(facts)["kind"] == "lost_between"
 
 
@@ -773,7 +681,7 @@ def test_tools_run_only_on_request_and_probe_only_taps() -> None:
 
 def test_the_drawing_marks_where_packets_end() -> None:
     facts = healthy()
-    _flows(facts, "c2").pop()
+    flows_of(facts, "c2").pop()
     page = path_html([end for end, _host in both(topology())], trace(facts), [], [("c1 capture", "<img>")])
     assert page.index("<h3>c1") < page.index('class="wire is-fail"') < page.index("<h3>c2")
     assert "<img>" not in page

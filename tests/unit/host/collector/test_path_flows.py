@@ -5,11 +5,15 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
+from collections import Counter
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import path_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_fields, full_reader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 
@@ -40,7 +44,7 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
         for source, destination in [(*view.source, *view.destination)]
     ]
     one, other, _packets = max(ends, key=lambda end: end[2])
-    params = {"path_from": [one, "fa:16:3e:99:99:99"], "path_to": [other], "path_peers": ["192.0.2.9"]}
+    params = {"path_from": [one, "fa:16:3e:99:99:99"], "path_to": [other], "path_peers": ["192.0.2.9"], "path_dump": "yes"}
     run = Run([COMMAND], path=f"{tmp_path}:{os.environ['PATH']}", params=params)
     output = run.outputs["overlay.path"]
     assert (output.state, output.stderr) == ("ok", "")
@@ -57,12 +61,37 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
 def test_a_flow_from_a_tunnel_is_shared_by_all_addresses(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
-    (tmp_path / "dump").write_text(dump.replace("KeyIPv4{src=255.255.255.255, dst=0.0.0.0", "KeyIPv4{src=0.0.0.0, dst=0.0.0.0"))
-    for name, text in (("mm-dpctl", f"cat {tmp_path}/dump"), ("sleep", f'[ "$1" = 5 ] || exec {shutil.which("sleep")} "$@"')):
-        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
-        (tmp_path / name).chmod(0o755)
-    params = {"path_from": "192.0.2.1", "path_to": "192.0.2.2", "path_peers": "10.0.3.13"}
-    output = Run([COMMAND], path=f"{tmp_path}:{os.environ['PATH']}", params=params).outputs["overlay.path"]
-    told = facts.build({("overlay.path", 2): output}, {"name": "c1", "groups": ["compute"], "state": "complete"})["path_flows"]
+    shared = dump.replace("KeyIPv4{src=255.255.255.255, dst=0.0.0.0", "KeyIPv4{src=0.0.0.0, dst=0.0.0.0")
+    told = sampled(tmp_path, [shared, shared])
     assert told is not None
     assert {(flow["tunnel_from"], flow["protocol"], *flow["sources"]) for flow in told["flows"]} == {("10.0.3.13", None)}
+
+
+def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
+    """The facts of a host whose mm-dpctl prints these texts, one at each call."""
+    for number, text in enumerate(dumps, 1):
+        (tmp_path / f"dump{number}").write_text(text)
+    mm_dpctl = f'echo >>"$0.calls"; cat {tmp_path}/dump$(wc -l <"$0.calls")'
+    for name, text in (("mm-dpctl", mm_dpctl), ("sleep", f'[ "$1" = 5 ] || exec {shutil.which("sleep")} "$@"')):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    params = {"path_from": "192.0.2.1", "path_to": "192.0.2.2", "path_peers": "10.0.3.13", "path_dump": dump}
+    output = Run([COMMAND], path=f"{tmp_path}:{os.environ['PATH']}", params=params).outputs["overlay.path"]
+    return facts.build({("overlay.path", 2): output}, {"name": "c1", "groups": ["compute"], "state": "complete"})["path_flows"]
+
+
+@pytest.mark.parametrize("generation", ["2015.06", "v5"])
+def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Path) -> None:
+    dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
+    grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
+    rows = [path_flows._row(flow) for flow in full_reader.flows(dump.partition("\n")[2])]
+    expected = Counter((row["in_port"], "received") for row in rows) + Counter((port, "sent") for row in rows for port in row["out_ports"])
+    ports = sampled(tmp_path, [dump, grown])["ports"]
+    assert {(one["number"], side): one[side] / 2 for one in ports for side in ("received", "sent") if one[side]} == expected
+
+
+@pytest.mark.parametrize(("dump", "unread"), [("no", ""), ("yes", "overlay.path: the flows could not be read twice")])
+def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path) -> None:
+    told = sampled(tmp_path, ["", ""], dump)
+    assert (told["flows"], told["unread"], len(told["window"]), bool(told["counters"])) == (None, unread, 2, True)
+    assert (tmp_path / "mm-dpctl.calls").exists() == (dump == "yes")
