@@ -102,14 +102,15 @@ def _is_between(walk: Walk, packet: Packet) -> bool:
 
 
 def _trails(walks: Sequence[Walk], wanted: Callable[[Walk, Packet], bool]) -> list[Trail]:
-    """The wanted packets of each sending site that were delivered or provably lost, each towards the site that it got closest to."""
+    """The wanted packets of each sending site that got furthest or were provably lost, each towards the site that it got closest to."""
     trails = []
     for site in {id(walk.a): walk.a for walk in walks}.values():
         options = [walk for walk in walks if walk.a is site]
         sent = [one for one in (_capture(options[0], site) or Capture()).packets if wanted(options[0], one)]
         by_goal = sorted((_towards(walk, sent) for walk in options), key=lambda some: -sum(one.last for one in some))
         trails += [max(choices, key=lambda one: one.last) for choices in zip(*by_goal, strict=True)]
-    return [one for one in trails if one.last == _DELIVERED or one.missed]
+    furthest = max([_LEFT, *(one.last for one in trails)])
+    return [one for one in trails if one.last == furthest or one.missed]
 
 
 def _towards(walk: Walk, sent: Sequence[Packet]) -> list[Trail]:

@@ -30,7 +30,7 @@ def topology() -> Topology:
         {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
     ]
     told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True}]
-    told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24"}]
+    told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
     told["leases"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
         for address, host in MACHINES.items()
