@@ -63,7 +63,9 @@ commands:
         set -- "$@" $capture_service
         to_port='' from_port='' protocol=ip
         [ "$4" = 0 ] || protocol="ip[$(($1 + 9))] = $4"
-        [ "$5" = 0 ] || to_port=" and ip[$(($1 + 22)):2] = $5" from_port=" and ip[$(($1 + 20)):2] = $5"
+        # Only the first fragment has ports.
+        later="ip[$(($1 + 6)):2] & 0x1fff != 0"
+        [ "$5" = 0 ] || to_port=" and ($later or ip[$(($1 + 22)):2] = $5)" from_port=" and ($later or ip[$(($1 + 20)):2] = $5)"
         printf '(%s and (((%s) and (%s)%s)' "$protocol" "$(among $(($1 + 12)) $2)" "$(among $(($1 + 16)) $3)" "$to_port"
         printf ' or ((%s) and (%s)%s)))' "$(among $(($1 + 12)) $3)" "$(among $(($1 + 16)) $2)" "$from_port"
         printf ' or (ip[%s] = 1 and (ip[%s] = 3 or ip[%s] = 11) and (%s))' $(($1 + 9)) $(($1 + 20)) $(($1 + 20)) "$(among $(($1 + 44)) $3)"

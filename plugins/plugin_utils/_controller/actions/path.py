@@ -7,16 +7,15 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.facts.topology import Topology
 from .. import paths, pipeline
-from ..fleet.packet_filter import Packet, link_rule, verdict_of
+from ..fleet.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
-from ..model import Finding
 from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
@@ -132,11 +131,14 @@ class ActionModule(FleetAction):
         start, goal = ends
         both, service = [start[0], goal[0]], paths.Service(*(options["service"] or ()))
         tools = {host: paths.tools.read(record.outputs(host), both) for host in facts}
-        path, causes = paths.explained(paths.follow(topology, facts, start, goal, service, tools, link_rule), both, diagnosis["causes"])
+        path = paths.follow(topology, facts, start, goal, service, tools, link_rule)
+        if record.manifest.get("probe") and not paths.tools.can_probe(start[0], goal[0], service):
+            path = paths.without_probes(path)
+        path, causes = paths.explained(path, both, diagnosis["causes"])
         notes = _notes(tools)
         if not any(one["check"] == _FIREWALL for cause in causes for one in cause["findings"]):
-            sites = [site for end in ends for site in paths.sites(topology, facts, *end)]
-            path = with_tunnel_rule(path, sites, pipeline.judge(record, "underlay").not_quiet(_FIREWALL))
+            sites = [paths.sites(topology, facts, *end) for end in ends]
+            path = paths.with_tunnel_rule(path, sites, pipeline.judge(record, "underlay").not_quiet(_FIREWALL), host_rule)
         if service.protocol:
             notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))
         self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
@@ -175,29 +177,6 @@ def _run(record: Record, **facts: Any) -> dict[str, Any]:
 
 def _notes(tools: Mapping[str, paths.tools.Results]) -> list[tuple[str, str]]:
     return [(f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines]
-
-
-def with_tunnel_rule(path: paths.Path, sites: Iterable[paths.Site], findings: Iterable[Finding]) -> paths.Path:
-    """The path, with the firewall rule that stops packets which are lost in the tunnel.
-
-    The firewall check does not fail for a rate limit, or while other hosts get through. Its `findings` are tried on this pair of hosts.
-    """
-    if path["kind"] not in ("lossy", "lost_between", "not_sent", "not_delivered", "no_replies", "hidden"):
-        return path
-    way = next((hop["way"] for hop in path["hops"] if hop["seen"] is False), "back")
-    hosts, by_name = [hop["host"] for hop in path["hops"] if hop["way"] == way], {site.where: site for site in sites}
-    sender, receiver = by_name[hosts[0]], by_name[path["hosts"][-1] if path["kind"] == "not_sent" else hosts[-1]]
-    source, destination = (min(site.tunnel_addresses, default="") for site in (sender, receiver))
-    for one in findings if sender is not receiver else ():
-        protocol, _slash, port = one.subject.key.removesuffix(" out").partition("/")
-        site = sender if one.subject.key.endswith(" out") else receiver
-        if (one.subject.name, one.subject.host) == ("tunnel", site.host) and site.facts and (firewall := site.facts["firewall"]):
-            verdict = verdict_of(firewall, Packet(protocol, int(port) if port else None, source, destination, outgoing=site is sender))
-            if verdict.stops:
-                certain = verdict.outcome == verdict.stops
-                rule = t("trace_answer.rule_drops" if certain else "trace_answer.rule_may_drop", host=site.host, rule=verdict.rule)
-                return {**path, "answer": f"{path['answer']} {rule}", "fix": (certain and one.remedy) or path["fix"]}
-    return path
 
 
 def _api_hosts(record: Record) -> dict[str, str | None]:

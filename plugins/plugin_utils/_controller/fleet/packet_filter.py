@@ -100,15 +100,20 @@ def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, st
     return Verdict("undecidable", possible.rule, possible.packets, possible.outcome) if possible else passed
 
 
-def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
-    """The rule that may stop a packet at its link's own nftables hook (ingress or egress), and whether it certainly does.
+def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
+    """The rule that may stop a packet to or from the host, and whether it certainly does.
 
     `packet` has the fields of a Packet. The rule is empty if there is none.
     """
+    verdict = verdict_of(firewall, Packet(**packet))
+    return verdict.rule if verdict.stops else "", verdict.outcome == verdict.stops
+
+
+def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
+    """Like host_rule, at the link's own nftables hook (ingress or egress)."""
     ruleset = firewall.get("nftables") or {}
     chains = [{**one, "hook": "ingress" if one["hook"] == hook else None} for one in ruleset.get("chains") or ()]
-    verdict = verdict_of({**ruleset, "chains": chains}, Packet(**packet))
-    return verdict.rule if verdict.stops else "", verdict.outcome == verdict.stops
+    return host_rule({**ruleset, "chains": chains}, packet)
 
 
 def is_open(firewall: Facts, outgoing: bool) -> bool:

@@ -10,8 +10,9 @@ tools    the opt-in tools: what to run where, and what they saw
 from __future__ import annotations
 
 from . import security, tools
-from .answer import AGENT_CHECKS, PLACES, Path, explained
+from .answer import AGENT_CHECKS, PLACES, Path, explained, without_probes
 from .ends import End, NotFound, Service, Site, find, inventory_name, sites
+from .firewall import with_tunnel_rule
 from .follow import follow
 from .walk import Hop
 
@@ -31,4 +32,6 @@ __all__ = [
     "security",
     "sites",
     "tools",
+    "with_tunnel_rule",
+    "without_probes",
 ]

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Literal, TypedDict
 
 from ..texts import t
 from . import security
 from .ends import ICMP, TCP, End, Service
+from .tools import can_probe
 from .walk import BGP, DETOUR, FEW, FLOWS, LINKS, LOSS, SMALL, Hop, Walk, bytes_in, largest_in, packets_in
 
 
@@ -17,6 +18,7 @@ class Path(TypedDict):
     outcome: Literal["works", "broken", "unknown"]
     kind: str  # a key of PLACES; empty when nothing is broken
     answer: str
+    fault: str  # the part of the answer that is about the fault; empty when nothing is broken
     fix: str
     hosts: list[str]  # where packets end, or between which hosts
     hops: list[Hop]
@@ -36,6 +38,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "no_tap": AGENT_CHECKS,
     "tap_down": AGENT_CHECKS,
     "not_plugged": AGENT_CHECKS,
+    "inactive": AGENT_CHECKS,
     "silent": (),
     "never_left": ("agent.process.midolman", "overlay.datapath.lost"),
     "tap_filter": (),
@@ -55,6 +58,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "tap_mtu": (),
     "no_answer": (),
     "no_answer_seen": (),
+    "no_reply": (),
     "few_answers": (),
     "rejected": (),
     "refused": (),
@@ -81,6 +85,7 @@ IMPAIRED = "impaired"
 
 # These follow from missing packets alone, so every earlier hop must have been seen.
 _CONCLUDED = ("silent", "lost_between", "never_came", "at_uplink")
+TAPS = ("unbound", "no_tap", "tap_down", "not_plugged", "inactive", "uplink_down")
 MUTE = ("silent", "never_left")
 PARTIAL = ("lossy", "some_lost", "lost_outside", "few_answers")
 
@@ -92,7 +97,10 @@ def stopped(there: Walk, walk: Walk) -> Path:
         return unknown(t("trace_answer.detour", a=walk.a.name, b=walk.b.name, x=walk.a.where, gateway=walk.wrong), hops)
     mute = walk.stop in MUTE
     if mute and any(one.probed for one in walk.tools.values()):
-        return unknown(" ".join([t("trace_answer.no_reply", a=walk.a.name), *walk.doubts]), hops)
+        # The sender need not answer anything to reach the receiver.
+        if walk is not there and (walk.a.outside_flows("sent") or 0) >= FEW:
+            return broken("no_reply", walk, hops)
+        return unknown(" ".join([t("trace_answer.maybe_no_reply", a=walk.a.name), *walk.doubts]), hops)
     unanswered = mute and walk is not there
     if unanswered:
         there.doubt_shared_flows()
@@ -109,11 +117,15 @@ def stopped(there: Walk, walk: Walk) -> Path:
     sent, arrived, answers = packets_in(there.sent), packets_in(there.arrived), there.b.outside_flows("received")
     if sent - arrived >= FEW and bytes_in(there.arrived) / there.b.seconds < (1 - LOSS) * bytes_in(there.sent) / there.a.seconds:
         there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
-    if there.sent and all(flow["protocol"] not in (None, ICMP, TCP) for flow in there.sent):
-        there.doubts.insert(0, t("trace_answer.one_way"))
     # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
     proven = there.is_delivered() and answers is not None and answers <= arrived / 2
-    return broken("no_answer" if proven else "no_answer_seen", there, hops)
+    path = broken("no_answer" if proven else "no_answer_seen", there, hops)
+    return one_way(path) if there.sent and all(flow["protocol"] not in (None, ICMP, TCP) for flow in there.sent) else path
+
+
+def one_way(path: Path) -> Path:
+    """The answer for UDP that is delivered and not answered, which need not be a fault."""
+    return {**path, "outcome": "unknown", "checks": [], "answer": f"{path['answer']} {t('trace_answer.one_way')}"}
 
 
 def unknown(answer: str, hops: list[Hop]) -> Path:
@@ -121,6 +133,7 @@ def unknown(answer: str, hops: list[Hop]) -> Path:
         "outcome": "unknown",
         "kind": "",
         "answer": answer,
+        "fault": "",
         "fix": "",
         "hosts": [hop["host"] for hop in hops if not hop["seen"]][:1],
         "hops": hops,
@@ -143,6 +156,7 @@ def works(there: Walk, back: Walk, doubts: list[str], extent: str) -> Path:
         "outcome": "works",
         "kind": "",
         "answer": t(f"trace_answer.{'works_inside' if a.end['outside'] else extent}", **words),
+        "fault": "",
         "fix": "",
         "hosts": list(dict.fromkeys(hop["host"] for hop in hops)),
         "hops": hops,
@@ -151,13 +165,21 @@ def works(there: Walk, back: Walk, doubts: list[str], extent: str) -> Path:
     }
 
 
+def without_probes(path: Path) -> Path:
+    """The answer when probes were asked for and cannot be made. The user may have counted on them, so silence proves nothing."""
+    if path["kind"] not in (*MUTE, "never_came") or path["hops"][-1]["way"] != "there":
+        return path
+    return {**path, "outcome": "unknown", "checks": [], "answer": t("trace_answer.no_probes", answer=path["answer"])}
+
+
 def of_service(path: Path, service: Service) -> Path:
     """The answer for one kind of traffic, while others get through."""
     return {**path, "answer": t("trace_answer.one_service", traffic=security.traffic(service), answer=path["answer"])}
 
 
-def with_another(path: Path, sentence: str) -> Path:
+def with_another(path: Path, other: Path | str) -> Path:
     """The answer, with a second fault further along the path."""
+    sentence = other if isinstance(other, str) else other["fault"]
     return {**path, "answer": t("trace_answer.also", answer=path["answer"], other=sentence)}
 
 
@@ -194,51 +216,72 @@ def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any
 
 def broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Path:
     """The answer for packets that end at a place. reached: the forward path works, even if not all of its hops were seen."""
-    a, b, last, before = walk.a, walk.b, hops[-1]["host"], []
-    forward = [hop["seen"] for hop in hops if hop["way"] == "there"]
-    if walk.way == "back" and (reached or (forward and all(forward))):
-        before.append(t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name))
-        if kind not in ("never_came", "at_uplink", "hidden", "lossy", "replies_ignored"):
-            before.append(t("trace_answer.way_back"))
-    if walk.at_receiver and kind != "not_announced":
-        if any(hop["evidence"] == FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops):
-            before.append(t("trace_answer.reaches", a=a.name, b=b.where))
-        a, b = b, a
+    a, b = (walk.b, walk.a) if walk.at_receiver and kind != "not_announced" else (walk.a, walk.b)
+    last, why = hops[-1]["host"], next((hop["why"] for hop in hops if hop["seen"] is None), "")
     words = {
         "a": a.name, "b": b.name, "x": a.where, "y": b.where, "tap": a.end["interface"], "port": a.end["port"],
         "other_port": b.end["port"], "other_tap": b.end["interface"], "reason": walk.reason, "wrong": walk.wrong, "last": last,
-        "seconds": round(a.seconds), "total": walk.sample or packets_in(walk.sent), "option": "",
-        "why": next((hop["why"] for hop in hops if hop["seen"] is None), ""),
+        "seconds": round(a.seconds), "total": walk.sample or packets_in(walk.sent), "option": _option(kind, walk), "why": why,
     }  # fmt: skip
-    after = [t("trace_answer.large")] if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts) else []
-    if kind in ("never_left", "never_came") and walk.service.protocol:
-        after.append(t("trace_answer.only_service", traffic=security.traffic(walk.service)))
-    if kind in ("lost_between", "not_sent"):
-        after += [t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1]]
-        out, home = a.route_to(b), b.route_to(a)
-        if out and home and not out["gateway"] and home["gateway"]:
-            after.append(t("trace_answer.on_link", x=a.where, y=b.where, network=out["destination"], link=out["link"]))
-    if kind in ("lost_between", "not_delivered"):
-        stack = b.facts and b.facts["stack"]
-        if stack and stack["delta"] and stack["delta"]["reverse_path_drops"]:
-            after.append(t("trace_answer.rp_filter", x=a.where, y=b.where))
-    announced = any(hop["evidence"] == BGP and hop["seen"] for hop in hops)
-    # An exact fix means that the reason is known already.
-    checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
-    largest = max((one.size for one in walk.lost), default=largest_in(walk.sent))
-    if PLACES[kind] is _BETWEEN and (kind not in ("lost_between", "not_sent") or not 0 < largest < SMALL / 2):
-        checks += _MTU
-    maybe_outside = kind == "hidden" and a.end["outside"] and words["why"] == t("unseen.no_flow")
-    if kind in MUTE and not b.end["outside"]:
-        words["option"] = "-e midonet_probe=true"
+    fault = " ".join([t(f"trace_answer.{kind}", **words), *_hints(kind, walk, hops), *walk.doubts])
+    maybe_outside = kind == "hidden" and a.end["outside"] and why == t("unseen.no_flow")
+    fix = "hidden_outside" if maybe_outside else "no_way_in" if (kind, walk.way) == ("never_came", "back") else kind
+    between = list(dict.fromkeys([a.where, b.where]))
     return {
         "outcome": "broken",
         "kind": kind,
-        "answer": " ".join([*before, t(f"trace_answer.{kind}", **words), *after, *walk.doubts]),
-        "fix": walk.fix or t("trace_fix.hidden_outside" if maybe_outside else f"trace_fix.{kind}", **words),
-        "hosts": list(dict.fromkeys([a.where, b.where]))
-        if PLACES[kind] is _BETWEEN
-        else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],
+        "answer": " ".join([*_lead(kind, walk, hops, reached), fault]),
+        "fault": fault,
+        "fix": walk.fix or t(f"trace_fix.{fix}", **words),
+        "hosts": between if PLACES[kind] is _BETWEEN else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],
         "hops": hops,
-        "checks": checks,
+        "checks": _checks(kind, walk, hops),
     }
+
+
+def _lead(kind: str, walk: Walk, hops: list[Hop], reached: bool) -> Iterator[str]:
+    """Sentences that say how far packets get before the fault."""
+    a, b, forward = walk.a, walk.b, [hop["seen"] for hop in hops if hop["way"] == "there"]
+    if walk.way == "back" and (reached or (forward and all(forward))):
+        yield t("trace_answer.leaves" if a.end["outside"] else "trace_answer.reaches", a=b.name, b=a.name)
+        if kind not in ("never_came", "at_uplink", "hidden", "lossy", "replies_ignored", "no_reply"):
+            yield t("trace_answer.way_back")
+    came = any(hop["evidence"] == FLOWS and hop["host"] == b.where and hop["seen"] for hop in walk.hops)
+    if came and walk.at_receiver and kind != "not_announced" and a.host != b.host:
+        yield t("trace_answer.reaches", a=a.name, b=b.where)
+
+
+def _hints(kind: str, walk: Walk, hops: list[Hop]) -> Iterator[str]:
+    """Sentences about what else on the two hosts points to a reason."""
+    a, b = walk.a, walk.b
+    if walk.large and kind in ("lost_between", "lossy") and not (a.pinged or walk.doubts):
+        yield t("trace_answer.large")
+    if kind in ("never_left", "never_came") and walk.service.protocol and walk.way == "there":
+        yield t("trace_answer.only_service", traffic=security.traffic(walk.service))
+    if kind in ("lost_between", "not_sent"):
+        yield from (t("trace_answer.static_arp", x=a.where, address=one) for one in a.static_neighbours(b.tunnel_addresses)[:1])
+        out, home = a.route_to(b), b.route_to(a)
+        if out and home and not out["gateway"] and home["gateway"]:
+            yield t("trace_answer.on_link", x=a.where, y=b.where, network=out["destination"], link=out["link"])
+    stack = b.facts and b.facts["stack"]
+    if kind in ("lost_between", "not_delivered") and stack and stack["delta"] and stack["delta"]["reverse_path_drops"]:
+        yield t("trace_answer.rp_filter", x=a.where, y=b.where)
+    left_by = next((hop["host"] for hop in reversed(hops) if hop["way"] == "there"), a.where)
+    if kind in ("dropped", "stuck") and walk.way == "back" and a.end["outside"] and not b.end["floating"] and left_by != a.where:
+        yield t("trace_answer.nat_state", x=a.where, y=left_by)
+
+
+def _option(kind: str, walk: Walk) -> str:
+    """The opt-in tool that would tell more, if there is one."""
+    if kind in MUTE and can_probe(walk.a.end, walk.b.end, walk.service):
+        return "-e midonet_probe=true"
+    return "-e midonet_capture=true" if kind == "hidden" and not any(one.captured for one in walk.tools.values()) else ""
+
+
+def _checks(kind: str, walk: Walk, hops: list[Hop]) -> list[str]:
+    """Prefixes of the checks whose failures can explain the place. An exact fix means that the reason is known already."""
+    announced = any(hop["evidence"] == BGP and hop["seen"] for hop in hops)
+    checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
+    largest = max((one.size for one in walk.lost), default=largest_in(walk.sent))
+    too_small = kind in ("lost_between", "not_sent") and 0 < largest < SMALL / 2
+    return [*checks, *_MTU] if PLACES[kind] is _BETWEEN and not too_small else checks

@@ -10,11 +10,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from ..texts import t
 from . import security
-from .answer import Path, broken, of_service, stopped, with_another, works
+from .answer import TAPS, Path, broken, of_service, one_way, stopped, with_another, works
 from .edge import taken
 from .ends import TCP, UDP, Service, Site
 from .packets import ARP, ECHO, ECHO_REPLY, PROBE, RST, SYN, Capture, Packet, Sighting
@@ -26,9 +27,8 @@ _SENT, _LEFT, _CAME, _DELIVERED = range(4)
 _LEAST, _LEAST_SHARE, _SINGLE_SHARE = 2, 0.02, 0.05
 
 # Places that flows can name, by the part of the path that they lie in.
-_TAPS = ("unbound", "no_tap", "tap_down", "not_plugged", "uplink_down")
-_AT_SENDER = (*_TAPS, "tap_filter", "wrong_mac", "dropped", "wrong_host", DETOUR)
-_AT_RECEIVER = (*_TAPS, "wrong_mac", "dropped_there", "wrong_port", "no_agent_there")
+_AT_SENDER = (*TAPS, "tap_filter", "wrong_mac", "dropped", "wrong_host", DETOUR)
+_AT_RECEIVER = (*TAPS, "wrong_mac", "dropped_there", "wrong_port", "no_agent_there")
 _IN_TUNNEL = ("lost_between", "too_large", "no_agent_there")
 _SILENCES = ("no_answer_to_arp", "wrong_address")
 _FRAME = 14  # bytes of an Ethernet header
@@ -61,12 +61,12 @@ class Trail(NamedTuple):
 
 def answer(forward: Sequence[Walk], backward: Sequence[Walk]) -> Path | None:
     """Where packets end according to the captures; None if they cannot tell. Each sequence has one walk for every uplink."""
-    there = _trails(forward, lambda walk, one: _is_between(walk, one) and not one.is_error)
+    there = _trails(forward, _is_between)
     delivered = [one.at(_DELIVERED) for one in there if one.last == _DELIVERED]
     talks = {(one.protocol, one.destination, one.source, *reversed(one.ports)) for one in delivered}
 
     def is_answer(walk: Walk, one: Packet) -> bool:
-        continues = one.later_fragment or one.icmp_type == ECHO_REPLY or (one.protocol == TCP and not one.opens)
+        continues = one.icmp_type == ECHO_REPLY or (one.protocol == TCP and not one.opens)
         known = (one.protocol, one.source, one.destination, *one.ports) in talks
         return known or (continues and _is_between(walk, one))
 
@@ -76,7 +76,11 @@ def answer(forward: Sequence[Walk], backward: Sequence[Walk]) -> Path | None:
     hops = _passed(there)
     faults = [*_losses(there, None), *_unanswered(there, backward), *_losses(back, hops.hops if delivered else None)]
     if faults:
-        return with_another(faults[0], faults[1]["answer"]) if len(faults) > 1 else faults[0]
+        return with_another(faults[0], faults[1]) if len(faults) > 1 else faults[0]
+    if all(one.last == _LEFT for one in there) and (flows := there[0].walk.afresh().run()).stop == "lost_between":
+        # Without captures on the receiver's host, its flows show that nothing arrives.
+        flows.hops = [*(hop for hop in hops.hops if hop["host"] == flows.a.where), flows.hops[-1]]
+        return broken(flows.stop, flows, flows.hops)
     if not back:
         return _nothing_sent(backward, hops) if delivered and all(PROBE in one.ports for one in delivered) else None
     return _arrived(there, back) if delivered and any(one.last == _DELIVERED for one in back) else None
@@ -98,7 +102,10 @@ def _capture(walk: Walk, site: Site, tunnel: bool = False) -> Capture | None:
 
 
 def _is_between(walk: Walk, packet: Packet) -> bool:
-    return packet.protocol != ARP and walk.is_of([packet.source], walk.a.end) and walk.is_of([packet.destination], walk.b.end)
+    """Whether a packet is of the traced service, and goes from the walk's sender to its receiver."""
+    if packet.protocol == ARP or packet.is_error or walk.service.port not in (None, _service(packet, walk).port):
+        return False
+    return walk.is_of([packet.source], walk.a.end) and walk.is_of([packet.destination], walk.b.end)
 
 
 def _trails(walks: Sequence[Walk], wanted: Callable[[Walk, Packet], bool]) -> list[Trail]:
@@ -106,7 +113,7 @@ def _trails(walks: Sequence[Walk], wanted: Callable[[Walk, Packet], bool]) -> li
     trails = []
     for site in {id(walk.a): walk.a for walk in walks}.values():
         options = [walk for walk in walks if walk.a is site]
-        sent = [one for one in (_capture(options[0], site) or Capture()).packets if wanted(options[0], one)]
+        sent = (_capture(options[0], site) or Capture()).select(partial(wanted, options[0]))
         by_goal = sorted((_towards(walk, sent) for walk in options), key=lambda some: -sum(one.last for one in some))
         trails += [max(choices, key=lambda one: one.last) for choices in zip(*by_goal, strict=True)]
     furthest = max([_LEFT, *(one.last for one in trails)])
@@ -286,9 +293,13 @@ def _errors(walk: Walk, answers: Sequence[Packet]) -> list[str]:
 
 def _answers(trails: Sequence[Trail], backward: Sequence[Walk]) -> list[tuple[Trail, Packet | None]]:
     """The delivered packets that ask for an answer, each with the one that it got. Leaves out those of which that is not known."""
+    # Nobody answers a packet that lacks a fragment, or acknowledges data that follows a gap.
+    lost = [one.at(_SENT) for one in trails if one.missed]
+    broken_up, stalled = {one.ident for one in lost if one.later_fragment}, {one.ports for one in lost if one.data}
+    whole = [one for one in trails if one.at(_SENT).ident not in broken_up and not (one.at(_SENT).data and one.at(_SENT).ports in stalled)]
     found = []
     for site in {id(one.walk.b): one.walk.b for one in trails}.values():
-        asked = [one for one in trails if one.walk.b is site and one.last == _DELIVERED and one.at(_SENT).asks]
+        asked = [one for one in whole if one.walk.b is site and one.last == _DELIVERED and one.at(_SENT).asks]
         requests = [one.at(_DELIVERED) for one in asked]
         captures = [_capture(walk, walk.a) for walk in backward]
         by_site = [one.answers(requests, site.window) if one and asked else [None] * len(asked) for one in captures]
@@ -336,7 +347,9 @@ def _unanswered(there: Sequence[Trail], backward: Sequence[Walk]) -> Iterator[Pa
     else:
         kind = "lost_outside" if walk.b.end["outside"] else "no_answer"
         walk.wrong = t("trace_answer.replies", n=0, total=len(bad))
-        walk.doubts += [t("trace_answer.one_way")] if all(one.protocol == UDP for one in bad) else []
+        if all(one.protocol == UDP for one in bad):
+            yield one_way(broken(kind, walk, walk.hops))
+            return
     yield _beside(broken(kind, walk, walk.hops), bad, good, walk)
 
 
@@ -372,7 +385,7 @@ def _has_some(walk: Walk) -> bool:
     """Whether the sender sent packets within the window, of which no other capture can tell."""
     first, last = walk.a.window
     packets = (_capture(walk, walk.a) or Capture()).packets
-    return any(first <= one.time <= last and _is_between(walk, one) and not one.is_error for one in packets)
+    return any(first <= one.time <= last and _is_between(walk, one) for one in packets)
 
 
 def _why_silent(walk: Walk) -> str:
@@ -406,6 +419,8 @@ def _arrived(there: Sequence[Trail], back: Sequence[Trail]) -> Path:
     doubts = list(_doubts(there, back))
     if own and all(one.icmp_type == ECHO_REPLY for one in own):
         doubts.append(t("trace_answer.only_replies", a=forward.a.name, b=forward.b.name))
+    if not any(one.asks and not one.data for one in own):
+        doubts += forward.refusal()
     return works(forward, backward, doubts, "works" if own else "works_probes_only")
 
 

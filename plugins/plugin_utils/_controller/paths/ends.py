@@ -170,8 +170,9 @@ class Site:
         if subsystem == "path_flows" and datapath is None:
             return self.why("datapath")
         if subsystem == "path_flows" and datapath and (sampled or (about and about["state"] == "not_applicable")):
-            return translated(sampled["unread"] if sampled else "") or t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
-        return (about and about["reason"]) or t("unseen.other", host=self.where)
+            unread = sampled and sampled["unread"]
+            return f"{self.where}: {translated(unread)}" if unread else t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
+        return f"{self.where}: {about['reason']}" if about and about["reason"] else t("unseen.other", host=self.where)
 
 
 class NotFound(Exception):

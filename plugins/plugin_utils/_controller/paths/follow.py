@@ -18,14 +18,15 @@ from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Topology
 from ..texts import t
 from . import captured, security
-from .answer import MUTE, PARTIAL, Path, broken, of_service, stopped, unknown, with_another, works
+from .answer import MUTE, PARTIAL, TAPS, Path, broken, of_service, stopped, unknown, with_another, works
 from .edge import taken
 from .ends import ICMP, TCP, End, Service, sites
 from .tools import PROBE_REPLIES, Results
-from .walk import ANY, FEW, FLOWS, LOSS, PING_LOSS, SMALL, SOME, LinkRule, Walk, bytes_in, packets_in
+from .walk import ANY, API, FEW, FLOWS, LOSS, PING_LOSS, SMALL, SOME, LinkRule, Walk, bytes_in, packets_in
 
 # Places before the receiver's tap that say nothing about it.
 _EARLY = ("silent", "never_left", "tap_filter", "wrong_address", "no_agent", "lost_between", "lossy", "too_large", "not_sent", "hidden")
+_NO_ANSWER = ("no_answer", "no_answer_seen", "no_replies", "never_came")
 
 # Frame sizes in bytes. An ICMP error quotes the start of the packet (RFC 792), or as much as fits (RFC 1812).
 _QUOTE, _SHORTEST_ERROR, _LONGEST_ERROR = 28, 70, 590
@@ -55,21 +56,25 @@ def follow(
     there = [Walk("there", a, b, *given) for a in starts for b in goals]
     back = [Walk("back", b, a, *given) for b in goals for a in starts]
     path = captured.answer(there, back) or _by_flows(there, back, service)
-    return _with_next_fault(path, there[0]) if len(there) == 1 else path
+    return _with_known_faults(path, there[0].afresh()) if len(there) == 1 else path
 
 
-def _with_next_fault(path: Path, walk: Walk) -> Path:
-    """Add a fault at the receiver that is known without traffic, if the packets end before it."""
+def _with_known_faults(path: Path, walk: Walk) -> Path:
+    """Add what is known without traffic to stop packets further along: the receiver's tap, its port, and the security groups."""
+    reason = walk.why_dropped([walk.service])
+    refused = bool(walk.fix) and reason not in path["answer"]
+    # Probes travel as replies, which security groups let through.
+    if refused and any(one.probed for one in walk.tools.values()) and path["kind"] not in (*TAPS, "dropped"):
+        walk.reason = reason
+        walk.tap(walk.a)
+        walk.hop(walk.a, t("hop.simulation"), False, API)
+        dropped = broken("dropped", walk, walk.hops)
+        return with_another(dropped, path) if path["outcome"] == "broken" and path["kind"] not in MUTE else dropped
     if path["outcome"] != "broken" or path["hops"][-1]["way"] != "there" or path["kind"] not in _EARLY or walk.b.end["outside"]:
         return path
-    walk = walk.afresh()
     if stop := walk.tap(walk.b):
-        return with_another(path, broken(stop, walk, walk.hops)["answer"])
-    reason = walk.why_dropped([walk.service])
-    if walk.fix and reason not in path["answer"]:
-        walk.reason = reason
-        return with_another(path, t("trace_answer.would_drop", reason=reason))
-    return path
+        return with_another(path, broken(stop, walk, walk.hops))
+    return with_another(path, f"{reason}.") if refused else path
 
 
 def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Path:
@@ -93,10 +98,10 @@ def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Pa
         return broken(kind, back, there.hops + back.hops)
     for part in _parts(there, back) if service == ANY else ():
         path = _by_flows(forward, backward, part)
-        if path["outcome"] != "broken":
+        if not path["kind"]:
             continue
         # UDP need not have an answer.
-        if part.protocol not in (TCP, ICMP) and path["hops"][-1]["way"] == "back":
+        if part.protocol not in (TCP, ICMP) and path["kind"] in _NO_ANSWER:
             there.doubts.append(t("trace_answer.maybe_one_way", traffic=security.traffic(part)))
         elif path["kind"] == "hidden":
             there.doubts.append(t("trace_answer.maybe_service", traffic=security.traffic(part)))
@@ -198,8 +203,11 @@ def _unbroken(there: Walk, back: Walk) -> Path:
     if asked == answered == {_SYN}:
         return broken("no_handshake" if all(hop["seen"] for hop in back.hops) else "hidden", back, hops)
     doubts = there.doubts + [t(f"trace_answer.{name}", a=there.a.name, b=there.b.name) for name in _icmp_doubts(there, back, probed)]
+    only_probes = probed and there.sent and {(flow["protocol"], flow["mean_bytes"]) for flow in there.sent} <= PROBE_REPLIES
+    if there.service.port and not only_probes and not any(flow["from_port"] for flow in back.sent):
+        doubts.append(t("trace_answer.any_port", traffic=security.traffic(there.service)))
+    doubts += there.refusal()
     if probed:
-        only_probes = there.sent and {(flow["protocol"], flow["mean_bytes"]) for flow in there.sent} <= PROBE_REPLIES
         return works(there, back, doubts, "works_probes_only" if only_probes else "works_probed")
     return works(there, back, doubts, "works" if back.is_delivered() else "works_busy")
 

@@ -61,7 +61,7 @@ class Packet(NamedTuple):
 
     @property
     def flags(self) -> int:
-        return self.words[6] & 0x3F if self.protocol == TCP else 0
+        return self.words[6] & 0x3F if self.protocol == TCP and not self.later_fragment else 0
 
     @property
     def sequence(self) -> int:
@@ -109,6 +109,19 @@ class Capture:
 
     packets: list[Packet] = field(default_factory=list)
     full: bool = False  # it reached its limit and stopped early
+
+    def select(self, wanted: Callable[[Packet], bool]) -> list[Packet]:
+        """The wanted packets and their later fragments, which get the ports of the first."""
+        first: dict[Hashable, Packet] = {}
+        found = []
+        for one in self.packets:
+            key = (one.source, one.destination, one.protocol, one.ident)
+            if not one.later_fragment and wanted(one):
+                first[key] = one
+                found.append(one)
+            elif one.later_fragment and key in first:
+                found.append(one._replace(words=first[key].words))
+        return found
 
     def copies(self, packets: Sequence[Packet], window: Sequence[float]) -> list[Sighting]:
         """The same packets in this capture.

@@ -66,6 +66,7 @@ class Results:
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
     dropped: str = ""  # why the simulation dropped the traced packets
+    captured: bool = False  # captures were asked for
     probed: bool = False  # probes were asked for
 
 
@@ -124,12 +125,16 @@ def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Servi
         yield Step(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, some))}, does)
 
 
+def can_probe(a: End, b: End, service: Service) -> bool:
+    """Whether probes can stand in for this traffic: pings or one TCP port, between fixed addresses."""
+    fixed = not any(end["outside"] or end["asked"] in end["floating"] for end in (a, b))
+    return fixed and (service.protocol in (None, ICMP) or (service.protocol == TCP and bool(service.port)))
+
+
 def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
-    """A host cannot send as one of its VMs, but it can make the VM reply to the other one: pings or TCP, fixed addresses only."""
+    """A host cannot send as one of its VMs, but it can make the VM reply to the other one."""
     a, b = senders[0], receivers[0]
-    if any(site.end["outside"] or site.end["asked"] in site.end["floating"] for site in (a, b)):
-        return
-    if service.protocol not in (None, ICMP) and not (service.protocol == TCP and service.port):
+    if not can_probe(a.end, b.end, service):
         return
     port = service.port if service.protocol == TCP else None
     frames: dict[str, list[str]] = {}
@@ -175,7 +180,7 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
     pieces = re.split(r"^### (\w+)\n", undo.stdout if undo else "", flags=re.MULTILINE)
     parts = dict(zip(pieces[1::2], pieces[2::2], strict=True))
     started = {item.removeprefix("vm."): output for (item, number), output in sorted(outputs.items()) if number == START}
-    results = Results(probed="probe" in started)
+    results = Results(captured="capture" in started, probed="probe" in started)
     for tool, output in started.items():
         if output.state != "ok":
             errors = (line for line in output.stderr.splitlines() if line and not line.startswith("log4j:"))

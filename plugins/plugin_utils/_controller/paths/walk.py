@@ -211,16 +211,24 @@ class Walk:
             return self._out([flow for flow in flows or () if flow["arp"]])
         idle = not any(flow["active"] and not flow["arp"] for flow in flows or ())
         if flows is None or (idle and self.may_leave_no_flow() and not self._is_quiet() and not self._foreign_sources()):
-            self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else t("unseen.no_flow"))
+            self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else self._no_flow())
             if self._traced():
                 self.hop(self.a, t("hop.simulation"), False, CAPTURE)
                 return self._dropped([])
             return self._in() if flows is None else self._without_flow()
         return self._out(flows) or self._in()
 
+    def _no_flow(self) -> str:
+        return t("unseen.no_flow_or_capture" if any(one.captured for one in self.tools.values()) else "unseen.no_flow")
+
     def _without_flow(self) -> str:
         """Follow pings that left no flow on the sender's host, by what arrives at the other one."""
-        unseen, stop = self.hops[-1], self._in()
+        unseen, pings = self.hops[-1], self.afresh()
+        reason = pings.why_dropped([Service(ICMP)]) if self.way == "there" else ""
+        if pings.fix and self.service.protocol:
+            self.hop(self.a, t("hop.simulation"), False, API)
+            return self._dropped([self.service])
+        stop = self._in()
         arrived = packets_in(self.arrived)
         other_traffic = self.afresh(service=ANY).matching(self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"]))
         if arrived > SOME and not other_traffic and self._is_only_sender():
@@ -229,14 +237,8 @@ class Walk:
             if self.a.counters and abs(self.a.without_flow() - arrived) < SOME:
                 unseen.update({"seen": True, "packets": arrived, "why": ""})
                 self.sent = self.arrived = [{**flow, "protocol": ICMP} for flow in self.arrived]
-        elif stop == "lost_between" and self.way == "there":
-            pings = self.afresh()
-            reason = pings.why_dropped([Service(ICMP)])
-            if pings.fix and self.service.protocol:
-                self.hops[-1].update({"host": self.a.where, "place": t("hop.simulation"), "evidence": API})
-                return self._dropped([self.service])
-            if pings.fix:
-                self.doubts.append(t("trace_answer.maybe_pings", x=self.a.where, reason=reason))
+        elif stop == "lost_between" and pings.fix:
+            self.doubts.append(t("trace_answer.maybe_pings", x=self.a.where, reason=reason))
         return stop
 
     def _is_only_sender(self) -> bool:
@@ -285,6 +287,9 @@ class Walk:
             return "unbound"
         tap = site.end["interface"] or ""
         if site.facts is None or site.facts["links"] is None:
+            if site.end["alive"] and site.end["active"] is False:
+                self.hop(site, t("hop.plugged", tap=tap), False, API)
+                return "inactive"
             self.hop(site, tap, None, LINKS, why=site.why("links"))
             return ""
         link = site.link
@@ -433,9 +438,11 @@ class Walk:
             self.hop(self.b, t("hop.large", host=self.a.where), False, FLOWS)
             return "too_large"
         # Retransmissions are too rare to make the mean of a stalled connection large.
-        if 0 < 2 * largest_in(come) < min(largest_in(sent), SMALL) and bytes_in(sent) - bytes_in(come) >= 2 * _LARGE:
-            missing = packets_in(sent) - packets_in(come)
-            only_large = exact and missing >= SOME and bytes_in(sent) - bytes_in(come) >= missing * _LARGE
+        missing, size = packets_in(sent) - packets_in(come), bytes_in(sent) - bytes_in(come)
+        if 0 < 2 * largest_in(come) < min(largest_in(sent), SMALL) and size >= 2 * _LARGE:
+            # Had other VMs sent the small ones, more bytes would be missing than the missing packets can hold.
+            ours = exact or size <= missing * largest_in(sent) * (1 + PING_LOSS)
+            only_large = ours and missing >= SOME and size >= missing * _LARGE
             if only_large or self.a.passes_small_only(self.b.tunnel_addresses):
                 self.hop(self.b, t("hop.large", host=self.a.where), False, FLOWS)
                 return "too_large"
@@ -472,12 +479,18 @@ class Walk:
             for address in flow["sources"]
         ]
 
+    def refusal(self) -> list[str]:
+        """A sentence if the security groups refuse new connections of the traced service; older ones and probes may still pass."""
+        allowed, words = security.verdict(self.topology, self.a.end, self.b.end, self.service)
+        return [t("trace_answer.groups_refuse", reason=words)] if allowed is False else []
+
     def _dropped(self, services: list[Service]) -> str:
         self.reason = self.why_dropped(services)
         return "dropped"
 
     def why_dropped(self, services: list[Service]) -> str:
-        a, b, topology = self.a.end, self.b.end, self.topology
+        """Why the agent drops these packets, as far as the topology or a tracer says. Notes the fix if the reason is certain."""
+        a, b, topology = self._seen_as(self.a, "sources"), self._seen_as(self.b, "destinations"), self.topology
         for site in (self.a, self.b):
             if site.end["admin_up"] is False:
                 self.fix = t("trace_fix.port_down", port=site.end["port"])
@@ -493,7 +506,7 @@ class Walk:
             self.fix = t("trace_fix.rule")
         if refused or self._traced():
             return "; ".join(filter(None, (self._traced(), refused)))
-        if b["outside"] and (best_route(topology, self.b) or (None,))[0] is False:
+        if b["outside"] and (best_route(topology, replace(self.b, end=b)) or (None,))[0] is False:
             self.fix = t("trace_fix.no_route")
             return t("drop.no_route")
         if a["network"] and b["network"] and a["network"] != b["network"] and not (a["routers"] and b["routers"]):
@@ -504,9 +517,18 @@ class Walk:
         if ports and b["port"] not in ports:
             return t("drop.unknown_mac", vm=self.b.name)
         macs = set(filter(None, self._macs("to_mac")))
-        if macs - {b["mac"]} and not self.is_bridged() and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
+        routed = not (self.is_bridged() or a["outside"])
+        if macs - {b["mac"]} and routed and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
             return t("drop.no_router_mac", vm=self.a.name, mac=min(macs))
         return t("drop.unknown")
+
+    def _seen_as(self, site: Site, side: Literal["sources", "destinations"]) -> End:
+        """The end; for any outside address, with those that the dropped packets have."""
+        if not site.end["outside"] or site.end["addresses"]:
+            return site.end
+        dropped = self.matching(self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["out_ports"])) or ()
+        captured = [one.source if side == "sources" else one.destination for one in self.lost]
+        return {**site.end, "addresses": sorted({*(captured or (address for flow in dropped for address in flow[side]))})}
 
     def is_of(self, addresses: list[str], end: End) -> bool:
         """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""

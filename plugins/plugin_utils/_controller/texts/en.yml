@@ -294,6 +294,7 @@ trace_answer:
   no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
   not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
+  inactive: 'The agent on {x} reports the port of {a} as inactive: {tap} is missing, down or not in the datapath.'
   silent: '{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds} s.'
   never_left: '{a} sends packets, but none to {b} enters the datapath of {x}.'
   wrong_address: '{a} sends packets for {b} with the address {wrong}, which does not belong to its port.'
@@ -322,11 +323,15 @@ trace_answer:
   only_new: 'Established connections work, but new ones do not. {answer}'
   few_lost: '{n} of {total} packets from {a} did not arrive; trace again with more traffic.'
   only_replies: '{a} only replies to the pings of {b}. If it was sending traffic of its own, that never left the VM.'
+  nat_state: They are replies to source NAT, and the requests left through {y}; {x} may lack the NAT state. Check that both uplinks are in one
+    stateful port group.
+  no_probes: 'There is no traffic to follow, and probes can only be pings or TCP between fixed addresses. {answer}'
+  any_port: 'The flows match any port, so other connections may hide that {traffic} fails; -e midonet_capture=true tells them apart.'
+  groups_refuse: 'New connections will fail: {reason}.'
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
   also: '{answer} There is a second fault: {other}'
-  would_drop: '{reason}.'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
   never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
@@ -335,7 +340,8 @@ trace_answer:
   reaches: Packets from {a} reach {b}.
   way_back: Only the return path is broken.
   no_uplink: 'The virtual topology has no uplink: no router port is bound to a host.'
-  no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.'
+  no_reply: '{a} does not answer: probes pass its tap, and it sends no replies.'
+  maybe_no_reply: '{a} does not reply to probes: it is down, has lost its address or filters them, or they did not get through its tap.'
   unknown: 'Nothing is known to be broken, but {n} of {total} hops could not be checked: {why}.'
   works: Packets get from {a} to {b} and back. If {a} still sees no replies, check its own firewall.
   works_busy: Packets get from {a} to {b} and back as far as {tap} on {x}, which also carries other traffic. If {a} still sees no replies,
@@ -400,6 +406,7 @@ trace_fix:
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.
+  inactive: Check on {x} that the VM is running and that {tap} is up (ip link show {tap}), then search the agent log for it.
   silent:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the VM's console, interface, address and routes.
     - Keep traffic running from {a} to {b}. If it was running, check the VM's console, interface, address and routes.
@@ -425,9 +432,12 @@ trace_fix:
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
   not_announced: Check that the BGP sessions are up, that the edge router announces the network of {wrong}, and that no filter holds it back.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
-  hidden: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while the traffic is running.
+  hidden:
+    - Run again while the traffic is running, with {option}, and with --become and any hosts that did not answer.
+    - Run again while the traffic is running, once all hosts of the path answer and have tcpdump.
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
     If none do, check routes and firewalls outside the cloud, starting at the upstream router.
+  no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
   port_down: 'Enable the port: openstack port set --enable {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
@@ -448,6 +458,7 @@ trace_fix:
   lost_outside: Check the link behind {other_tap} of {y} and the upstream router. The destination may also limit pings.
   some_lost: Add -e midonet_probe=true to test for loss between {x} and {y}, and -e midonet_capture=true to count packets at each hop.
   rejected: Check that the firewall of {b} lets this traffic in, and that the service is listening.
+  no_reply: Check that {a} is running and has its address, that its firewall allows {b}, and that it has a route back.
   no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
   tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
   network_down: 'Enable the network: openstack network set --enable {network}.'
@@ -463,6 +474,7 @@ unseen:
   shared: '{host} counts them together with other traffic; -e midonet_capture=true tells them apart'
   sparse: too few packets were sent to tell; send at least one a second
   no_flow: pings through security groups or NAT leave no flow; use TCP, or -e midonet_capture=true
+  no_flow_or_capture: pings through security groups or NAT leave no flow, and a capture is missing or was full
   capture: the capture on {host} is missing or was full
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} is behind source NAT'

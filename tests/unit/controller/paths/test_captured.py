@@ -93,6 +93,11 @@ CASES = {
     "ignored replies": (connections(SYN | ACK, finished=False), "replies_ignored", "10.0.0.1 acts as if"),
     "one service": (pings() + connections(None, there=2), "lost_between", "Other traffic gets through, but tcp/80 does not"),
     "old connection": (transfer(200) + connections(None), "no_new_connections", "new ones are not accepted"),
+    "data after a gap": (
+        transfer(1450, reach=2) + [segment(A, 30000, ACK, 9000 + n, size=90) for n in range(5)] + connections(SYN | ACK),
+        "too_large",
+        "up to 90 are not.",
+    ),
     "stalled upload": (connections(SYN | ACK) + transfer(1450, reach=2), "too_large", "1450 bytes"),
     "before the other capture began": (pings(2, time=99.5) + pings(first=20), "", "Packets get from"),
     "after it ended": (pings() + pings(1, time=105.5, first=20), "", "Packets get from"),
@@ -104,7 +109,7 @@ def test_where_packets_end(name: str) -> None:
     sent, kind, words = CASES[name]
     path = trace(sent)
     assert (path["kind"], path["outcome"]) == (kind, "broken" if kind else "works")
-    assert words in path["answer"]
+    assert words in path["answer"] and ("second fault" in path["answer"]) == (name == "two faults")
     assert bool(path["fix"]) == bool(kind) and "None" not in path["answer"] + path["fix"]
 
 

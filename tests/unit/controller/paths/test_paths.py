@@ -12,8 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.path import with_tunnel_rule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import link_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import host_rule, link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
@@ -562,9 +561,12 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
-    sites = [site for end in both(topology()) for site in paths.sites(topology(), facts, *end)]
-    answer = with_tunnel_rule(trace(facts), sites, [finding])["answer"]
-    assert words in answer and (match in answer) == bool(words)
+    sites = [paths.sites(topology(), facts, *end) for end in both(topology())]
+    answer = paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]
+    assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
+    # If the packets end before the tunnel, only a certain rule is worth a word.
+    flows_of(facts, "c1").clear()
+    assert ("second fault" in paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]) == (words == "c2 stops")
 
 
 @pytest.mark.parametrize(
@@ -685,3 +687,65 @@ def test_the_drawing_marks_where_packets_end() -> None:
     page = path_html([end for end, _host in both(topology())], trace(facts), [], [("c1 capture", "<img>")])
     assert page.index("<h3>c1") < page.index('class="wire is-fail"') < page.index("<h3>c2")
     assert "<img>" not in page
+
+
+def with_groups(told: Any, *rules: dict[str, Any]) -> Any:
+    """The topology with both VMs in a group that lets everything out, and in only what the rules say."""
+    ports = [
+        {"id": port_of(one), "name": "", "status": None, "mac": None, "addresses": [one], "security_groups": ["g-web"]} for one in MACHINES
+    ]
+    groups = {"security_groups": [{"id": "g-web", "name": "web"}], "security_group_rules": [OUT, *rules]}
+    return {**told, "neutron": {"ports": ports, "floating_ips": [], **groups}}
+
+
+@pytest.mark.parametrize(("probed", "outcome"), [(True, "broken"), (False, "unknown")])
+def test_probes_and_old_connections_do_not_hide_a_refusing_group(probed: bool, outcome: str) -> None:
+    told, facts = with_groups(topology()), healthy()
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        one.update(protocol=6, from_port=22, to_port=22)
+    path = paths.follow(told, facts, *both(told), paths.Service(6, 22), {"c1": results("probe", "")} if probed else {})
+    assert (path["outcome"], "lets tcp/22 in" in path["answer"]) == (outcome, True)
+
+
+def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> None:
+    told, facts = with_groups(topology(), {**RULE, "remote": "10.0.0.0/24"}), healthy()
+    told["all_ports"][1]["kind"] = "router"
+    flows_of(facts, "c2")[:] = [flow("192.0.2.1", "10.0.0.1", TAP, [])]
+    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"))
+    assert "(web) lets icmp in" in path["answer"]
+
+
+def test_flows_for_any_port_do_not_prove_that_one_port_works() -> None:
+    told, facts = topology(), healthy()
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        one["protocol"] = 6
+    assert [paths.follow(told, facts, *both(told), paths.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
+
+
+def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
+    facts = healthy()
+    BREAKS["no_answer"][0](facts)
+    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
+        one["protocol"] = 17
+    assert (trace(facts)["outcome"], trace(facts)["kind"]) == ("unknown", "no_answer")
+
+
+@pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])
+def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> None:
+    told, facts = topology(), healthy()
+    flows_of(facts, host).pop(0)
+    assert paths.follow(told, facts, *both(told), tools={"c1": results("probe", "")})["outcome"] == outcome
+
+
+def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
+    facts = healthy()
+    flows_of(facts, "c1").clear()
+    assert paths.without_probes(trace(facts))["outcome"] == "unknown"
+
+
+def test_the_api_stands_in_for_a_silent_host() -> None:
+    told, facts = topology(), healthy()
+    assert told["all_ports"] is not None
+    told["all_ports"][1]["active"] = False
+    del facts["c2"]
+    assert paths.follow(told, facts, *both(told))["kind"] == "inactive"
