@@ -75,6 +75,14 @@ inet 10.20.33.4/20 brd 10.20.47.255 scope global eth0 ::ffff:10.20.33.4 from 200
     assert len(set(re.findall(r"host[0-9]+", new))) == 1
 
 
+def test_the_address_that_chrony_prints_in_hexadecimal() -> None:
+    text = "Reference ID    : 0A140011 (10.20.0.17)\n"
+    aliases = Aliases([])
+    aliases.look(text)
+    digits, address = re.findall(r": (\w+) \((.*)\)", aliases.rewrite(text))[0]
+    assert str(ipaddress.ip_address(int(digits, 16))) == address != "10.20.0.17"
+
+
 def test_names_whose_case_does_not_map_back() -> None:
     text = '{"name": "İzmir Straße"}'
     aliases = Aliases([])

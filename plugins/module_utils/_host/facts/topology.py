@@ -362,6 +362,12 @@ def _sections_of(evidence: Evidence, item: str) -> Tuple[Dict[str, str], str]:
         return {}, ""
     # The older client starts with a deprecation notice.
     errors = [line for line in (output.stderr or "").splitlines() if "deprecated" not in line]
+    if output.truncated:
+        errors = ["the lists of Neutron and MidoNet are too large to compare"]
+    elif output.state in ("timeout", "killed") or errors[:1] == ["Terminated"]:
+        errors = ["Neutron did not answer in time"]
+    elif output.state == "not_run":
+        errors = [output.reason]
     return {part.name: part.text for part in sections(output.stdout or "") if part.name}, first_line("\n".join(errors))
 
 

@@ -42,7 +42,8 @@ script.sections()
 # Freeze before forking, so that garbage collection in workers does not copy shared pages.
 gc.freeze()
 
-_SLOW_API_MS = 5000
+# An API is slow if its lists take longer than this, and a further second for each megabyte.
+_SLOW_API_MS, _BYTES_PER_MS = 5000, 1000
 
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
@@ -103,17 +104,17 @@ class ActionModule(HostAction):
             wanted = [one for one in commands if one.id in only and set(one.groups) & set(groups)]
         else:
             wanted = adapted(select(commands, groups, number, params=params or {}), arguments.get("kind") or "")
-        if number > 1 and "api" in groups:
-            wanted = sparing_the_api(wanted, record.outputs(host).get(("topology.rest", 1)))
+        listing = record.outputs(host).get(("topology.rest", 1)) if number > 1 and "api" in groups else None
+        wanted, spared = sparing_the_api(wanted, listing)
         pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
         answer = ask(self, task_vars, host, wanted, number, params or {}, options) if wanted else HostAnswer("complete")
         state, reason = answer.state, pseudonymiser.scrub_text(answer.reason)
-        if wanted:
+        if wanted or spared:
             clean = pseudonymiser.scrub_all(answer.outputs, wanted, options["host_deadline"])
             if any(output.reason == TOO_MUCH for output in clean):
                 state, reason = "partial", unanswered(clean)
             try:
-                record.write_answer(host, groups, number, state, reason, clean, answer.clock, answer.generation)
+                record.write_answer(host, groups, number, state, reason, [*clean, *spared], answer.clock, answer.generation)
             except RecordError as error:
                 return {
                     "state": "failed",
@@ -142,11 +143,16 @@ def adapted(wanted: list[Command], kind: str) -> list[Command]:
     return sorted(kept, key=lambda one: one.id != "overlay.path")
 
 
-def sparing_the_api(wanted: list[Command], listing: Output | None) -> list[Command]:
-    """The commands of round 2, without those that would log in again to an API whose `listing` in round 1 failed or was slow."""
-    if listing is None or (listing.state == "ok" and listing.duration_ms <= _SLOW_API_MS):
-        return wanted
-    return [one for one in wanted if not any("rest_login" in text for text in one.commands.values())]
+def sparing_the_api(wanted: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:
+    """The commands of round 2, without those that would log in again to an API whose `listing` in round 1 failed or was slow.
+
+    Also returns an output for each command that is left out, which says why.
+    """
+    if listing is None or (listing.state == "ok" and listing.duration_ms <= _SLOW_API_MS + len(listing.stdout) / _BYTES_PER_MS):
+        return wanted, []
+    spared = [one for one in wanted if any("rest_login" in text for text in one.commands.values())]
+    reason = "MidoNet's API failed or was slow, so it was not asked again for the comparison with Neutron"
+    return [one for one in wanted if one not in spared], [Output(one.id, 2, "not_run", reason=reason) for one in spared]
 
 
 def key_of(given: str) -> bytes:

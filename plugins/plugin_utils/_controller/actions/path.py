@@ -20,7 +20,7 @@ from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
-from ..texts import t
+from ..texts import t, translated
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -31,7 +31,7 @@ _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "mido
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
 # Mapping addresses to ports takes hundreds of requests, and the result rarely changes. Bindings and rules are always read again.
 _DIRECTORY = ("topology.subnets", "topology.machines")
-_FIREWALL = "underlay.firewall.ports"
+_FIREWALL, _SYNC = "underlay.firewall.ports", "topology.sync"
 _REUSE_S = 180
 _ANSWERED = ("complete", "partial")
 
@@ -114,7 +114,7 @@ class ActionModule(FleetAction):
         has_host = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         found = _about(diagnosis, end, host)
-        notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end])} if has_host else {})
+        notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end])} if has_host else {}, diagnosis)
         self.say("\n" + machine_screen(end, found, has_host, notes, display.width(), display.coloured(options["color"])))
         worst = [one["status"] for one in found]
         faulty = "fail" in worst or end["troubles"] or ("warn" in worst and options["fail_on"] == "warn")
@@ -135,7 +135,7 @@ class ActionModule(FleetAction):
         if record.manifest.get("probe") and not paths.tools.can_probe(start[0], goal[0], service):
             path = paths.without_probes(path)
         path, causes = paths.explained(path, both, diagnosis["causes"])
-        notes = _notes(tools)
+        notes = _notes(tools, diagnosis)
         if not any(one["check"] == _FIREWALL for cause in causes for one in cause["findings"]):
             sites = [paths.sites(topology, facts, *end) for end in ends]
             path = paths.with_tunnel_rule(path, sites, pipeline.judge(record, "underlay").not_quiet(_FIREWALL), host_rule)
@@ -175,8 +175,12 @@ def _run(record: Record, **facts: Any) -> dict[str, Any]:
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
 
 
-def _notes(tools: Mapping[str, paths.tools.Results]) -> list[tuple[str, str]]:
-    return [(f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines]
+def _notes(tools: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+    """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
+    unchecked = [
+        ("Neutron", t("trace.not_compared", why=translated(one["reason"]))) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]
+    ]
+    return [*((f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines), *unchecked[:1]]
 
 
 def _api_hosts(record: Record) -> dict[str, str | None]:
@@ -217,7 +221,7 @@ def _find(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]
 
 
 def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> list[dict[str, Any]]:
-    """Findings about a VM's port, its tap and its host's agent, worst first."""
+    """Findings about a VM's port, tap, floating addresses and security groups, and its host's agent, worst first."""
     groups = [*diagnosis["causes"], *diagnosis["warnings"], *(group for cause in diagnosis["causes"] for group in cause["symptoms"])]
     found = [one for group in groups for one in group["findings"]]
     names = {end["port"], end["interface"]} - {"", None}
@@ -227,7 +231,16 @@ def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> li
         for one in cause["findings"]
         if one["subject"]["host"] == host and one["check"].startswith(paths.AGENT_CHECKS)
     ]
-    on_port = [one for one in found if names & {one["subject"]["key"], one["subject"]["name"]} and one["status"] in ("fail", "warn")]
+    words = {*end["floating"], *(end["security_groups"] or ()), *end["security_group_names"]}
+    on_port = [
+        one
+        for one in found
+        if one["status"] in ("fail", "warn")
+        and (
+            names & {one["subject"]["key"], one["subject"]["name"]}
+            or (one["check"] == _SYNC and one["subject"]["name"].split()[-1] in words)
+        )
+    ]
     return sorted([*on_host, *(one for one in on_port if one not in on_host)], key=lambda one: one["status"])
 
 

@@ -60,7 +60,7 @@ def _obstacle(neutron: Neutron, copy: NeutronObjects | None) -> str:
     if neutron["networks"] is None or neutron["ports"] is None:
         return neutron["error"] or "Neutron did not list its networks and ports in time"
     if copy is None or copy["networks"] is None or copy["ports"] is None or neutron["changing"] is None:
-        return "MidoNet's API did not list its copy of Neutron's networks and ports"
+        return neutron["error"] or "MidoNet's API did not list its copy of Neutron's networks and ports"
     if (neutron["networks"] or copy["networks"]) and not _ids(neutron["networks"]) & _ids(copy["networks"]):
         return "Neutron and MidoNet have no network in common: the credentials are for another cloud, or NSDB is empty"
     return ""
@@ -91,7 +91,8 @@ def _compare(fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> Iterator[N
             found += _bindings(fleet, [theirs[key] for key in keys if key in theirs and key in ours], running)
         for key, text in found:
             row = theirs.get(key) or ours[key]
-            used_on = running.get(_tap(row.get("port") or key), "")
+            taps = (_tap(side.get(key, {}).get("port") or key) for side in (theirs, ours))
+            used_on = next((running[tap] for tap in taps if tap in running), "")
             label = kind.format(row.get("address") or row.get("name") or key)
             label = f"{label} of group {row['group']}" if row.get("group") else label
             yield {**whole, "host": used_on, "name": label, "key": key, "difference": text, "in_use": bool(used_on)}
@@ -128,7 +129,8 @@ def _differences(theirs: _Row | None, ours: _Row | None, fields: Mapping[str, st
         one, other = _shown(theirs[field]), _shown(ours[field])
         # Clients leave fields out, but a floating address without a port really has none.
         if one != other and (field == "port" or None not in (theirs[field], ours[field])):
-            yield f"has {label.format(one)} in Neutron but {other} in MidoNet"
+            value = label.format(one) if one else f"no {label.format('').strip()}"
+            yield f"has {value} in Neutron but {other or 'none'} in MidoNet"
 
 
 def _bindings(fleet: Fleet, ports: Iterable[NeutronPort], running: Mapping[str, str]) -> Iterator[tuple[str, str]]:
@@ -136,14 +138,16 @@ def _bindings(fleet: Fleet, ports: Iterable[NeutronPort], running: Mapping[str, 
     if fleet.topology["all_ports"] is None or not fleet.is_complete("topology.rest"):
         return
     bound = {port["id"]: fleet.member(port["host_id"] or "") for port in fleet.topology["all_ports"]}
+    not_asked = {(host["name"] or "").partition(".")[0] for host in fleet.topology["hosts"] or () if not fleet.member(host["id"])}
     for port in ports:
         here, named = running.get(_tap(port["id"])), port["host"] or ""
         there = fleet.by_name.get(fleet.named(named) or fleet.named(named.partition(".")[0]))
+        elsewhere = there.name if there else named if named.partition(".")[0] in not_asked else ""
         if here and port["id"] not in bound:
             yield port["id"], "exists in Neutron but has no virtual port in NSDB"
         # During a migration both hosts have the tap.
-        elif here and there and bound[port["id"]] == here != there.name and not there.link(_tap(port["id"])):
-            yield port["id"], f"is bound to {there.name} in Neutron but to {here} in MidoNet"
+        elif here and elsewhere and bound[port["id"]] == here != elsewhere and not (there and there.link(_tap(port["id"]))):
+            yield port["id"], f"is bound to {elsewhere} in Neutron but to {here} in MidoNet"
 
 
 def _ids(rows: Iterable[_Row] | None) -> set[str]:
@@ -155,4 +159,4 @@ def _tap(port: str) -> str:
 
 
 def _shown(value: object) -> str:
-    return ", ".join(sorted(value)) or "no value" if isinstance(value, list) else "no value" if value is None else str(value).lower()
+    return ", ".join(sorted(value)) if isinstance(value, list) else "" if value is None else str(value).lower()

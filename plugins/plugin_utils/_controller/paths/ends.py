@@ -278,9 +278,10 @@ def _machines(topology: Topology) -> list[End]:
     neutron = _neutron(topology)
     of_neutron = {one["id"]: one for one in (neutron and neutron["ports"]) or ()}
     floating: dict[str, list[str]] = {}
-    for one in (neutron and neutron["floating_ips"]) or ():
-        if one["port"] and one["address"]:
-            floating.setdefault(one["port"], []).append(one["address"])
+    # Where the two disagree, packets go where MidoNet's copy says.
+    attached = (one for side in (neutron, topology["neutron_copy"]) if side for one in side["floating_ips"] or ())
+    for address, owner in {one["address"]: one["port"] for one in attached if one["port"] and one["address"]}.items():
+        floating.setdefault(owner, []).append(address)
     hosts = {one["id"]: one for one in topology["hosts"] or ()}
     networks = {one["id"]: one["name"] for one in topology["bridges"] or ()}
     routers = _routers(topology, ports)

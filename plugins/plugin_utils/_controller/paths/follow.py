@@ -62,9 +62,8 @@ def follow(
 def _with_known_faults(path: Path, walk: Walk) -> Path:
     """Add what is known without traffic to stop packets further along: the receiver's tap, its port, and the security groups."""
     reason = walk.why_dropped([walk.service])
-    refused = bool(walk.fix) and reason not in path["answer"]
     # Probes travel as replies, which security groups let through.
-    if refused and any(one.probed for one in walk.tools.values()) and path["kind"] not in (*TAPS, "dropped"):
+    if walk.fix and any(one.probed for one in walk.tools.values()) and path["kind"] not in (*TAPS, "dropped"):
         walk.reason = reason
         walk.tap(walk.a)
         walk.hop(walk.a, t("hop.simulation"), False, API)
@@ -74,7 +73,7 @@ def _with_known_faults(path: Path, walk: Walk) -> Path:
         return path
     if stop := walk.tap(walk.b):
         return with_another(path, broken(stop, walk, walk.hops))
-    return with_another(path, f"{reason}.") if refused else path
+    return with_another(path, f"{reason}.") if walk.fix and reason not in path["answer"] else path
 
 
 def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Path:

@@ -37,6 +37,8 @@ _ADDRESS = (
 )
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
+# chrony prints its source's address in hexadecimal too.
+_IN_HEX = re.compile(rf"(?<=^Reference ID    : ){_HEX}{{8}}(?= \(((?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}})\))", re.MULTILINE)
 
 # Contexts in which names appear.
 _NAMED = re.compile(
@@ -100,7 +102,8 @@ class Aliases:
         here = {name for piece in set(_PIECE.findall(_folded(text))) for name in self._by_piece.get(piece, ())}
         names = "|".join(re.escape(name) for name in sorted(here, key=lambda name: (-len(name), name)))
         pattern = rf"(?:{_BEGIN}(?P<name>(?i:{names})){_END}|{_ADDRESS})" if names else f"(?:{_ADDRESS})"
-        return re.sub(rf"{pattern}(?P<length>/[0-9]+)?(?P<blanks>  +)?", self._replaced, text)
+        text = re.sub(rf"{pattern}(?P<length>/[0-9]+)?(?P<blanks>  +)?", self._replaced, text)
+        return _IN_HEX.sub(lambda match: "".join(f"{int(number):02X}" for number in match[1].split(".")), text)
 
     def _see_network(self, address: str, length: str) -> None:
         first, second, third, last = map(int, address.split("."))

@@ -278,6 +278,7 @@ trace:
   because: because
   seen: seen
   unseen: not seen
+  not_compared: 'not compared with MidoNet: {why}'
   no_host: Its host was not queried or did not answer, so the VM's location is not confirmed.
   agree: MidoNet and the host agree on the VM's location.
   outside: It is outside the cloud.
@@ -1961,6 +1962,8 @@ sentences:
   "{0}: neither ss nor netstat answered": ""
   "the API does not answer": ""
   "the API returned nothing": ""
+  "the lists of Neutron and MidoNet are too large to compare": ""
+  "Neutron did not answer in time": ""
   "port {0}": ""
   "there is no datapath, or its flows were not summed": ""
   "{0}: the flows could not be read": ""
@@ -1989,6 +1992,7 @@ sentences:
   "{0} hit an internal error: {1}": ""
   "collect: record is empty: open one with midonet.diagnostics.record first": ""
   "its output could not be saved: {0}": ""
+  "MidoNet's API failed or was slow, so it was not asked again for the comparison with Neutron": ""
   " and {0} more": ""
   "{0} of {1} commands timed out or were not run: {2}{3}": ""
   "{0} does not contain this host": ""
@@ -2282,10 +2286,10 @@ sentences:
   "{0} of group {1}": ""
   "exists in Neutron but not in MidoNet": ""
   "exists in MidoNet but not in Neutron": ""
+  "no {0}": ""
   "has {0} in Neutron but {1} in MidoNet": ""
   "exists in Neutron but has no virtual port in NSDB": ""
   "is bound to {0} in Neutron but to {1} in MidoNet": ""
-  "no value": ""
   "no firewall is loaded": ""
   "no rule matches": ""
   "policy of {0}: {1}": ""

@@ -10,12 +10,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.co
 
 
 @pytest.mark.parametrize(
-    ("state", "ms", "left_out"), [("ok", 900, []), ("ok", 9000, ["topology.neutron"]), ("failed", 9, ["topology.neutron"])]
+    ("state", "ms", "megabytes", "left_out"),
+    [("ok", 900, 0, []), ("ok", 9000, 0, ["topology.neutron"]), ("ok", 9000, 5, []), ("failed", 9, 0, ["topology.neutron"])],
 )
-def test_no_second_login_to_an_api_in_trouble(state, ms: int, left_out: list[str]) -> None:
+def test_no_second_login_to_an_api_in_trouble(state, ms: int, megabytes: int, left_out: list[str]) -> None:
     wanted = select(common.commands(), ["api"], 2, params={})
-    asked = collect.sparing_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms))
-    assert [one.id for one in wanted if one not in asked] == left_out
+    asked, spared = collect.sparing_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms, stdout="x" * 10**6 * megabytes))
+    assert [one.id for one in wanted if one not in asked] == [one.item for one in spared] == left_out
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:

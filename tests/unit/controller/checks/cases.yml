@@ -787,7 +787,8 @@
     ### changing
 - {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "has MAC address fa:16:3e:00:00:99 in Neutron", replace: ['":"fa:16:3e:00:00:c1', '":"fa:16:3e:00:00:99'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: is bound to c2 in Neutron but to c1, replace: ['":"c1"', '":"c2.example.org"'], and: [*neutron]}
-- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but no value in MidoNet", replace: ['"port_id": ', '"unused": '], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: "but none in MidoNet", replace: ['"port_id": ', '"unused": '], and: [*neutron]}
+- {check: topology.sync, host: a1, item: topology.neutron, at: c1, expect: fail, says: has no port in Neutron, replace: ['"port_id":"', '"unused":"'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: exists in Neutron but not in MidoNet, replace: ['"security_group_rules": ', '"unused": '], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: warn, says: network b exists in MidoNet but not in Neutron, replace: [' "midonet"}', ' "midonet"}, {"id": "b"}'], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", name: networks, expect: pass, note: of another driver, replace: [':"midonet"}', ':"midonet"},{"id":"b","provider:network_type":"vlan"}'], and: [*neutron]}

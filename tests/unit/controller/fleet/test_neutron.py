@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
@@ -30,3 +31,19 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     output = Output("topology.neutron", 2, stdout=f"{lists}{copy}### changing\n")
     api = facts.build({(output.item, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
     assert [one["difference"] for one in fleet.build([api])["neutron_differences"] if one["difference"] != ""] == expected
+
+
+@pytest.mark.parametrize(
+    ("output", "reason"),
+    [
+        ({"state": "not_run", "reason": "the API was slow"}, "the API was slow"),
+        ({"stderr": "Terminated\n"}, "Neutron did not answer in time"),
+        ({"stdout": (RECORDED / "neutron-lists.txt").read_text(), "truncated": True}, "too large to compare"),
+    ],
+    ids=["spared", "timeout", "cut"],
+)
+def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
+    copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
+    outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.item, 1): copy}
+    about = fleet.build([facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
+    assert (about["state"], reason in about["reason"]) == ("unknown", True)
