@@ -70,6 +70,10 @@ more=midonet_capture=true
 try capture-rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'vm iptables -F'
 try capture "$works"
 try capture-wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
+try capture-lost 'none comes out at compute4' spine1 "iptables -I $drop" 'iptables -F FORWARD'
+try capture-not-sent 'compute1.*6677' compute1 "iptables -I ${drop/FORWARD/OUTPUT}" 'iptables -F OUTPUT'
+try capture-two-faults '% of the packets.*second fault.*none comes out at compute1' spine1 \
+  "iptables -I $drop -s 172.16.2.44; iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 3 --packet 0" 'iptables -F FORWARD'
 try capture-firewall 'not delivered.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
 refused='compute1 drops.*security group' web=$(nsdb groups $to in:tcp/80 out:any)
 more=midonet_service=icmp try group-icmp "$refused" compute1 "$web" "$open"
@@ -77,7 +81,7 @@ more=midonet_capture=true try group-icmp-capture "$refused" compute1 "$web" "$op
 more=
 on compute1 'vm ip addr add 10.0.0.99/32 dev eth0'
 pings -I 10.0.0.99 $to
-try spoofed 'compute1 drops.*10.0.0.99'
+try spoofed 'with the address 10.0.0.99'
 on compute1 'vm ip addr del 10.0.0.99/32 dev eth0'
 on compute4 'vm /usr/sbin/sshd -o PidFile=/run/vm-sshd.pid'
 knocks $to 22
@@ -92,6 +96,7 @@ to=external more=
 on compute1 'vm setsid -f ping -q -i 0.3 192.0.2.1'
 try out "$works"
 try out-source-nat "$works" compute1 "$(nsdb unfloat $from)" "$restore"
+more=midonet_capture=true try capture-source-nat "$works" compute1 "$(nsdb unfloat $from)" "$restore"
 try out-other-way-back "$works" rtr1 'ip route add 198.51.100.41 via 203.0.113.32' 'ip route del 198.51.100.41'
 try out-lost 'none comes out at gw1' gw1 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
 more=midonet_capture=true try out-upstream 'No packet from the outside.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
