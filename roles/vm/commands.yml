@@ -79,9 +79,12 @@ commands:
           to:*) filter="arp or $(pair 0 "$capture_from" any)" ;;
           uplink:*) filter=$(pair 0 "$capture_from" "$capture_to") ;;
           bgp:*) filter='ip and tcp port 179' ;;
-          # VXLAN, or GRE with a key, on the interface that leads to this peer.
+          # VXLAN, or GRE with a key, on the interface that leads to this peer; on all if a route has several next hops.
           tunnel:*)
-            link=$(ip route get "$link" | sed -n 's/.* dev \([A-Za-z0-9._-]*\).*/\1/p')
+            if ip route show to match "$link" | grep -q nexthop
+            then link=any
+            else link=$(ip route get "$link" | sed -n 's/.* dev \([A-Za-z0-9._-]*\).*/\1/p')
+            fi
             filter="(udp and ip[28] = 8 and ip[48:2] = 0x800 and ($(pair 50 "$capture_from" "$capture_to")))"
             filter="$filter or (ip proto 47 and ip[40:2] = 0x800 and ($(pair 42 "$capture_from" "$capture_to")))"
             ;;

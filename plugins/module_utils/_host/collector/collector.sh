@@ -1107,7 +1107,8 @@ tunnel_flows() {
 # path_flows DUMP: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
 # addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
-# "PORT received|sent PACKETS" sum up the growth of all flows, if there are at most 20,000. With $path_dump=no only counters are read.
+# "PORT received|sent PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off. With $path_dump=no only
+# counters are read.
 path_flows() {
   # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
   c_counters() {
@@ -1156,12 +1157,12 @@ path_flows() {
     }
     BEGIN { from = any(from); to = any(to); peers = "(ipv4_src|TunnelSrc)" any(peers) }
     /^### flows / { finish(); print; sample++; head = NR + 1; next }
-    NR == head { print; many += $1 + 0 > 20000; next }
-    /^ *Flow:? *$/ { finish() }
+    NR == head { print; many += $1 + 0 > 20000; unread += $1; next }
+    /^ *Flow:? *$/ { finish(); unread-- }
     NF { flow = flow $0 "\n" }
     END {
       finish()
-      if (sample && !many) { print "### ports"; for (port in grown) printf "%s %.0f\n", port, grown[port] }
+      if (sample && !many && !unread) { print "### ports"; for (port in grown) printf "%s %.0f\n", port, grown[port] }
     }' || return
   c_counters
 }

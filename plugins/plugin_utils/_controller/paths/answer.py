@@ -113,19 +113,24 @@ def stopped(there: Walk, walk: Walk) -> Path:
         undecided = walk is not there and (mute or not there.arrived) and not all(hop["seen"] for hop in there.hops)
         return broken("no_replies" if undecided and not reached else "hidden", walk, hops, reached)
     if not unanswered:
-        return broken(walk.stop, walk, hops)
+        path = broken(walk.stop, walk, hops)
+        return one_way(path) if walk is not there and walk.stop == "never_came" and _only_datagrams(there) else path
     sent, arrived, answers = packets_in(there.sent), packets_in(there.arrived), there.b.outside_flows("received")
     if sent - arrived >= FEW and bytes_in(there.arrived) / there.b.seconds < (1 - LOSS) * bytes_in(there.sent) / there.a.seconds:
         there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
     # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
     proven = there.is_delivered() and answers is not None and answers <= arrived / 2
     path = broken("no_answer" if proven else "no_answer_seen", there, hops)
-    return one_way(path) if there.sent and all(flow["protocol"] not in (None, ICMP, TCP) for flow in there.sent) else path
+    return one_way(path) if _only_datagrams(there) else path
+
+
+def _only_datagrams(walk: Walk) -> bool:
+    return bool(walk.sent) and all(flow["protocol"] not in (None, ICMP, TCP) for flow in walk.sent)
 
 
 def one_way(path: Path) -> Path:
     """The answer for UDP that is delivered and not answered, which need not be a fault."""
-    return {**path, "outcome": "unknown", "checks": [], "answer": f"{path['answer']} {t('trace_answer.one_way')}"}
+    return {**path, "outcome": "unknown", "answer": f"{path['answer']} {t('trace_answer.one_way')}"}
 
 
 def unknown(answer: str, hops: list[Hop]) -> Path:
@@ -209,7 +214,7 @@ def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any
     if works and fitting and len(hosts) > 1:
         answer = t("trace_answer.impaired", x=path["hosts"][0], y=path["hosts"][1])
         return {**path, "outcome": "broken", "kind": IMPAIRED, "answer": answer}, fitting
-    if path["outcome"] == "unknown" and fitting:
+    if path["outcome"] == "unknown" and not path["kind"] and fitting:
         return {**path, "answer": t("trace_answer.likely_tunnel", x=path["hosts"][0], y=path["hosts"][1])}, fitting
     return path, [] if works else fitting
 

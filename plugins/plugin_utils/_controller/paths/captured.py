@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from ..texts import t
 from . import security
-from .answer import TAPS, Path, broken, of_service, one_way, stopped, with_another, works
+from .answer import TAPS, Path, broken, of_service, one_way, stopped, unknown, with_another, works
 from .edge import taken
 from .ends import TCP, UDP, Service, Site
 from .packets import ARP, ECHO, ECHO_REPLY, PROBE, RST, SYN, Capture, Packet, Sighting
@@ -25,6 +25,8 @@ from .walk import CAPTURE, DETOUR, FLOWS, LOSS, SMALL, SOME, Hop, Walk, packets_
 _SENT, _LEFT, _CAME, _DELIVERED = range(4)
 # A loss counts from two packets and 2 % of their kind. A single one is mentioned if it is 5 % of them.
 _LEAST, _LEAST_SHARE, _SINGLE_SHARE = 2, 0.02, 0.05
+_SCAN = 3  # an unnamed outside address that sends no more packets than this is a passing scanner
+_RETRY_S = 0.5  # a packet that is sent this long after its acknowledgement did not cross it
 
 # Places that flows can name, by the part of the path that they lie in.
 _AT_SENDER = (*TAPS, "tap_filter", "wrong_mac", "dropped", "wrong_host", DETOUR)
@@ -86,6 +88,13 @@ def answer(forward: Sequence[Walk], backward: Sequence[Walk]) -> Path | None:
     return _arrived(there, back) if delivered and any(one.last == _DELIVERED for one in back) else None
 
 
+def is_exact(walks: Sequence[Walk]) -> bool:
+    """Whether the captures ran to the end, and their packets can be told apart."""
+    captures = [one for walk in walks[:1] for results in walk.tools.values() for one in results.captures.values()]
+    sent = [one.identity for walk in walks for one in _sent(walk, _is_between)]
+    return not any(one.full for one in captures) and 2 * len(set(sent)) > len(sent)
+
+
 def _expected(packet: Packet, there: Sequence[Trail]) -> bool:
     """The receiver's own pings only count as the way back if the sender does nothing but answer them."""
     return packet.icmp_type != ECHO or not any(one.at(_SENT).asks for one in there)
@@ -108,22 +117,36 @@ def _is_between(walk: Walk, packet: Packet) -> bool:
     return walk.is_of([packet.source], walk.a.end) and walk.is_of([packet.destination], walk.b.end)
 
 
+def _sent(walk: Walk, wanted: Callable[[Walk, Packet], bool]) -> list[Packet]:
+    """The wanted packets on the sender's tap or uplink."""
+    sent = (_capture(walk, walk.a) or Capture()).select(partial(wanted, walk))
+    if walk.way == "back" or not walk.a.end["outside"] or walk.a.end["addresses"]:
+        return sent
+    sources = Counter(one.source for one in sent)
+    return [one for one in sent if sources[one.source] > _SCAN]
+
+
 def _trails(walks: Sequence[Walk], wanted: Callable[[Walk, Packet], bool]) -> list[Trail]:
     """The wanted packets of each sending site that got furthest or were provably lost, each towards the site that it got closest to."""
     trails = []
     for site in {id(walk.a): walk.a for walk in walks}.values():
         options = [walk for walk in walks if walk.a is site]
-        sent = (_capture(options[0], site) or Capture()).select(partial(wanted, options[0]))
+        sent = _sent(options[0], wanted)
         by_goal = sorted((_towards(walk, sent) for walk in options), key=lambda some: -sum(one.last for one in some))
-        trails += [max(choices, key=lambda one: one.last) for choices in zip(*by_goal, strict=True)]
+        trails += [max(choices, key=lambda one: (one.last, one.missed is None)) for choices in zip(*by_goal, strict=True)]
     furthest = max([_LEFT, *(one.last for one in trails)])
     return [one for one in trails if one.last == furthest or one.missed]
 
 
 def _towards(walk: Walk, sent: Sequence[Packet]) -> list[Trail]:
-    left, came = (None if walk.a.host == walk.b.host else _capture(walk, site, tunnel=True) for site in (walk.a, walk.b))
-    left = left and Capture([one for one in left.packets if one.tunnel_to in walk.b.tunnel_addresses], left.full)
-    points = (one.copies(sent, walk.a.window) if one and sent else [None] * len(sent) for one in (left, came, _capture(walk, walk.b)))
+    """The trails of packets towards one site. Each capture also holds the other direction, whose packets may look alike."""
+    a, b = walk.a, walk.b
+    goals = {one.destination for one in sent} | {*b.end["addresses"], *b.end["floating"]}
+    tunnels = (None if a.host == b.host else _capture(walk, site, tunnel=True) for site in (a, b))
+    captures = [one and one.only(lambda packet: packet.tunnel_to in b.tunnel_addresses) for one in tunnels]
+    port = _capture(walk, b)
+    captures.append(port and port.only(lambda packet: packet.destination in goals))
+    points = (one.copies(sent, a.window) if one and sent else [None] * len(sent) for one in captures)
     return [Trail(walk, sightings) for sightings in zip(sent, *points, strict=True)]
 
 
@@ -139,7 +162,7 @@ def _share(bad: Sequence[Packet], good: Sequence[Packet], walk: Walk, least: int
 
 
 def _only_large(bad: Sequence[Packet], good: Sequence[Packet]) -> bool:
-    return bool(good) and min(one.size for one in bad) > max(SMALL // 2, *(one.size for one in good))
+    return bool(good) and min(one.wire_size for one in bad) > max(SMALL // 2, *(one.wire_size for one in good))
 
 
 def _beside(path: Path, bad: Sequence[Packet], good: Sequence[Packet], walk: Walk) -> Path:
@@ -187,7 +210,7 @@ def _losses(trails: Sequence[Trail], before: list[Hop] | None) -> Iterator[Path]
         if _share(bad, good, lost[0].walk) < _LEAST_SHARE:
             continue
         alike = _alike(bad, good, lost[0].walk)
-        walk = _passed([one for one in same if one.at(_SENT) in (*bad, *alike) or alike], last, missed)
+        walk = _passed(same if alike else lost, last, missed)
         walk.lost, walk.sample = bad, len(bad) + len(alike)
         walk.service = Counter(_service(one, walk) for one in bad).most_common(1)[0][0]
         walk = _located(walk, last, missed, alike, split=all(one.at(last).split for one in lost))
@@ -232,7 +255,9 @@ def _located(walk: Walk, last: int, missed: int, passed: Sequence[Packet], split
 def _extent(walk: Walk, passed: Sequence[Packet]) -> list[str]:
     """Which of the packets are affected, if not all are."""
     if _only_large(walk.lost, passed):
-        return [t("trace_answer.sizes", lost=str(min(one.size for one in walk.lost)), passed=str(max(one.size for one in passed)))]
+        return [
+            t("trace_answer.sizes", lost=str(min(one.wire_size for one in walk.lost)), passed=str(max(one.wire_size for one in passed)))
+        ]
     if passed and all(one.opens for one in walk.lost) and not any(one.opens for one in passed):
         return [t("trace_answer.only_openings")]
     return [t("trace_answer.share", n=len(walk.lost), total=len(walk.lost) + len(passed))] if passed else []
@@ -272,7 +297,7 @@ def _at_receiver(walk: Walk, some_pass: bool, split: bool) -> str:
         walk.hops.pop()
         return walk.tap(walk.b)
     mtu = walk.b.link and walk.b.link["mtu"]
-    if mtu and min(one.size for one in walk.lost) > mtu:
+    if mtu and min(one.wire_size for one in walk.lost) > mtu:
         walk.wrong = str(mtu)
         return "tap_mtu"
     if walk.filters(walk.b, missing=not some_pass):
@@ -309,15 +334,17 @@ def _answers(trails: Sequence[Trail], backward: Sequence[Walk]) -> list[tuple[Tr
     return found
 
 
-def _is_accepted(request: Packet, reply: Packet | None) -> bool:
-    return reply is not None and not reply.is_error and not (request.opens and reply.flags & RST)
-
-
 def _unanswered(there: Sequence[Trail], backward: Sequence[Walk]) -> Iterator[Path]:
     """The answer if the receiver ignores or refuses packets that were delivered to it."""
     answers = _answers(there, backward)
-    good = [trail.at(_SENT) for trail, reply in answers if _is_accepted(trail.at(_SENT), reply)]
-    failed = [(trail, reply) for trail, reply in answers if not _is_accepted(trail.at(_SENT), reply)]
+    # Some applications end their connections with a reset, so resets only count if most data gets one.
+    resets = [bool(reply and reply.flags & RST) for trail, reply in answers if trail.at(_SENT).data]
+
+    def accepts(request: Packet, reply: Packet | None) -> bool:
+        return bool(reply and not reply.is_error and not (reply.flags & RST and (request.opens or 2 * sum(resets) > len(resets))))
+
+    good = [trail.at(_SENT) for trail, reply in answers if accepts(trail.at(_SENT), reply)]
+    failed = [(trail, reply) for trail, reply in answers if not accepts(trail.at(_SENT), reply)]
     # Beside other traffic that works, UDP need not have an answer.
     if good and not any(reply for _trail, reply in failed):
         failed = [(trail, reply) for trail, reply in failed if trail.at(_SENT).protocol != UDP]
@@ -342,7 +369,8 @@ def _unanswered(there: Sequence[Trail], backward: Sequence[Walk]) -> Iterator[Pa
         elif not _only_large(bad, alike):
             walk.doubts = []
     elif (silence := _nothing_sent(backward, walk, walk.service)) and (walk.b.end["outside"] or silence["kind"] in _SILENCES):
-        yield _beside(silence, bad, good, walk)
+        only_udp = silence["kind"] == "never_came" and all(one.protocol == UDP for one in bad)
+        yield one_way(silence) if only_udp else _beside(silence, bad, good, walk)
         return
     else:
         kind = "lost_outside" if walk.b.end["outside"] else "no_answer"
@@ -373,19 +401,20 @@ def _seen_leaving(walk: Walk) -> int:
 def _nothing_sent(walks: Sequence[Walk], there: Walk | None, service: Service | None = None) -> Path | None:
     """The answer when the captures hold none of a direction's packets; None if a capture is missing. `there`: the forward path."""
     captures = [_capture(walk, walk.a) for walk in walks]
-    if not all(one and not one.full for one in captures) or (there is None and any(_has_some(walk) for walk in walks)):
+    if not all(one and not one.full for one in captures):
         return None
+    if there is None and (sparse := _sparse(walks)) is not None:
+        return unknown(t("trace_answer.sparse", a=walks[0].a.name, b=walks[0].b.name), []) if sparse else None
     walk = taken([one.afresh(absent=True, service=service or one.service).run() for one in walks])
     if walk.stop in ("never_left", "silent", "tap_filter") and not walk.a.end["outside"]:
         walk.stop = _why_silent(walk) or ("never_left" if walk.stop == "tap_filter" else walk.stop)
     return stopped(there or walk, walk)
 
 
-def _has_some(walk: Walk) -> bool:
-    """Whether the sender sent packets within the window, of which no other capture can tell."""
-    first, last = walk.a.window
-    packets = (_capture(walk, walk.a) or Capture()).packets
-    return any(first <= one.time <= last and _is_between(walk, one) for one in packets)
+def _sparse(walks: Sequence[Walk]) -> bool | None:
+    """Whether the sender's packets were all sent before or after the window; None if it sent none."""
+    inside = [walk.a.window[0] <= one.time <= walk.a.window[1] for walk in walks for one in _sent(walk, _is_between)]
+    return not any(inside) if inside else None
 
 
 def _why_silent(walk: Walk) -> str:
@@ -411,7 +440,7 @@ def _arrived(there: Sequence[Trail], back: Sequence[Trail]) -> Path:
     home = [one.at(_DELIVERED) for one in back if one.last == _DELIVERED]
     if _device_drops(backward, 0):
         return broken("tap_drops", backward, forward.hops + backward.hops)
-    if _ignores(sent, home):
+    if _ignores(sent, home, same_clock=forward.a.host == backward.b.host):
         return broken("replies_ignored", backward, forward.hops + backward.hops)
     own = [one for one in sent if PROBE not in one.ports]
     if not own and forward.service.port and all(one.flags & RST for one in home):
@@ -424,18 +453,15 @@ def _arrived(there: Sequence[Trail], back: Sequence[Trail]) -> Path:
     return works(forward, backward, doubts, "works" if own else "works_probes_only")
 
 
-def _ignores(sent: Sequence[Packet], home: Sequence[Packet]) -> bool:
-    """Whether the sender acts as if its TCP packets had got no answer: it completes no handshake, or repeats acknowledged data."""
+def _ignores(sent: Sequence[Packet], home: Sequence[Packet], same_clock: bool) -> bool:
+    """Whether the sender acts as if TCP packets had got no answer: it finishes few handshakes, or repeats acknowledged data."""
     tcp = [one for one in sent if one.protocol == TCP and PROBE not in one.ports]
-    accepted = [one.ports[1] for one in home if one.flags & SYN and one.ports[1] != PROBE]
-    continued = {one.ports[0] for one in tcp if not one.opens}
-    if len(accepted) >= SOME and continued.isdisjoint(accepted):
+    accepted, continued = {one.ports[::-1] for one in home if one.flags & SYN}, {one.ports for one in tcp if not one.opens}
+    finished = [one.ports in continued for one in tcp if one.opens and one.ports in accepted]
+    if finished.count(False) >= max(SOME, len(finished) / 2):
         return True
-    repeated = Counter((one.ports, one.sequence) for one in tcp if one.data > 1)
-    return any(
-        count >= SOME and sum(one.ports == ports[::-1] and one.acknowledged > sequence for one in home) >= count
-        for (ports, sequence), count in repeated.items()
-    )
+    replies = Capture(list(home)).answers(data := [one for one in tcp if one.data > 1], (0, 0))
+    return same_clock and sum(bool(reply and one.time > reply.time + _RETRY_S) for one, reply in zip(data, replies, strict=True)) >= _LEAST
 
 
 def _doubts(there: Sequence[Trail], back: Sequence[Trail]) -> Iterator[str]:

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import cache, lru_cache
 from typing import Literal, TypedDict
 
 from ....module_utils._host.facts import HostFacts
@@ -388,6 +389,26 @@ def holds(network: str | None, address: str) -> bool:
         return ipaddress.ip_address(address) in ipaddress.ip_network(network or "", strict=False)
     except ValueError:
         return False
+
+
+def held_by(networks: Iterable[str | None]) -> Callable[[str], bool]:
+    """A test whether one of many IPv4 networks contains an address. Malformed networks and addresses match nothing."""
+    prefixes = {(one.prefixlen, one.network_address) for text in set(networks) if (one := _ipv4_network(text or ""))}
+    lengths = {length for length, _first in prefixes}
+
+    @cache
+    def test(address: str) -> bool:
+        return any((one := _ipv4_network(f"{address}/{length}")) and (length, one.network_address) in prefixes for length in lengths)
+
+    return test
+
+
+@lru_cache(maxsize=16384)
+def _ipv4_network(text: str) -> ipaddress.IPv4Network | None:
+    try:
+        return ipaddress.IPv4Network(text, strict=False)
+    except ValueError:
+        return None
 
 
 def _doubt(topology: Topology) -> str:

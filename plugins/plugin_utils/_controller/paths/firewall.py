@@ -34,12 +34,12 @@ def with_tunnel_rule(path: Path, ends: Sequence[Sequence[Site]], findings: Itera
     findings  of the firewall check, including those that did not fail
     """
     tunnel = [one for one in findings if one.subject.name == "tunnel"]
-    hosts = {*path["hosts"], *(hop["host"] for hop in path["hops"] if hop["way"] == path["hops"][-1]["way"])}
+    failing = next((hop["way"] for hop in path["hops"] if hop["seen"] is False), "there")
+    hosts = {*path["hosts"], *(hop["host"] for hop in path["hops"] if hop["way"] == failing)}
     a, b = (next((site for site in sites if len(sites) == 1 or site.where in hosts), None) for sites in ends)
     if not path["kind"] or not a or not b or a.host == b.host:
         return path
-    back = path["kind"] == "no_replies" or path["hops"][-1]["way"] == "back"
-    for side, host, rule, certain, remedy in _rules(*((b, a) if back else (a, b)), tunnel, host_rule):
+    for side, host, rule, certain, remedy in _rules(*((b, a) if failing == "back" else (a, b)), tunnel, host_rule):
         if side in _SIDES.get(path["kind"], ()):
             sentence = t("trace_answer.rule_drops" if certain else "trace_answer.rule_may_drop", host=host, rule=rule)
             return {**path, "answer": f"{path['answer']} {sentence}", "fix": (certain and remedy) or path["fix"]}

@@ -26,6 +26,8 @@ from .walk import ANY, API, FEW, FLOWS, LOSS, PING_LOSS, SMALL, SOME, LinkRule, 
 
 # Places before the receiver's tap that say nothing about it.
 _EARLY = ("silent", "never_left", "tap_filter", "wrong_address", "no_agent", "lost_between", "lossy", "too_large", "not_sent", "hidden")
+# Places that flows can prove where a capture was too short or too uniform to show them.
+_PROVEN = ("dropped", "no_new_connections", "lossy", "tap_drops", "tap_filter")
 _NO_ANSWER = ("no_answer", "no_answer_seen", "no_replies", "never_came")
 
 # Frame sizes in bytes. An ICMP error quotes the start of the packet (RFC 792), or as much as fits (RFC 1812).
@@ -55,7 +57,10 @@ def follow(
     given = (owners, topology, service, tools or {}, link_rule)
     there = [Walk("there", a, b, *given) for a in starts for b in goals]
     back = [Walk("back", b, a, *given) for b in goals for a in starts]
-    path = captured.answer(there, back) or _by_flows(there, back, service)
+    path = captured.answer(there, back)
+    if path is None or (path["outcome"] == "works" and not captured.is_exact(there)):
+        by_flows = _by_flows(there, back, service)
+        path = by_flows if path is None or by_flows["kind"] in _PROVEN else path
     return _with_known_faults(path, there[0].afresh()) if len(there) == 1 else path
 
 

@@ -21,6 +21,7 @@ SYN, RST, ACK = 0x02, 0x04, 0x10
 ECHO_REPLY, UNREACHABLE, ECHO, TIME_EXCEEDED = 0, 3, 8, 11
 _MORE_FRAGMENTS, _OFFSET = 0x2000, 0x1FFF
 _SEQUENCE = 2**32
+_FULL_SEGMENT = 1450  # bytes; the usual MTU of a VM behind VXLAN
 
 _ADDRESS, _WORD = r"([0-9]{1,3}(?:\.[0-9]{1,3}){3})", "([0-9]{1,5})"
 # POINT TIME FROM_MAC TO_MAC SOURCE DESTINATION PROTOCOL LENGTH,ID,FRAGMENT WORDS [TUNNEL_SOURCE TUNNEL_DESTINATION TUNNEL_FRAGMENT]
@@ -77,6 +78,11 @@ class Packet(NamedTuple):
         return max(0, self.size - 20 - 4 * (self.words[6] >> 12)) if self.protocol == TCP and not self.later_fragment else 0
 
     @property
+    def wire_size(self) -> int:
+        """The size, but no more than that of a full TCP segment: offloading cuts larger ones up."""
+        return min(self.size, _FULL_SEGMENT) if self.protocol == TCP else self.size
+
+    @property
     def is_error(self) -> bool:
         return self.icmp_type in (UNREACHABLE, TIME_EXCEEDED)
 
@@ -109,6 +115,9 @@ class Capture:
 
     packets: list[Packet] = field(default_factory=list)
     full: bool = False  # it reached its limit and stopped early
+
+    def only(self, wanted: Callable[[Packet], bool]) -> Capture:
+        return Capture(list(filter(wanted, self.packets)), self.full)
 
     def select(self, wanted: Callable[[Packet], bool]) -> list[Packet]:
         """The wanted packets and their later fragments, which get the ports of the first."""

@@ -114,10 +114,11 @@ def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Servi
             here |= {f"{one}:{site.end['interface']}" for one in (("uplink", "bgp") if site.end["outside"] else (kind,))}
             here.update([f"tunnel:{one}" for other in others if other.host != site.host for one in sorted(other.tunnel_addresses)][:1])
     # Without a floating address, the sender's packets go on with the address of a router.
-    translated = not (a["outside"] or a["floating"]) and (b["outside"] or b["asked"] in b["floating"])
+    behind_nat, by_fixed = not (a["outside"] or a["floating"]), b["asked"] in b["addresses"] and not b["outside"]
+    translated = behind_nat and bool(b["outside"] or b["floating"]) and not by_fixed
     params = {
         "capture_from": "any" if translated else _ipv4(a) or "any",
-        "capture_to": _ipv4(b) or "any",
+        "capture_to": _ipv4({**b, "floating": []} if behind_nat and by_fixed else b) or "any",
         "capture_service": [service.protocol or 0, service.port or 0],
     }
     for host, some in points.items():

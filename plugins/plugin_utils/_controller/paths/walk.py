@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from ipaddress import ip_network
 from typing import Any, Literal, TypedDict
 
@@ -17,7 +18,7 @@ from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Topology
 from ..texts import t
 from . import security
-from .ends import ICMP, TCP, End, Service, Site, Way, holds
+from .ends import ICMP, TCP, End, Service, Site, Way, held_by, holds
 from .packets import Packet
 from .tools import Results
 
@@ -101,7 +102,7 @@ class Walk:
             self.stop, self.fix = "tap_filter", ""
         link, refused = self.a.link, self.a.counters["refused"] if self.a.counters else 0
         if self.stop == "never_came" and link and refused >= FEW:
-            self.doubts.append(t("trace_answer.maybe_uplink", tap=link["name"], x=self.a.where, n=refused, mtu=str(link["mtu"])))
+            self.doubts.append(t("trace_answer.maybe_uplink", tap=link["name"], x=self.a.where, n=refused, mtu=str(link["mtu"] or "")))
             self.stop = "at_uplink"
         return self
 
@@ -530,13 +531,16 @@ class Walk:
         captured = [one.source if side == "sources" else one.destination for one in self.lost]
         return {**site.end, "addresses": sorted({*(captured or (address for flow in dropped for address in flow[side]))})}
 
+    @cached_property
+    def _is_inside(self) -> Callable[[str], bool]:
+        return held_by([*_LOCAL, *(net["network"] for net in self.topology["subnets"] or ())])
+
     def is_of(self, addresses: list[str], end: End) -> bool:
         """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
         known = {*end["addresses"], *end["floating"]}
         if end["outside"] and not known:
             vm = {*self.a.end["floating"], *self.b.end["floating"]}
-            inside = [*_LOCAL, *(net["network"] for net in self.topology["subnets"] or ())]
-            return not any(one in vm or any(holds(network, one) for network in inside) for one in addresses)
+            return not any(one in vm or self._is_inside(one) for one in addresses)
         return not addresses or not known or not known.isdisjoint(addresses)
 
 

@@ -327,6 +327,7 @@ trace_answer:
   nat_state: They are replies to source NAT, and the requests left through {y}; {x} may lack the NAT state. Check that both uplinks are in one
     stateful port group.
   no_probes: 'There is no traffic to follow, and probes can only be pings or TCP between fixed addresses. {answer}'
+  sparse: '{a} sent too few packets to {b} to follow them; send at least one a second.'
   any_port: 'The flows match any port, so other connections may hide that {traffic} fails; -e midonet_capture=true tells them apart.'
   groups_refuse: 'New connections will fail: {reason}.'
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
@@ -388,7 +389,9 @@ trace_answer:
   rule_drops: 'The firewall of {host} stops these tunnel packets: {rule}'
   rule_may_drop: 'The firewall of {host} may be stopping these tunnel packets: {rule}'
   at_uplink: No packet from {a} for {b} enters the datapath of a gateway.
-  maybe_uplink: '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these; its MTU is {mtu}.'
+  maybe_uplink:
+    - '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these; its MTU is {mtu}.'
+    - '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these.'
   maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
   only_service: Only {traffic} was followed.
   detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external

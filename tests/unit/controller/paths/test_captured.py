@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths
 
-from .support import both, count, flows_of, results, under_security_groups
+from .support import count, flows_of, results, under_security_groups
 
 A, B = "10.0.0.1", "10.0.0.2"
 POINTS = [("c1", "from:tap-c1"), ("c1", "tunnel:x"), ("c2", "tunnel:x"), ("c2", "to:tap-c2")]
@@ -52,7 +52,7 @@ def transfer(size: int, reach: int = 4) -> list[Sent]:
     return data + [segment(B, 30000, ACK, acknowledged=size * 6)] * (reach == 4)
 
 
-def trace(sent: Iterable[Sent], change: Any = None, extra: str = "", without: tuple[str, str] | None = None) -> paths.Path:
+def trace(sent: Iterable[Sent], change: Any = None, extra: str = "", without: tuple[str, str] | None = None, sender: str = A) -> paths.Path:
     told, facts = under_security_groups()
     for host in facts:
         flows_of(facts, host).clear()
@@ -66,7 +66,8 @@ def trace(sent: Iterable[Sent], change: Any = None, extra: str = "", without: tu
             text[host] += f"{point} {one.time} {macs} {' '.join(ends)} {fields}{f' {tunnel} 0' if 'tunnel' in point else ''}\n"
     if change:
         change(told, facts)
-    return paths.follow(told, facts, *both(told), tools={host: results("capture", text[host] + extra) for host in facts})
+    ends = (paths.find(told, sender), "c1"), ({**paths.find(told, B), "floating": [B] if sender != A else []}, "c2")
+    return paths.follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 
 
 def errors(n: int) -> list[Sent]:
@@ -99,6 +100,15 @@ CASES = {
         "up to 90 are not.",
     ),
     "stalled upload": (connections(SYN | ACK) + transfer(1450, reach=2), "too_large", "1450 bytes"),
+    "replies that look like requests": (
+        [Sent(A, 17, (123, 123, 56), ident=n) for n in range(1, 9)] + [Sent(B, 17, (123, 123, 56), reach=2, ident=n) for n in range(1, 9)],
+        "lost_between",
+        "none comes out at c1",
+    ),
+    "retransmitted": (transfer(200) + transfer(200) + transfer(200), "", "Packets get from"),
+    "retransmitted too late": (transfer(200) + [segment(A, 30000, ACK, 200, size=200, time=103.0)] * 2, "replies_ignored", "acts as if"),
+    "reset": ([*transfer(200)[:5], segment(B, 30000, RST)], "refused", "refuses"),
+    "offloaded": (transfer(3000) + [segment(A, 30001, ACK, n, size=9000, reach=2) for n in (1, 9000)], "lossy", "About 29%"),
     "before the other capture began": (pings(2, time=99.5) + pings(first=20), "", "Packets get from"),
     "after it ended": (pings() + pings(1, time=105.5, first=20), "", "Packets get from"),
 }
@@ -168,3 +178,17 @@ def test_what_a_vm_sends_instead(row: str, kind: str) -> None:
 @pytest.mark.parametrize("junk", ["from:tap-c1 1.0 a b 1.2.3.4 1.2.3.4 6 0,0,0 9\n", "from:tap-c1 \0 ready\n", "x full\n" * 9, "\udcff"])
 def test_malformed_rows_change_nothing(junk: str) -> None:
     assert trace(pings(), extra=junk)["outcome"] == "works"
+
+
+def test_packets_outside_the_window_are_not_silence() -> None:
+    assert trace(pings(1, time=99.0))["outcome"] == "unknown"
+
+
+@pytest.mark.parametrize(("syns", "outcome"), [(3, "works"), (6, "broken")])
+def test_a_passing_scanner_does_not_break_the_way_in(syns: int, outcome: str) -> None:
+    def uplink(told: Any, _facts: Any) -> None:
+        told["all_ports"][0]["kind"] = "router"
+        told["subnets"][0]["network"] = "10.0.0.2/32"
+
+    scan = f"from:tap-c1 102.0 - - 192.0.2.9 {B} 6 40,1,0 40000,23,0,1,0,0,{SYN}\n" * syns
+    assert trace(pings(), uplink, scan, sender="external")["outcome"] == outcome

@@ -564,6 +564,9 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     sites = [paths.sites(topology(), facts, *end) for end in both(topology())]
     answer = paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]
     assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
+    lossy = healthy()
+    lossy["c2"]["firewall"], flows_of(lossy, "c1")[0]["more"] = facts["c2"]["firewall"], 10
+    assert words in paths.with_tunnel_rule(trace(lossy), sites, [finding], host_rule)["answer"]
     # If the packets end before the tunnel, only a certain rule is worth a word.
     flows_of(facts, "c1").clear()
     assert ("second fault" in paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]) == (words == "c2 stops")
