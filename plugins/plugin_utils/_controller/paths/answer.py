@@ -9,6 +9,7 @@ from typing import Any, Literal, TypedDict
 
 from ..texts import t
 from . import security
+from .edge import at_the_edge
 from .ends import ICMP, TCP, End, Service
 from .tools import can_probe
 from .walk import BGP, DETOUR, FEW, FLOWS, LINKS, LOSS, SMALL, Hop, Walk, bytes_in, largest_in, packets_in
@@ -74,6 +75,11 @@ PLACES: dict[str, tuple[str, ...]] = {
     "not_delivered": ("underlay.firewall", *AGENT_CHECKS),
     "uplink_down": _ROUTING + AGENT_CHECKS,
     "not_announced": _ROUTING,
+    "no_floating": (),
+    "no_route": _ROUTING,
+    "no_prefixes": _ROUTING,
+    "not_out": _ROUTING,
+    "uplink_drops": (),
     "never_came": _ROUTING,
     "at_uplink": _ROUTING,
     "hidden": _BETWEEN,
@@ -221,6 +227,7 @@ def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any
 
 def broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Path:
     """The answer for packets that end at a place. reached: the forward path works, even if not all of its hops were seen."""
+    kind = at_the_edge(kind, walk)
     a, b = (walk.b, walk.a) if walk.at_receiver and kind != "not_announced" else (walk.a, walk.b)
     last, why = hops[-1]["host"], next((hop["why"] for hop in hops if hop["seen"] is None), "")
     words = {
@@ -231,6 +238,9 @@ def broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Pat
     fault = " ".join([t(f"trace_answer.{kind}", **words), *_hints(kind, walk, hops), *walk.doubts])
     maybe_outside = kind == "hidden" and a.end["outside"] and why == t("unseen.no_flow")
     fix = "hidden_outside" if maybe_outside else "no_way_in" if (kind, walk.way) == ("never_came", "back") else kind
+    fix = "maybe_too_large" if walk.large and kind == "lost_between" else fix
+    # Routes are learnt on the gateway, wherever packets end for want of them.
+    named = {"wrong_mac": a.where, "refused": b.where, "no_route": b.where, "no_prefixes": b.where}.get(kind, last)
     between = list(dict.fromkeys([a.where, b.where]))
     return {
         "outcome": "broken",
@@ -238,7 +248,7 @@ def broken(kind: str, walk: Walk, hops: list[Hop], reached: bool = False) -> Pat
         "answer": " ".join([*_lead(kind, walk, hops, reached), fault]),
         "fault": fault,
         "fix": walk.fix or t(f"trace_fix.{fix}", **words),
-        "hosts": between if PLACES[kind] is _BETWEEN else [{"wrong_mac": a.where, "refused": b.where}.get(kind, last)],
+        "hosts": between if PLACES[kind] is _BETWEEN else [named],
         "hops": hops,
         "checks": _checks(kind, walk, hops),
     }
@@ -286,7 +296,10 @@ def _option(kind: str, walk: Walk) -> str:
 def _checks(kind: str, walk: Walk, hops: list[Hop]) -> list[str]:
     """Prefixes of the checks whose failures can explain the place. An exact fix means that the reason is known already."""
     announced = any(hop["evidence"] == BGP and hop["seen"] for hop in hops)
-    checks = [] if walk.fix else [one for one in PLACES[kind] if not (announced and one == "bgp.")]
+    # Beside a capture or the packets' size, the tunnel checks only repeat the loss, with a less exact fix.
+    repeats = ["bgp."] * announced + ["overlay.tunnel"] * bool(walk.lost or walk.large)
+    checks = [] if walk.fix else [one for one in PLACES[kind] if one not in repeats]
+    checks += ["overlay.tunnel.udp_port"] if "overlay.tunnel" in PLACES[kind] and not walk.fix else []
     largest = max((one.size for one in walk.lost), default=largest_in(walk.sent))
     too_small = kind in ("lost_between", "not_sent") and 0 < largest < SMALL / 2
     return [*checks, *_MTU] if PLACES[kind] is _BETWEEN and not too_small else checks

@@ -35,7 +35,33 @@ def taken(walks: list[Walk]) -> Walk:
         if missing or states[walk.a.where]:
             walk.hop(walk.a, t("hop.announced", address=address), not missing, BGP)
             walk.hops.insert(0, walk.hops.pop())
+    elif walk.a.end["outside"] and walk.way == "there" and walk.stop and not walk.entered and _is_private(walks):
+        walk.hops, walk.stop, walk.at_receiver = [], "no_floating", False
+        walk.hop(walk.b, t("hop.floating", vm=walk.b.name), False, API)
     return walk
+
+
+def _is_private(walks: list[Walk]) -> bool:
+    """Whether the receiver is known to have no floating address, and the gateways not to announce its fixed ones."""
+    copy, addresses = walks[0].topology["neutron_copy"], walks[0].b.end["addresses"]
+    announced = {_announces(one.a, address) for one in walks if one.a.facts for address in addresses}
+    return bool(copy and copy["floating_ips"] is not None) and announced == {False}
+
+
+def at_the_edge(kind: str, walk: Walk) -> str:
+    """The place, made more exact for packets to the outside that are lost on a host without a known reason."""
+    if not walk.b.end["outside"] or kind not in ("dropped", "stuck", "dropped_there", "not_delivered", "tap_drops"):
+        return kind
+    if walk.fix or walk.reason not in ("", t("drop.unknown")):
+        return "uplink_drops" if kind == "tap_drops" else kind
+    if (best_route(walk.topology, walk.b) or (None,))[0] is False:
+        return "no_route"
+    # Up to 2015.06 the API does not list learnt routes.
+    if (routers := _routers(walk.b)) and all(
+        one["peers"] and not any(peer["prefixes_received"] for peer in one["peers"]) for one in routers
+    ):
+        return "no_prefixes"
+    return "not_out" if kind == "tap_drops" else kind
 
 
 def _announces(gateway: Site, address: str) -> bool | None:

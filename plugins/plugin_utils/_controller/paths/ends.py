@@ -198,6 +198,8 @@ def find(topology: Topology, asked: str) -> End:
     if found:
         shown = "; ".join(t("locate.candidate", port=one["port"], network=one["network_name"] or one["network"]) for one in found[:4])
         raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports=shown))
+    if any(one["address"] == text and not one["port"] for one in (neutron and neutron["floating_ips"]) or ()):
+        raise NotFound(t("locate.not_attached", vm=asked))
     for one in (neutron and neutron["ports"]) or ():
         if text in {one["id"], one["mac"], (one["name"] or "").lower(), *(one["addresses"] or ())} - {"", None}:
             raise NotFound(t("locate.only_neutron", vm=asked, port=one["id"]))

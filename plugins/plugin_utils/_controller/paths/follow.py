@@ -114,16 +114,17 @@ def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Pa
     return _partly(there, back) or _unbroken(there, back)
 
 
-def _openings(flows: list[PathFlow] | None) -> list[PathFlow]:
+def _openings(flows: list[PathFlow]) -> list[PathFlow]:
     """The flows of single TCP connections that have carried nothing but SYNs. The packet that creates a flow is not counted."""
-    connections = (flow for flow in flows or () if flow["active"] and flow["protocol"] == TCP and flow["from_port"])
-    return [flow for flow in connections if not flow["tunnel_from"] and (flow["mean_bytes"] == _SYN or flow["packets"] == 0)]
+    return [
+        flow for flow in flows if flow["protocol"] == TCP and flow["from_port"] and (flow["mean_bytes"] == _SYN or flow["packets"] == 0)
+    ]
 
 
 def _dropped_connections(there: Walk) -> Path | None:
     """The answer when the agent drops new connections to a port while older ones go on."""
     ports = {flow["to_port"] for flow in there.sent}
-    dropped = [flow for flow in _openings(there.matching(there.a)) if not flow["out_ports"] and flow["to_port"] in ports]
+    dropped = [flow for flow in _openings(there.in_use()) if not flow["out_ports"] and flow["to_port"] in ports]
     if sum(max(1, flow["more"]) for flow in dropped) < 2:
         return None
     walk = there.afresh(hops=there.hops[:2], service=Service(TCP, dropped[0]["to_port"]))
@@ -135,7 +136,7 @@ def _dropped_connections(there: Walk) -> Path | None:
 
 def _unanswered_connections(there: Walk, back: Walk) -> bool:
     """Whether most new connections have no flow back. The hosts don't sample at the same instant, so the latest one may lack it."""
-    answered, opened = {flow["to_port"] for flow in back.matching(back.a) or ()}, _openings(there.sent)
+    answered, opened = {flow["to_port"] for flow in back.leaving() or ()}, _openings(there.sent)
     if None in answered or back.a.flows() is None or there.b.end["outside"]:
         return False
     missing = [flow for flow in opened if flow["from_port"] not in answered]
@@ -157,8 +158,8 @@ def _rejected(there: Walk, back: Walk) -> bool:
 
 def _icmp_sizes(walk: Walk) -> set[int]:
     """The mean frame size of each ICMP flow in use in this direction, whichever service is traced."""
-    flows = walk.sent if walk.reached else walk.afresh(service=ANY).matching(walk.a) or ()
-    return {flow["mean_bytes"] for flow in flows if flow["more"] and flow["protocol"] == ICMP and not flow["arp"]}
+    flows = walk.sent if walk.reached else walk.afresh(service=ANY).in_use()
+    return {flow["mean_bytes"] for flow in flows if flow["more"] and flow["protocol"] == ICMP}
 
 
 def _partly(there: Walk, back: Walk) -> Path | None:
@@ -208,7 +209,9 @@ def _unbroken(there: Walk, back: Walk) -> Path:
         return broken("no_handshake" if all(hop["seen"] for hop in back.hops) else "hidden", back, hops)
     doubts = there.doubts + [t(f"trace_answer.{name}", a=there.a.name, b=there.b.name) for name in _icmp_doubts(there, back, probed)]
     only_probes = probed and there.sent and {(flow["protocol"], flow["mean_bytes"]) for flow in there.sent} <= PROBE_REPLIES
-    if there.service.port and not only_probes and not any(flow["from_port"] for flow in back.sent):
+    # If every packet has its answer, nothing that fails can be among them.
+    balanced = abs(packets_in(there.arrived) - packets_in(back.sent)) < SOME
+    if there.service.port and not (only_probes or balanced or any(flow["from_port"] for flow in back.sent)):
         doubts.append(t("trace_answer.any_port", traffic=security.traffic(there.service)))
     doubts += there.refusal()
     if probed:
@@ -236,8 +239,8 @@ def _icmp_doubts(there: Walk, back: Walk, probed: bool) -> Iterator[str]:
 def _parts(walk: Walk, back: Walk) -> list[Service]:
     """The kinds of traffic to follow one by one, so that a ping that works does not hide a connection that fails."""
     packets: Counter[Service] = Counter()
-    for flow in walk.matching(walk.a) or ():
-        if flow["active"] and flow["protocol"] and not flow["arp"] and not flow["tunnel_from"]:
+    for flow in walk.in_use():
+        if flow["protocol"]:
             packets[Service(flow["protocol"], flow["to_port"])] += max(1, flow["more"])
     # Nobody answers the sender's own ICMP errors.
     if _rejected(back, walk.afresh()):

@@ -95,10 +95,9 @@ class Walk:
         self.stop = self.tap(self.a) or self._leaves() or self._forwarded()
         if self.stop in ("dropped", "wrong_host", "dropped_there", "wrong_port") and self.misaddressed():
             self.stop, self.fix = "wrong_mac", ""
-        # A capture sees packets before the tap's filters do, a flow after them.
-        taken = any(flow["active"] and not flow["arp"] for flow in self.matching(self.a) or ())
+        # The tap counts packets before its filters do, a flow after them.
         missing = self.stop in ("never_left", "never_came", "dropped") or (self.stop == "lost_between" and not self.entered)
-        if missing and not taken and self.held_back(missing=True):
+        if missing and not self.in_use() and self.held_back(missing=True):
             self.stop, self.fix = "tap_filter", ""
         link, refused = self.a.link, self.a.counters["refused"] if self.a.counters else 0
         if self.stop == "never_came" and link and refused >= FEW:
@@ -165,8 +164,7 @@ class Walk:
         return min(map(str, macs), default="") if site.end["mac"] and macs.isdisjoint((site.end["mac"], None)) else ""
 
     def _macs(self, side: Literal["from_mac", "to_mac"]) -> set[str | None]:
-        flows = (flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"] and not flow["tunnel_from"])
-        return {getattr(packet, side) for packet in self.lost} - {"-"} or {flow[side] for flow in flows}
+        return {getattr(packet, side) for packet in self.lost} - {"-"} or {flow[side] for flow in self.in_use()}
 
     def undelivered(self, answered: bool) -> str:
         """Why packets that a flow sends to the receiver's tap don't get through it. The tap also counts other traffic."""
@@ -192,8 +190,6 @@ class Walk:
             return ""
         self.hop(self.b, t("hop.through", tap=port["name"]), False, FLOWS, passed)
         self.wrong = str(mtu)
-        if self.b.end["outside"] and not too_large:
-            self.fix = t("trace_fix.uplink_drops", x=self.b.where, tap=port["name"])
         return "tap_mtu" if too_large else "tap_drops"
 
     def missing_at_tap(self) -> int:
@@ -207,10 +203,10 @@ class Walk:
         return rest is not None and 0 < rest + arrived <= 2 * arrived + SOME
 
     def _forwarded(self) -> str:
-        flows = self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
+        flows = self.leaving()
         if self.absent:
             return self._out([flow for flow in flows or () if flow["arp"]])
-        idle = not any(flow["active"] and not flow["arp"] for flow in flows or ())
+        idle = not self.in_use()
         if flows is None or (idle and self.may_leave_no_flow() and not self._is_quiet() and not self._foreign_sources()):
             self.hop(self.a, t("hop.datapath_in"), None, FLOWS, why=self.a.why("path_flows") if flows is None else self._no_flow())
             if self._traced():
@@ -231,8 +227,7 @@ class Walk:
             return self._dropped([self.service])
         stop = self._in()
         arrived = packets_in(self.arrived)
-        other_traffic = self.afresh(service=ANY).matching(self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["tunnel_from"]))
-        if arrived > SOME and not other_traffic and self._is_only_sender():
+        if arrived > SOME and not self.afresh(service=ANY).in_use() and self._is_only_sender():
             self.reached = True
             # Unless the tap's counter agrees, some of the pings may be lost.
             if self.a.counters and abs(self.a.without_flow() - arrived) < SOME:
@@ -255,9 +250,7 @@ class Walk:
     def may_leave_no_flow(self) -> bool:
         """Connection tracking and NAT read the ICMP identifier, which the kernel cannot match: the agent forwards each ping itself."""
         a, b = self.a.end, self.b.end
-        if self.matching(
-            self.a, lambda flow: flow["protocol"] == ICMP and bool(flow["out_ports"]) and not (flow["arp"] or flow["tunnel_from"])
-        ):
+        if any(flow["protocol"] == ICMP and flow["out_ports"] and not flow["arp"] for flow in self.leaving() or ()):
             return False  # earlier pings did leave one
         return self.service.protocol in (None, ICMP) and (a["filtered"] or b["filtered"] or not self.is_bridged())
 
@@ -413,7 +406,7 @@ class Walk:
         if not come and self.b.end["outside"] and not self.a.end["floating"]:
             self.hop(self.b, t("hop.tunnel_out"), None, FLOWS, why=t("unseen.nat", vm=self.a.name))
             return self.tap(self.b)
-        sent = [flow for flow in self.matching(self.a) or () if flow["active"] and not flow["arp"]]
+        sent = self.sent
         large = largest_in(sent) >= _LARGE
         self.large = large and all(flow["mean_bytes"] >= _LARGE for flow in sent)
         if not come and not self.entered and self.afresh().tap(self.b):
@@ -442,13 +435,21 @@ class Walk:
         missing, size = packets_in(sent) - packets_in(come), bytes_in(sent) - bytes_in(come)
         if 0 < 2 * largest_in(come) < min(largest_in(sent), SMALL) and size >= 2 * _LARGE:
             # Had other VMs sent the small ones, more bytes would be missing than the missing packets can hold.
-            ours = exact or size <= missing * largest_in(sent) * (1 + PING_LOSS)
+            ours = exact or size <= missing * largest_in(sent) * (1 + LOSS)
             only_large = ours and missing >= SOME and size >= missing * _LARGE
             if only_large or self.a.passes_small_only(self.b.tunnel_addresses):
                 self.hop(self.b, t("hop.large", host=self.a.where), False, FLOWS)
                 return "too_large"
             self.doubts.append(t("trace_answer.maybe_large", x=self.a.where, y=self.b.where))
         return None
+
+    def leaving(self) -> list[PathFlow] | None:
+        """The flows that take packets from the sender's port; None when they are not known."""
+        return self.matching(self.a, lambda flow: flow["in_port"] == self.a.port["number"] if self.a.port else not flow["tunnel_from"])
+
+    def in_use(self) -> list[PathFlow]:
+        """Those of them that IP packets used between the samples."""
+        return [flow for flow in self.leaving() or () if flow["active"] and not flow["arp"]]
 
     def matching(self, site: Site, fits: Callable[[PathFlow], bool] = lambda _flow: True) -> list[PathFlow] | None:
         """The host's flows from the sender to the receiver; None when they are not known."""
@@ -513,6 +514,7 @@ class Walk:
         if a["network"] and b["network"] and a["network"] != b["network"] and not (a["routers"] and b["routers"]):
             return t("drop.no_router")
         if mac := self._other_mac("from_mac", self.a):
+            self.fix = t("trace_fix.foreign_mac", vm=self.a.name, mac=mac, port=a["port"]) if a["filtered"] else ""
             return t("drop.foreign_mac", mac=mac)
         ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
         if ports and b["port"] not in ports:
@@ -527,7 +529,7 @@ class Walk:
         """The end; for any outside address, with those that the dropped packets have."""
         if not site.end["outside"] or site.end["addresses"]:
             return site.end
-        dropped = self.matching(self.a, lambda flow: flow["active"] and not (flow["arp"] or flow["out_ports"])) or ()
+        dropped = [flow for flow in self.in_use() if not flow["out_ports"]]
         captured = [one.source if side == "sources" else one.destination for one in self.lost]
         return {**site.end, "addresses": sorted({*(captured or (address for flow in dropped for address in flow[side]))})}
 

@@ -336,6 +336,11 @@ trace_answer:
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
+  no_floating: '{b} has no floating address, and no gateway announces its fixed one, so nothing from outside can reach it.'
+  no_route: 'Packets from {a} to {b} are dropped on {last}: the edge router has no route there.'
+  no_prefixes: 'Packets from {a} to {b} are dropped on {last}, most likely for want of a route: {y} has learnt none by BGP.'
+  not_out: Packets from {a} reach {y}, but do not leave through its uplink {other_tap}.
+  uplink_drops: 'Packets from {a} reach {y}, but are dropped at its uplink {other_tap}: {reason}.'
   never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
   hidden: 'Packets from {a} to {b} are not seen on {last}, but the exact point of loss is unknown: {why}.'
   leaves: Packets from {a} leave the cloud for {b}.
@@ -442,6 +447,8 @@ trace_fix:
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
     If none do, check routes and firewalls outside the cloud, starting at the upstream router.
   no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
+  foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: openstack port set --allowed-address
+    ip-address=ADDRESS,mac-address={mac} {port}.'
   port_down: 'Enable the port: openstack port set --enable {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
@@ -468,7 +475,11 @@ trace_fix:
   network_down: 'Enable the network: openstack network set --enable {network}.'
   tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}; nft list ruleset netdev). The VM may also be paused or
     overloaded, or have a lower MTU.
-  uplink_drops: Look for a rate limit, a filter or congestion on {x} (tc -s qdisc show dev {tap}; nft list ruleset netdev).
+  uplink_drops: Look for a rate limit, a filter or congestion on {y} (tc -s qdisc show dev {other_tap}; nft list ruleset netdev).
+  not_out: Check the routes of the edge router and its ARP entry for the upstream router, then filters on {other_tap} of {y}.
+  no_prefixes: Check the BGP sessions of {y}, and that the upstream router sends it a default route.
+  no_floating: 'Attach a floating address to its port: openstack floating ip set --port {other_port} ADDRESS.'
+  maybe_too_large: Check the MTU along the whole path between {x} and {y}, then the routes, and that firewalls allow the tunnel port.
   refused: Check that the service is listening on {b}, and that its firewall does not reject {a}.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
@@ -494,6 +505,7 @@ hop:
   from: from {vm}
   datapath_in: into the datapath
   datapath_for: for {vm} into the datapath
+  floating: floating address of {vm}
   new_connections: new connections out of the datapath
   simulation: out of the simulation
   datapath_out: out of the datapath
@@ -528,6 +540,7 @@ locate:
   candidate: port {port} in network {network}
   ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
+  not_attached: the floating address {vm} is not attached to any port
   no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID
   no_address:
     - no VM has the address {vm} in {network}

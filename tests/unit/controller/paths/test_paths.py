@@ -721,7 +721,7 @@ def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> Non
 def test_flows_for_any_port_do_not_prove_that_one_port_works() -> None:
     told, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one["protocol"] = 6
+        one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else 5)
     assert [paths.follow(told, facts, *both(told), paths.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
 
 
@@ -752,3 +752,39 @@ def test_the_api_stands_in_for_a_silent_host() -> None:
     told["all_ports"][1]["active"] = False
     del facts["c2"]
     assert paths.follow(told, facts, *both(told))["kind"] == "inactive"
+
+
+def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
+    told, facts = under_security_groups()
+    for host, (own, other), size in (("c1", ("10.0.0.1", "10.0.0.2"), 70), ("c2", ("10.0.0.2", "10.0.0.1"), 900)):
+        flows_of(facts, host).append(flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{other[-1]}"], protocol=6, mean_bytes=size))
+        flows_of(facts, host)[0]["mean_bytes"] = 970 - size
+    assert paths.follow(told, facts, *both(told))["outcome"] == "works"
+
+
+def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
+    """c2 is a gateway that announces 198.51.100.0/24 and has received so many prefixes."""
+    told, facts = topology(), healthy()
+    assert told["all_ports"] and told["subnets"]
+    told["all_ports"][1]["kind"], told["subnets"][0]["network"] = "router", "10.0.0.0/31"
+    peer = {"address": "203.0.113.2", "state": "established", "prefixes_sent": 1, "prefixes_received": received}
+    routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
+    facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": False}]}
+    return told, facts
+
+
+@pytest.mark.parametrize(("received", "dropped", "kind"), [(0, 0, "no_prefixes"), (1, 0, "not_out"), (1, 5, "uplink_drops")])
+def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, dropped: int, kind: str) -> None:
+    told, facts = behind_a_gateway(received)
+    count(facts, "c2", sent=0, dropped_out=dropped)
+    assert paths.follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "external"), None))["kind"] == kind
+
+
+def test_a_vm_without_a_floating_address_cannot_be_reached_from_outside() -> None:
+    told, facts = behind_a_gateway(1)
+    flows_of(facts, "c2").clear()
+    told["neutron_copy"] = {**with_groups(told, RULE)["neutron"], "floating_ips": [{"address": "198.51.100.7", "port": None}]}
+    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
+    assert path["kind"] == "no_floating"
+    with pytest.raises(paths.NotFound, match="not attached"):
+        paths.find(told, "198.51.100.7")
