@@ -48,7 +48,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "no_agent": AGENT_CHECKS,
     "no_agent_there": _BETWEEN + AGENT_CHECKS,
     "no_answer_to_arp": AGENT_CHECKS,
-    "dropped": AGENT_CHECKS,
+    "dropped": ("overlay.zone", *AGENT_CHECKS),
     "wrong_host": AGENT_CHECKS,
     "lost_between": _BETWEEN,
     "lossy": _BETWEEN,
@@ -300,6 +300,7 @@ def _checks(kind: str, walk: Walk, hops: list[Hop]) -> list[str]:
     repeats = ["bgp."] * announced + ["overlay.tunnel"] * bool(walk.lost or walk.large)
     checks = [] if walk.fix else [one for one in PLACES[kind] if one not in repeats]
     checks += ["overlay.tunnel.udp_port"] if "overlay.tunnel" in PLACES[kind] and not walk.fix else []
+    checks += ["agent.process"] if kind == "tap_drops" and not walk.reason else []
     largest = max((one.size for one in walk.lost), default=largest_in(walk.sent))
     too_small = kind in ("lost_between", "not_sent") and 0 < largest < SMALL / 2
     return [*checks, *_MTU] if PLACES[kind] is _BETWEEN and not too_small else checks

@@ -440,6 +440,11 @@ def _arrived(there: Sequence[Trail], back: Sequence[Trail]) -> Path:
     home = [one.at(_DELIVERED) for one in back if one.last == _DELIVERED]
     if _device_drops(backward, 0):
         return broken("tap_drops", backward, forward.hops + backward.hops)
+    # A bridge floods packets for an unknown MAC address, so they reach the tap, and the VM discards them.
+    macs, own_macs = {one.to_mac for one in home}, {one.from_mac for one in sent}
+    if not forward.a.end["outside"] and "-" not in macs | own_macs and macs.isdisjoint(own_macs):
+        backward.wrong = min(macs)
+        return broken("wrong_mac", backward, forward.hops + backward.hops)
     if _ignores(sent, home, same_clock=forward.a.host == backward.b.host):
         return broken("replies_ignored", backward, forward.hops + backward.hops)
     own = [one for one in sent if PROBE not in one.ports]

@@ -15,13 +15,16 @@ from .walk import API, BGP, CAPTURE, FLOWS, Walk, best_route
 def taken(walks: list[Walk]) -> Walk:
     """Of the walks through each uplink, the one that packets take, with the routing at the edge. An idle gateway is never blamed."""
 
-    def progress(walk: Walk) -> tuple[bool, bool, bool, bool, int]:
+    def progress(walk: Walk) -> tuple[int, ...]:
         seen = [hop["seen"] for hop in walk.hops]
         carried = any(hop["seen"] and hop["evidence"] in (FLOWS, CAPTURE) and hop["host"] == walk.b.where for hop in walk.hops)
         idle = walk.stop == "wrong_host" or (walk.stop == "uplink_down" and not carried)
-        return walk.entered, carried and not walk.stop, not idle, None in seen and not carried, seen.count(True)
+        return walk.entered, carried and not walk.stop, not idle, walk.stop == "at_uplink", None in seen and not carried, seen.count(True)
 
     walk = max(walks, key=progress)
+    if walk.a.end["outside"] and walk.stop and not walk.entered:
+        dead = [one.a for one in walks if one.stop == "uplink_down" and one is not walk]
+        walk.doubts += [t("trace_answer.other_uplink", tap=site.end["interface"], x=site.where) for site in dead]
     if walk.b.end["outside"] and (route := best_route(walk.topology, walk.b)) and route[0] and not walk.stop:
         walk.hop(walk.b, route[1], True, API)
     if walk.a.end["outside"] and walk.b.end["floating"]:

@@ -98,7 +98,9 @@ def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Pa
         return broken("rejected", there, there.hops)
     if back.stop:
         return stopped(there, back)
-    if kind := back.undelivered(answered=True):
+    # A bridge floods packets for an unknown MAC address, so they reach the tap, and the VM discards them.
+    flooded = back.misaddressed() and back.wrong not in {flow["from_mac"] for flow in there.sent}
+    if kind := "wrong_mac" if flooded else back.undelivered(answered=True):
         return broken(kind, back, there.hops + back.hops)
     for part in _parts(there, back) if service == ANY else ():
         path = _by_flows(forward, backward, part)

@@ -508,6 +508,9 @@ class Walk:
             self.fix = t("trace_fix.rule")
         if refused or self._traced():
             return "; ".join(filter(None, (self._traced(), refused)))
+        if self.a.host != self.b.host and (lone := self._without_zone()):
+            self.fix = t("trace_fix.no_zone", x=lone)
+            return t("drop.no_zone", host=lone)
         if b["outside"] and (best_route(topology, replace(self.b, end=b)) or (None,))[0] is False:
             self.fix = t("trace_fix.no_route")
             return t("drop.no_route")
@@ -524,6 +527,11 @@ class Walk:
         if macs - {b["mac"]} and routed and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):
             return t("drop.no_router_mac", vm=self.a.name, mac=min(macs))
         return t("drop.unknown")
+
+    def _without_zone(self) -> str:
+        """The host, of the two, that is in no tunnel zone; empty if both are in one, or the zones are not known."""
+        lone = (site.where for site in (self.b, self.a) if site.end["host_id"] and not site.tunnel_addresses)
+        return next(lone, "") if self.topology["members"] else ""
 
     def _seen_as(self, site: Site, side: Literal["sources", "destinations"]) -> End:
         """The end; for any outside address, with those that the dropped packets have."""

@@ -328,6 +328,7 @@ trace_answer:
     stateful port group.
   no_probes: 'There is no traffic to follow, and probes can only be pings or TCP between fixed addresses. {answer}'
   sparse: '{a} sent too few packets to {b} to follow them; send at least one a second.'
+  other_uplink: The uplink {tap} of {x} is down, and the outside may still be sending there.
   any_port: 'The flows match any port, so other connections may hide that {traffic} fails; -e midonet_capture=true tells them apart.'
   groups_refuse: 'New connections will fail: {reason}.'
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
@@ -367,7 +368,7 @@ trace_answer:
   large: The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that.
   tap_drops:
     - 'Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}: {reason}.'
-    - Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}.
+    - Packets from {a} reach {y}, but are not delivered through {other_tap} to {b}.
   tap_filter: 'Packets from {a} are dropped at {tap} on {x}, before they enter the datapath: {reason}.'
   tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
   wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which does not belong to its port.'
@@ -449,6 +450,7 @@ trace_fix:
   no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
   foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: openstack port set --allowed-address
     ip-address=ADDRESS,mac-address={mac} {port}.'
+  no_zone: 'Add {x} to the tunnel zone: midonet-cli> tunnel-zone ZONE add member host HOST address ADDRESS.'
   port_down: 'Enable the port: openstack port set --enable {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
@@ -529,6 +531,7 @@ drop:
   counted: it dropped {n} of {total} packets
   network_down: the network {network} is administratively down
   port_down: the port of {vm} is administratively down
+  no_zone: '{host} is in no tunnel zone'
   no_route: the edge router has no route there
   no_router: no router connects their networks
   unknown_mac: probably because the MAC address of {vm} is unknown to its network

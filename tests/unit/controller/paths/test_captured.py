@@ -28,6 +28,7 @@ class Sent(NamedTuple):
     time: float = 102.0
     peer: str = ""
     ident: int | None = None
+    to_mac: str = ""
 
 
 def pings(there: int = 4, back: int = 4, n: int = 10, size: int = 84, first: int = 0, **more: Any) -> list[Sent]:
@@ -61,6 +62,7 @@ def trace(sent: Iterable[Sent], change: Any = None, extra: str = "", without: tu
         ends = (A, B) if one.source == A else (B, A)
         macs, tunnel = (" ".join(prefix + end[-1] for end in ends) for prefix in ("fa:16:3e:00:00:0", "172.16.0."))
         tunnel = f"{tunnel.split()[0]} {one.peer}" if one.peer else tunnel
+        macs = f"{macs.split()[0]} {one.to_mac}" if one.to_mac else macs
         fields = f"{one.protocol} {one.size},{one.ident or number},0 {','.join(map(str, one.words))}"
         for host, point in (POINTS if one.source == A else POINTS[::-1])[: one.reach]:
             text[host] += f"{point} {one.time} {macs} {' '.join(ends)} {fields}{f' {tunnel} 0' if 'tunnel' in point else ''}\n"
@@ -109,6 +111,11 @@ CASES = {
     "retransmitted too late": (transfer(200) + [segment(A, 30000, ACK, 200, size=200, time=103.0)] * 2, "replies_ignored", "acts as if"),
     "reset": ([*transfer(200)[:5], segment(B, 30000, RST)], "refused", "refuses"),
     "offloaded": (transfer(3000) + [segment(A, 30001, ACK, n, size=9000, reach=2) for n in (1, 9000)], "lossy", "About 29%"),
+    "flooded replies": (
+        [one._replace(to_mac="02:00:00:00:00:09" * (one.source == B)) for one in pings()],
+        "wrong_mac",
+        "02:00:00:00:00:09",
+    ),
     "before the other capture began": (pings(2, time=99.5) + pings(first=20), "", "Packets get from"),
     "after it ended": (pings() + pings(1, time=105.5, first=20), "", "Packets get from"),
 }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable
 from pathlib import Path
@@ -54,7 +55,7 @@ BREAKS: dict[str, tuple[Callable[[Any], object], list[str], str]] = {
     "lost_between": (lambda facts: flows_of(facts, "c2").pop(), ["c1", "c2"], "none comes out at c2"),
     "too_large": (lambda facts: flows_of(facts, "c1")[0].update(mean_bytes=1400), ["c1", "c2"], "the path MTU is too low"),
     "lossy": (lambda facts: flows_of(facts, "c1")[0].update(more=10), ["c1", "c2"], "50% of the packets from 10.0.0.1"),
-    "tap_drops": (lambda facts: count(facts, "c2", sent=2), ["c2"], "dropped at tap-c2"),
+    "tap_drops": (lambda facts: count(facts, "c2", sent=2), ["c2"], "not delivered through tap-c2"),
     "wrong_mac": (lambda facts: flows_of(facts, "c1")[0].update(out_ports=[], to_mac="02:00:00:00:00:09"), ["c1"], "02:00:00:00:00:09"),
     "dropped_there": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[]), ["c2"], "whose agent drops them"),
     "wrong_port": (lambda facts: flows_of(facts, "c2")[1].update(out_ports=[9]), ["c2"], "another port"),
@@ -788,3 +789,29 @@ def test_a_vm_without_a_floating_address_cannot_be_reached_from_outside() -> Non
     assert path["kind"] == "no_floating"
     with pytest.raises(paths.NotFound, match="not attached"):
         paths.find(told, "198.51.100.7")
+
+
+def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> None:
+    facts = healthy()
+    flows_of(facts, "c2")[0]["to_mac"] = "02:00:00:00:00:09"
+    assert (trace(facts)["kind"], trace(facts)["hosts"]) == ("wrong_mac", ["c2"])
+
+
+def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
+    told, facts = topology(), healthy()
+    assert told["members"]
+    del told["members"][1]
+    flows_of(facts, "c1")[0]["out_ports"] = []
+    assert "c2 is in no tunnel zone" in paths.follow(told, facts, *both(told))["answer"]
+
+
+@pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
+def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: bool, words: str) -> None:
+    told, facts = behind_a_gateway(1)
+    told["all_ports"].append({**told["all_ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    flows_of(facts, "c2").clear()
+    facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
+    count(facts, "c3", refused=9)
+    facts["c3"]["links"][0]["carrier"] = carrier
+    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
+    assert words in path["answer"]
