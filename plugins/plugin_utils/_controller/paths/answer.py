@@ -191,7 +191,11 @@ def of_service(path: Path, service: Service) -> Path:
 def with_another(path: Path, other: Path | str) -> Path:
     """The answer, with a second fault further along the path."""
     sentence = other if isinstance(other, str) else other["fault"]
-    return {**path, "answer": t("trace_answer.also", answer=path["answer"], other=sentence)}
+    # One link that loses packets usually loses them in both directions.
+    both_ways = (
+        not isinstance(other, str) and (other["kind"], other["hosts"]) == (path["kind"], path["hosts"][::-1]) and len(path["hosts"]) > 1
+    )
+    return {**path, "answer": t("trace_answer.also_back" if both_ways else "trace_answer.also", answer=path["answer"], other=sentence)}
 
 
 def explained(path: Path, ends: Iterable[End], causes: Iterable[Mapping[str, Any]]) -> tuple[Path, list[Mapping[str, Any]]]:

@@ -68,7 +68,7 @@ class Service:
         return flow["protocol"] in (None, self.protocol or flow["protocol"]) and port in (None, self.port or port)
 
 
-@dataclass
+@dataclass(eq=False)
 class Site:
     """Where an end's traffic enters and leaves the cloud: a tap or an uplink, with the facts of its host."""
 

@@ -50,7 +50,7 @@ class Hop(TypedDict):
     evidence: str  # id of the command that tells
 
 
-@dataclass
+@dataclass(eq=False)
 class Walk:
     """One direction."""
 

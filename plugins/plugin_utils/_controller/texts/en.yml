@@ -334,6 +334,7 @@ trace_answer:
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
+  also_back: '{answer} The way back is affected too: {other}'
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
