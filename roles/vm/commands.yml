@@ -97,7 +97,7 @@ commands:
       # Packets are compared between hosts, so every capture must be running before the flows are sampled.
       for point in $capture_points; do
         for try in 1 2 3 4 5 6 7 8 9 10; do
-          ! grep -qsE '^listening on|^tcpdump: [^v]' "$directory/$point" || break
+          ! grep -qsvE 'verbose output|WARNING|data link type' "$directory/$point" || break
           sleep 0.2 2>/dev/null || sleep 1
         done
       done
@@ -161,7 +161,7 @@ commands:
                 hex = ""
               }
               /^listening on/ { print FILENAME, "ready" }
-              /^tcpdump:/ && !/verbose output|WARNING/ { print FILENAME, $0 }
+              /^tcpdump:/ && !/verbose output|WARNING|data link type/ { print FILENAME, $0 }
               /^[0-9]+ packets? (captured|dropped by kernel)/ && $1 { print FILENAME, "full" }
               /^[0-9]+[.][0-9]+ / { finish(); sub(/,/, "", $4); head = FILENAME " " $1 " " ($3 == ">" ? $2 " " $4 : "- -") }
               $1 ~ /^0x[0-9a-f]+:$/ { $1 = ""; gsub(/ /, ""); hex = hex $0 }

@@ -10,7 +10,7 @@ from typing import Any, Literal, TypedDict
 from ..texts import t
 from . import security
 from .edge import at_the_edge
-from .ends import ICMP, TCP, End, Service
+from .ends import End, Service
 from .tools import can_probe
 from .walk import BGP, DETOUR, FEW, FLOWS, LINKS, LOSS, SMALL, Hop, Walk, bytes_in, largest_in, packets_in
 
@@ -120,18 +120,18 @@ def stopped(there: Walk, walk: Walk) -> Path:
         return broken("no_replies" if undecided and not reached else "hidden", walk, hops, reached)
     if not unanswered:
         path = broken(walk.stop, walk, hops)
-        return one_way(path) if walk is not there and walk.stop == "never_came" and _only_datagrams(there) else path
+        return one_way(path) if walk is not there and walk.stop == "never_came" and _may_be_one_way(there) else path
     sent, arrived, answers = packets_in(there.sent), packets_in(there.arrived), there.b.outside_flows("received")
     if sent - arrived >= FEW and bytes_in(there.arrived) / there.b.seconds < (1 - LOSS) * bytes_in(there.sent) / there.a.seconds:
         there.doubts.append(t("trace_answer.maybe_lossy", x=there.a.where, y=there.b.where, n=arrived, total=sent))
     # The VM is blamed only if its tap proves that the packets went in and that no answers came out.
     proven = there.is_delivered() and answers is not None and answers <= arrived / 2
     path = broken("no_answer" if proven else "no_answer_seen", there, hops)
-    return one_way(path) if _only_datagrams(there) else path
+    return one_way(path) if _may_be_one_way(there) else path
 
 
-def _only_datagrams(walk: Walk) -> bool:
-    return bool(walk.sent) and all(flow["protocol"] not in (None, ICMP, TCP) for flow in walk.sent)
+def _may_be_one_way(walk: Walk) -> bool:
+    return bool(walk.sent) and all(Service(flow["protocol"], flow["to_port"] or walk.service.port).may_be_one_way for flow in walk.sent)
 
 
 def one_way(path: Path) -> Path:

@@ -96,14 +96,14 @@ def _unanswered(there: Sequence[Trail], backward: Sequence[Walk]) -> Iterator[Pa
     failed = [(trail, reply) for trail, reply in answers if not accepts(trail.at(SENT), reply)]
     # Beside other traffic that works, UDP need not have an answer.
     if good and not any(reply for _trail, reply in failed):
-        failed = [(trail, reply) for trail, reply in failed if trail.at(SENT).protocol != UDP]
+        failed = [(trail, reply) for trail, reply in failed if not service_of(trail.at(SENT), trail.walk).may_be_one_way]
     bad, replies = [trail.at(SENT) for trail, _reply in failed], [reply for _trail, reply in failed if reply]
     if not failed or share_of(bad, good, there[0].walk) < LEAST_SHARE:
         return
     walk = walk_of([one for one in there if one.walk is failed[0][0].walk and one.last == DELIVERED])
     walk.lost, walk.service = bad, main_service(bad, walk)
     path = _why_unanswered(walk, replies, alike_of(bad, good, walk), backward)
-    is_silence = path["kind"] in ("no_answer", "never_came") and all(one.protocol == UDP for one in bad)
+    is_silence = path["kind"] in ("no_answer", "never_came") and all(service_of(one, walk).may_be_one_way for one in bad)
     yield one_way(path) if is_silence else beside(path, bad, good, walk)
 
 

@@ -22,6 +22,7 @@ from ..texts import t, translated
 EXTERNAL = "external"
 
 ICMP, TCP, UDP = 1, 6, 17
+_ANSWERED = (53, 123, 161)  # UDP ports of DNS, NTP and SNMP
 
 Way = Literal["there", "back"]
 Side = Literal["received", "sent"]  # as the host counts: it receives what the VM sends
@@ -59,6 +60,11 @@ class Service:
 
     protocol: int | None = None
     port: int | None = None
+
+    @property
+    def may_be_one_way(self) -> bool:
+        """Whether it is normal for the receiver to send nothing back."""
+        return self.protocol not in (None, ICMP, TCP) and self.port not in _ANSWERED
 
     def has(self, flow: PathFlow, way: Way) -> bool:
         """Whether packets of a flow belong to it. ARP goes before everything."""

@@ -107,7 +107,7 @@ def _by_flows(forward: list[Walk], backward: list[Walk], service: Service) -> Pa
         if not path["kind"]:
             continue
         # UDP need not have an answer.
-        if part.protocol not in (TCP, ICMP) and path["kind"] in _NO_ANSWER:
+        if part.may_be_one_way and path["kind"] in _NO_ANSWER:
             there.doubts.append(t("trace_answer.maybe_one_way", traffic=security.traffic(part)))
         elif path["kind"] == "hidden":
             there.doubts.append(t("trace_answer.maybe_service", traffic=security.traffic(part)))

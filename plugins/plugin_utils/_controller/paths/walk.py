@@ -229,8 +229,8 @@ class Walk:
         arrived = packets_in(self.arrived)
         if arrived > SOME and not self.afresh(service=ANY).in_use() and self._is_only_sender():
             self.reached = True
-            # Unless the tap's counter agrees, some of the pings may be lost.
-            if self.a.counters and abs(self.a.without_flow() - arrived) < SOME:
+            # Unless the tap's counter agrees, or every request has its reply, some of the pings may be lost.
+            if (self.a.counters and abs(self.a.without_flow() - arrived) < SOME) or abs(self.requests - arrived) <= 1:
                 unseen.update({"seen": True, "packets": arrived, "why": ""})
                 self.sent = self.arrived = [{**flow, "protocol": ICMP} for flow in self.arrived]
         elif stop == "lost_between" and pings.fix:

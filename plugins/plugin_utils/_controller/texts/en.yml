@@ -422,10 +422,8 @@ trace_fix:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the VM's console, interface, address and routes.
     - Keep traffic running from {a} to {b}. If it was running, check the VM's console, interface, address and routes.
   never_left:
-    - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM. With
-      -e midonet_capture=true, trace sees what really passes the tap.
-    - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM. With
-      -e midonet_capture=true, trace sees what really passes the tap.
+    - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM.
+    - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
     ip-address={wrong} {port}.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.

@@ -602,6 +602,15 @@ def test_other_flows_are_subtracted_from_a_busy_tap(sent: int, outcome: str, wor
     assert (path["outcome"], words in path["answer"]) == (outcome, True)
 
 
+@pytest.mark.parametrize(("replies", "outcome"), [(9, "works"), (6, "unknown")])
+def test_a_busy_vm_answers_if_every_ping_has_a_reply(replies: int, outcome: str) -> None:
+    told, facts = under_security_groups()
+    flows_of(facts, "c2")[0]["more"], flows_of(facts, "c1")[0]["more"] = 9, replies
+    count(facts, "c1", received=9, sent=replies)
+    count(facts, "c2", received=30, sent=30)
+    assert paths.follow(told, facts, *both(told))["outcome"] == outcome
+
+
 def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
     told, facts = under_security_groups()
     flows_of(facts, "c1").clear()
@@ -732,6 +741,7 @@ def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["protocol"] = 17
     assert (trace(facts)["outcome"], trace(facts)["kind"]) == ("unknown", "no_answer")
+    assert paths.follow(topology(), facts, *both(topology()), paths.Service(17, 53))["outcome"] == "broken"
 
 
 @pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import shutil
 from dataclasses import replace
 from pathlib import Path
 
@@ -25,7 +24,8 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
     directory.mkdir()
     # The tap's capture is still running, so it has no summary yet.
     (directory / "from:tap0").write_text((RECORDED / "tap.txt").read_text().partition("\n\n")[0] + "\n")
-    shutil.copy(RECORDED / "tunnel.txt", directory / "tunnel:172.16.2.44")
+    # The first line is what tcpdump 4.99 prints for `-i any`.
+    (directory / "tunnel:172.16.2.44").write_text("tcpdump: data link type LINUX_SLL2\n" + (RECORDED / "tunnel.txt").read_text())
     text = UNDO.commands["any"].replace("/var/run", str(tmp_path)).replace("sleep 1", ":")
     output = Run([replace(UNDO, commands={"any": text})], shell, params={"tool_run": "r1"}).outputs["vm.undo"]
     captures, errors = packets.read(output.stdout)
