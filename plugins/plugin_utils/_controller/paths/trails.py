@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from ..texts import t
 from .ends import TCP, UDP, Service, Site
@@ -36,9 +36,8 @@ class Trail(NamedTuple):
         return next((point for point, one in enumerate(self.sightings) if point > self.last and one is False), None)
 
     def at(self, point: int) -> Packet:
-        packet = self.sightings[point]
-        assert packet
-        return packet
+        """The packet as a point saw it, which it must have."""
+        return cast("Packet", self.sightings[point])
 
 
 def capture_at(walk: Walk, site: Site, tunnel: bool = False) -> Capture | None:
