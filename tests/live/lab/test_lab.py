@@ -96,7 +96,7 @@ def test_a_fleet_comes_up_is_found_healthy_and_goes(clean: None, tmp_path: Path)
     works = play("trace", tmp_path, *ends)
     assert works.returncode == 0, works.stdout + works.stderr
     planned = json.loads(max(tmp_path.glob("*/plan/params/compute1.json")).read_text("utf-8"))
-    assert sorted(planned) == ["path_from", "path_peers", "path_to"], "a trace pings nothing unless asked to"
+    assert sorted(planned) == ["path_dump", "path_from", "path_peers", "path_to"], "a trace pings nothing unless asked to"
     assert lab("exec", "compute2", "iptables", "-A", "INPUT", "-p", "udp", "--dport", "6677", "-j", "DROP").returncode == 0
     broken = play("trace", tmp_path, *ends)
     traffic.kill()
