@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import importlib
 import json
 import re
-import runpy
 import shutil
 from dataclasses import asdict
 from pathlib import Path
@@ -101,7 +101,7 @@ def test_one_file_translates_reports_comparisons_and_rechecks(tmp_path: Path) ->
 
 @pytest.mark.usefixtures("other_language")
 def test_one_file_translates_trace_and_locate() -> None:
-    cases = runpy.run_path(str(ROOT / "tests/unit/controller/paths/test_paths.py"))
+    cases = vars(importlib.import_module("..paths.test_paths", __package__))
     ends = [end for end, _host in cases["both"](cases["topology"]())]
     shown = [machine_screen(ends[0], [], True)]
     for inject, *_expected in cases["BREAKS"].values():
