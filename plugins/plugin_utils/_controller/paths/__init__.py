@@ -4,6 +4,7 @@
 
 find     what a person calls a VM → its port, host, network and addresses
 follow   the facts of the hosts between two VMs → each hop, and the place where packets end
+         by flows and counters in walk.py, by captures in captured.py; edge.py adds the gateways, and answer.py the wording
 tools    the opt-in tools: what to run where, and what they saw
 """
 
