@@ -85,7 +85,8 @@ def test_a_record_to_give_away(shop, judged):
     names = set(json.loads((record / "manifest.json").read_text())["hosts"])
     assert names <= set(json.loads(copy.with_name(f"{copy.name}.aliases.json").read_text()).values())
     said = "".join(f"{path.relative_to(copy)}\n{path.read_text()}" for path in copy.rglob("*") if path.is_file())
-    said = re.sub(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}", "", said)  # one half of a MAC address may look like a name of ours
+    # A group of a MAC address or of a random IPv6 alias may be "a1" or "c2" too.
+    said = re.sub(r"\b[0-9a-f]{1,4}(?:(?::[0-9a-f]{1,4}){5,7}|(?::[0-9a-f]{1,4})*::[0-9a-f]{1,4}(?::[0-9a-f]{1,4})*)\b", "", said)
     assert not names.intersection(re.findall(r"[\w-]+", said)) and str(record.parent) not in said
 
 
