@@ -149,7 +149,7 @@ class Transport:
     def _call(self, command: str, data: bytes | None) -> _Reply | HostFailed:
         """Run one remote command. HostFailed is returned instead of raised, so that the caller can fall back."""
         environment = self._action._compute_environment_string()
-        sent = time.time()
+        sent, began = time.time(), time.monotonic()
         try:
             result = self._action._low_level_execute_command(
                 f"{environment} {command}".strip(), in_data=data, sudoable=True, encoding_errors="surrogateescape"
@@ -165,7 +165,7 @@ class Transport:
             raise NotReached(_last_line(_AFTER_PREAMBLE.sub("", text))) from error
         except AnsibleError as error:
             return HostFailed(_become_reason(self._become_name(), _message(error)))
-        return _Reply(result["rc"], result["stdout"], result["stderr"], sent, time.time())
+        return _Reply(result["rc"], result["stdout"], result["stderr"], sent, sent + time.monotonic() - began)
 
     def _uncensored(self) -> str:
         """Get the SSH error that no_log hides, by making an empty call without it."""

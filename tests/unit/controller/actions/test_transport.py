@@ -85,6 +85,17 @@ def test_one_call_with_the_script_on_standard_input():
     assert action.context.no_log is False and action.options["pipelining"] is False, "and afterwards as before"
 
 
+def test_a_step_of_the_controllers_clock_does_not_shrink_the_margin_of_error(monkeypatch):
+    def slow_login_then_step(command, data):
+        time.sleep(0.3)
+        answered = Action().shell(command, data)
+        monkeypatch.setattr(transport, "time", SimpleNamespace(time=lambda: time.time() - 60, monotonic=time.monotonic))
+        return answered
+
+    clock = ask(Action(slow_login_then_step)).clock
+    assert abs(clock["skew_s"]) <= clock["skew_error_s"]
+
+
 @pytest.mark.parametrize("action", [Action(become=SU), Action(has_pipelining=False), Action(become=SimpleNamespace(name="su"))])
 def test_arguments_where_input_cannot_be_used(action):
     answer = ask(action)
