@@ -54,7 +54,7 @@ class Identity(HostEntry):
 class ClockOffset(HostEntry):
     skew_s: Annotated[float | None, "Seconds by which it is ahead of the controller."]
     error_s: Annotated[float | None, "Half the round trip of that measurement, in seconds."]
-    apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the measurement's error."]
+    apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."]
     ahead: Annotated[bool | None, "Whether it is ahead of the median."]
     utc_offset_s: Annotated[int | None, "Offset of its time zone from UTC, in seconds."]
     common_utc_offset_s: Annotated[int | None, "The offset that most hosts have, in seconds."]
@@ -367,26 +367,28 @@ def _machines(fleet: Fleet) -> dict[str, str]:
 
 
 def _clocks(fleet: Fleet) -> Iterator[Entry]:
-    clocks = [(host.clock["skew_s"], host.clock["utc_offset_s"]) for host in fleet.hosts]
-    skews = [skew for skew, _offset in clocks if skew is not None]
-    middle = statistics.median_low(skews) if len(skews) > 1 else None
-    zone = most_common(offset for _skew, offset in clocks if offset is not None)
+    clocks = [host.clock for host in fleet.hosts]
+    skews = [(one["skew_s"], one["skew_error_s"] or 0.0) for one in clocks if one["skew_s"] is not None]
+    middle = None
+    if len(skews) > 1:
+        middle = statistics.median_low(skew - error for skew, error in skews), statistics.median_low(skew + error for skew, error in skews)
+    zone = most_common(one["utc_offset_s"] for one in clocks if one["utc_offset_s"] is not None)
     return (_clock(host, middle, zone) for host in fleet.hosts)
 
 
-def _clock(host: Host, middle: float | None, zone: int | None) -> Entry:
+def _clock(host: Host, middle: tuple[float, float] | None, zone: int | None) -> Entry:
+    """middle: the least and the greatest value that the fleet's median skew can have, given each host's margin of error."""
     clock = host.clock
     skew, error = clock["skew_s"], clock["skew_error_s"]
     apart = None
     if skew is not None and middle is not None:
-        # Subtract the measurement's margin of error.
-        apart = round(max(0.0, abs(skew - middle) - (error or 0.0)), 6)
+        apart = round(max(0.0, max(skew - middle[1], middle[0] - skew) - (error or 0.0)), 6)
     return {
         "host": host.name,
         "skew_s": skew,
         "error_s": error,
         "apart_s": apart,
-        "ahead": None if skew is None or middle is None else skew > middle,
+        "ahead": None if skew is None or middle is None else 2 * skew > sum(middle),
         "utc_offset_s": clock["utc_offset_s"],
         "common_utc_offset_s": zone,
         "timezone": clock["timezone"],

@@ -172,6 +172,16 @@ def test_a_large_mtu_says_nothing_without_an_api(every: list[dict[str, Any]]) ->
     assert all(end["mtu"] is None for end in _without_api(every, {"c1": 9000}).values())
 
 
+def test_slow_logins_elsewhere_do_not_accuse_a_precisely_measured_clock(every: list[dict[str, Any]]) -> None:
+    changed = copy.deepcopy(every)
+    for one in changed:
+        one["clock"].update(skew_s=0.5, skew_error_s=0.6)
+    changed[0]["clock"].update(skew_s=0.0, skew_error_s=0.01)
+    changed[1]["clock"].update(skew_s=-3.0, skew_error_s=0.01)
+    apart = {row["host"]: row["apart_s"] for row in fleet.build(changed)["clocks"] if row["apart_s"]}
+    assert apart == {changed[1]["host"]["name"]: 2.89}
+
+
 def test_a_host_without_its_tunnel_address_is_not_asked_to_ping(every: list[dict[str, Any]]) -> None:
     changed = copy.deepcopy(every)
     changed[0]["addresses"] = [row for row in changed[0]["addresses"] if row["address"] != "172.16.0.11"]
