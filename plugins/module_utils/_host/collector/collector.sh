@@ -1038,6 +1038,7 @@ show_datapath() {
   [ -z "$c_text" ] || printf '%s\n' "$c_text"
   [ "$c_code" = 0 ] || return "$c_code"
   c_ports=$(printf '%s\n' "$c_text" | awk '$1 == "Port" { printf "%s ", $2 }')
+  c_others=$(printf '%s\n' "$c_text" | awk '$1 == "Port" && $3 ~ /^.tnvxlan-(vtep|recirc|fip64).$/ { printf "%s ", $2 }')
   c_text=${c_text#*Flows}
   c_text=${c_text%%"$nl"*}
   c_text=${c_text##*[ :]}
@@ -1049,17 +1050,18 @@ show_datapath() {
   fi
   # Read the clock first, so that any later use counts as current.
   c_now
-  c_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_flows "$t" "$c_ports"
+  c_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_flows "$t" "$c_ports" "$c_others"
 }
 
 #:: tunnel_flows
-# tunnel_flows NOW [PORTS]: standard input, a dump of mm-dpctl (any release), summed by tunnel peer. The first line is "SEEN of ANNOUNCED flows at
-# NOW", in hundredths of a second since boot; then a line for each peer and direction: its flows, their packets and bytes, the packets of
+# tunnel_flows NOW [PORTS [OTHERS]]: standard input, a dump of mm-dpctl (any release), summed by tunnel peer. The first line is "SEEN of ANNOUNCED
+# flows at NOW", in hundredths of a second since boot; then a line for each peer and direction: its flows, their packets and bytes, the packets of
 # flows with 1200 bytes a packet or more, the largest number of bytes a packet that a flow has, the packets of flows that are dropped, and
 # when one was last used, in milliseconds since boot. A flow counts once for each peer that it goes to. With the datapath's PORTS
 # ("#0 #1 "), lines "port N drops|gone PACKETS" sum the flows that drop what a port sends, and those that output to any other port.
+# The ports OTHERS lead to no agent, so their destinations are no peers: hardware VTEPs, recirculation and NAT64 (MidoNet's FlowTranslator).
 tunnel_flows() {
-  nice -n 19 awk -v now="$1" -v ports="$2" '
+  nice -n 19 awk -v now="$1" -v ports="$2" -v others="$3" '
     function value(name) {
       text = substr($0, index($0, name) + length(name))
       return substr(text, 1, match(text, /[],}]/) - 1)
@@ -1083,10 +1085,14 @@ tunnel_flows() {
       flow = 0
     }
     { part = substr($0, 5, 3) }
-    part == "  S" { if (/SetKey\{Tunnel/) to[value("ipv4_dst=")] }
+    part == "  S" { if (/SetKey\{Tunnel/) to[target = value("ipv4_dst=")] }
     part == "  T" { if (from == "" && /^ +Tunnel/) from = value("ipv4_src=") }
     part == "  I" { if (/InPort/) input = value("InPort{") + 0 }
-    part == "  O" { if (/Output/ && !index(ports, "#" (port = value("=") + 0) " ")) gone[port] }
+    part == "  O" && /Output/ {
+      port = value("=") + 0
+      if (!index(ports, "#" port " ")) gone[port]
+      if (index(others, "#" port " ")) delete to[target]
+    }
     part == "Mat" { input = value("InputPortNumber=") + 0; if (/, TunnelSrc=/) from = value(", TunnelSrc=") }
     part == "act" || part == "Act" { acts = 1; drop = /empty|\[\]/ }
     part == "sta" || part == "Sta" { p = value("packets=") + 0; b = value("bytes=") + 0 }

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import shutil
 import subprocess
 from collections import Counter
@@ -102,3 +103,20 @@ def test_too_many_flows_are_left_alone(shell: str, flows: str, calls: int, tmp_p
     assert len(asked) == calls
     assert (asked[-1].split()[0] == "19") == (calls == 2)
     assert run.left == []
+
+
+@pytest.mark.parametrize("generation", ["2015.06", "v5"])
+@pytest.mark.parametrize("name", ["overlay", "vtep", "recirc", "fip64"])
+def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: Path) -> None:
+    """Hardware VTEPs, recirculation and NAT64 have addresses in no tunnel zone, and that is no fault."""
+    (command,) = [one for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.datapath"]
+    dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
+    ports = {int(port) for port in re.findall(r"SetKey\{Tunnel.*\n +Output\{\w+=(\d+)", dump)}
+    (tmp_path / "mm-dpctl").write_text(TOOL)
+    (tmp_path / "mm-dpctl").chmod(0o755)
+    (tmp_path / "show").write_text("  Flows  200\n" + "".join(f"Port #{port} 'tnvxlan-{name}' VXLan Stats{{}}\n" for port in ports))
+    (tmp_path / "dump").write_text(dump)
+    show = item("datapath", command.commands["v5"], lane="slow", timeout_s=20)
+    output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs["datapath"]
+    peers = tunnel_flows.parse(output.stdout.partition("### tunnels\n")[2]).data["peers"]
+    assert {one["direction"] for one in peers} == ({"from", "to"} if name == "overlay" else {"from"})
