@@ -116,10 +116,10 @@ class ActionModule(FleetAction):
         found = _about(diagnosis, end, host)
         notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end])} if has_host else {}, diagnosis)
         self.say("\n" + machine_screen(end, found, has_host, notes, display.width(), display.coloured(options["color"])))
-        worst = [one["status"] for one in found]
-        faulty = "fail" in worst or end["troubles"] or ("warn" in worst and options["fail_on"] == "warn")
+        failures, warnings = ([one["message"] for one in found if one["status"] == status] for status in ("fail", "warn"))
+        faulty = failures or end["troubles"] or (warnings and options["fail_on"] == "warn")
         outcome = "faults" if faulty else "healthy" if has_host or end["outside"] else "incomplete"
-        said = [*end["troubles"], *(one["message"] for one in found), t("locate.summary", vm=end["asked"], host=end["host"])]
+        said = [*failures, *end["troubles"], *warnings, t("locate.summary", vm=end["asked"], host=end["host"])]
         return _result(record, diagnosis, outcome, said[0], options, machine=end)
 
     def _trace(
