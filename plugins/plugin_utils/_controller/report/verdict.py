@@ -86,7 +86,7 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = [t("gap.smoke")] if kind == "smoke" else []
     parts += [t("gap.layers", layers=", ".join(catalogue()["layer"].get(one, one) for one in layers))] if layers else []
-    parts += [t("gap.limit", n=hosts_left_out)] if hosts_left_out else []
+    parts += [t("gap.path" if kind in ("locate", "trace") else "gap.limit", n=hosts_left_out)] if hosts_left_out else []
     return "; ".join(parts)
 
 

@@ -182,6 +182,7 @@ gap:
   smoke: traffic between hosts not tested
   layers: only {layers}
   limit: "{n:host} left out by --limit"
+  path: "{n:host} not queried by trace or locate"
 
 next:
   bug: an internal error occurred
