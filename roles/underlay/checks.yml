@@ -186,8 +186,11 @@ checks:
     fails_when: mtu < common_mtu
     warns_when: mtu > common_mtu
     message:
+      # trace and --limit query only a part of the zone.
+      - when: known(zone) and members == 2
+        text: "{link} has MTU {mtu}, but the other queried member of zone {zone_name} has {common_mtu}"
       - when: known(zone)
-        text: "{link} has MTU {mtu}, but most of the {members} members of zone {zone_name} have {common_mtu}"
+        text: "{link} has MTU {mtu}, but {common_mtu} is usual among the {members} queried members of zone {zone_name}"
       - when: members == 2
         text: "{link} has MTU {mtu}, but the other interface in {common_subnet} has {common_mtu}"
       - "{link} has MTU {mtu}, but most of the {members} interfaces in {common_subnet} have {common_mtu}"
