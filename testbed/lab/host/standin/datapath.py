@@ -59,8 +59,8 @@ RULES = """\
 def _counting(interface):
     """(set, type, rule) for each set that counts an interface's packets.
 
-    nft 1.0.6 crashes on keys of more than five fields. So each mark (see policy.py) has its own set, INTERFACE/MARK, and connections
-    are counted without MAC addresses in INTERFACE/MARK/ports.
+    Each mark (see policy.py) has its own set, INTERFACE/MARK, and connections are counted without MAC addresses in
+    INTERFACE/MARK/ports. Other layouts have crashed nft 1.0.6.
     """
     for mark in MARKS:
         name, which = f"{interface}/{mark}", f'    iifname "{interface}" ether type ip meta mark {mark}'
