@@ -211,9 +211,7 @@ def _unbroken(there: Walk, back: Walk) -> Path:
         return broken("no_handshake" if all(hop["seen"] for hop in back.hops) else "hidden", back, hops)
     doubts = there.doubts + [t(f"trace_answer.{name}", a=there.a.name, b=there.b.name) for name in _icmp_doubts(there, back, probed)]
     only_probes = probed and there.sent and {(flow["protocol"], flow["mean_bytes"]) for flow in there.sent} <= PROBE_REPLIES
-    # If every packet has its answer, nothing that fails can be among them.
-    balanced = abs(packets_in(there.arrived) - packets_in(back.sent)) < SOME
-    if there.service.port and not (only_probes or balanced or any(flow["from_port"] for flow in back.sent)):
+    if there.service.port and not (only_probes or any(flow["from_port"] for flow in back.sent)):
         doubts.append(t("trace_answer.any_port", traffic=security.traffic(there.service)))
     doubts += there.refusal()
     if probed:

@@ -728,10 +728,11 @@ def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> Non
     assert "(web) lets icmp in" in path["answer"]
 
 
-def test_flows_for_any_port_do_not_prove_that_one_port_works() -> None:
+@pytest.mark.parametrize("replies", [5, 10])
+def test_flows_for_any_port_do_not_prove_that_one_port_works(replies: int) -> None:
     told, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else 5)
+        one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else replies)
     assert [paths.follow(told, facts, *both(told), paths.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
 
 
