@@ -91,14 +91,12 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
-	.venv/bin/python tools/generate_texts.py --check
 
-generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector, the *_info modules and the language files
+generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
 	.venv/bin/python tools/generate_items.py
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
-	.venv/bin/python tools/generate_texts.py
 
 sanity: sanity-oldest sanity-newest ## ansible-test sanity with the oldest and the newest ansible-core
 

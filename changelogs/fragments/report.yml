@@ -5,4 +5,3 @@ minor_changes:
     cause. Hosts with findings have their own section, with the relevant output marked; all others link to their files in the record.
   - Each cause has a command that proves it (``prove`` in ``diagnosis.json``), a fix, and a command that confirms the fix.
   - The ``message`` and ``remedy`` of a check can be a list of alternative sentences.
-  - The wording of screens and reports is in one file per language; ``MIDONET_LANGUAGE`` selects it. Only English is included so far.

@@ -40,7 +40,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils._controller.actions.progress import Progress
 from ..plugin_utils._controller.report.plain import plain
-from ..plugin_utils._controller.texts import count, t, translated
+from ..plugin_utils._controller.texts import count, t
 
 _STATES = ("complete", "partial", "failed", "not_reached")
 
@@ -105,7 +105,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         data, host, task = self._received(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
         if str(task.action).endswith(".verdict") or task.name == "Set the exit code":
-            self._once(translated(message), "red")
+            self._once(message, "red")
         else:
             self._once(f"{t('word.ignored' if ignore_errors else 'word.error')}: {host}: {message}", "red")
 
@@ -113,7 +113,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         data, host, _task = self._received(result)
         message = str(data.get("msg") or _json(data))
         # Our own errors apply to the whole run, not to the host that happened to run the task.
-        self._once(f"{t('word.error')}: " + (translated(message) if "midonet_error" in data else f"{host}: {message}"), "bright red")
+        self._once(f"{t('word.error')}: " + (message if "midonet_error" in data else f"{host}: {message}"), "bright red")
 
     def _received(self, result: Any) -> tuple[dict[str, Any], str, Any]:
         data, host, task = _parts(result)

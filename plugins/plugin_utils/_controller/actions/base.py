@@ -20,7 +20,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..texts import t, translated
+from ..texts import t
 from . import display as terminal
 from . import errors
 
@@ -88,7 +88,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def note(self, text: str, label: str = "note") -> None:
         """Print one labelled line in the current language."""
-        self.say(f"{t(f'word.{label}'):<7} {translated(text)}")
+        self.say(f"{t(f'word.{label}'):<7} {text}")
 
     @property
     def loader(self) -> Any:

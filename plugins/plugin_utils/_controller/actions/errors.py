@@ -14,8 +14,6 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-from ..texts import translated
-
 NAME = "midonet.diagnostics"
 
 # The file in a record that holds tracebacks of internal errors.
@@ -70,7 +68,7 @@ def internal_error_result(message: str, **more: Any) -> dict[str, Any]:
 
 def refused(error: UserError) -> dict[str, Any]:
     """Task result for a user error."""
-    return internal_error_result(one_line(translated(without_secrets(str(error)))), midonet_error="refused")
+    return internal_error_result(one_line(without_secrets(str(error))), midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:

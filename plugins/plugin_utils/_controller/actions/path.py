@@ -20,7 +20,7 @@ from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
-from ..texts import t, translated
+from ..texts import t
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -178,7 +178,7 @@ def _run(record: Record, **facts: Any) -> dict[str, Any]:
 def _notes(tools: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
     unchecked = [
-        ("Neutron", t("trace.not_compared", why=translated(one["reason"]))) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]
+        ("Neutron", t("trace.not_compared", why=one["reason"])) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]
     ]
     return [*((f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines), *unchecked[:1]]
 

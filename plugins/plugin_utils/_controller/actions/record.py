@@ -34,7 +34,7 @@ from ..record.files import Directory
 from ..record.names import safe_name
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
-from ..texts import count, t, translated
+from ..texts import count, t
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -234,7 +234,7 @@ class ActionModule(FleetAction):
         servers = record_of_servers(public.read(task_vars, self.template, ("midonet_plan",))["plan"]) if gather else None
         plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_NOTES]:
-            self.say(f"{t('progress.found'):<10} {plain.plain(one_line(translated(title)))}")
+            self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
         # A trace only watches, unless probes were asked for.
         probes = {} if "path" in record.manifest and not record.manifest.get("probe") else plan.params
         count = 0

@@ -26,7 +26,7 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from ..model import LAYERS, Finding, PossibleCause
-from ..texts import fact_name, t
+from ..texts import t
 from .edges import Rules
 from .fleet import FAILED, PASSED, Fleet
 
@@ -286,7 +286,7 @@ def _values(folds: Sequence[FindingGroup], fleet: Fleet, rules: Rules) -> list[F
         for value, same in _by(open_folds, lambda one: _one_text(one, name)).items():  # noqa: B023 (used at once)
             if value and value not in good and len(same) > 1:
                 rest = [one for one in rest if one not in same]
-                rest.append(_merge(same, "value", f"{fact_name(name).replace('_', ' ')} {value}"))
+                rest.append(_merge(same, "value", f"{name.replace('_', ' ')} {value}"))
     return rest
 
 

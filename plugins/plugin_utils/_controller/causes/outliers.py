@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ..model import Cause, Difference
-from ..texts import catalogue, fact_name, fact_value, t, translated
+from ..texts import catalogue, t
 from .settings import READERS, settings
 
 MOST_PEERS = 50
@@ -339,9 +339,9 @@ class _Shared:
 def _text(place: Place, mine: Any, values: Mapping[Place, Sequence[Any]]) -> str:
     theirs, count = values.get(place, ()), len(values.get(place.around, ()))
     if place.path.endswith(":"):  # a command's ID, and a setting as the host prints it
-        path, name = place.path[:-1], translated(place.name)
+        path, name = place.path[:-1], place.name
     else:
-        path, name = (re.sub("[._]", " ", fact_name(part.replace("delta.", ""))) for part in (place.path, place.name))
+        path, name = (re.sub("[._]", " ", part.replace("delta.", "")) for part in (place.path, place.name))
         name = name.removesuffix(" " + place.name.rpartition("_")[2]) if _unit(place) else name
     if not name:
         what = mine if isinstance(mine, str) else place.row
@@ -375,4 +375,4 @@ def _value(value: Any, place: Place) -> str:
         return f"{value:,} {_unit(place)}".strip()
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")
-    return fact_value(place.name, str(value)) if value else t("word.none")
+    return str(value) if value else t("word.none")

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 
 from ..model import Finding
-from ..texts import catalogue, t, translated
+from ..texts import catalogue, t
 from .edges import Rules
 from .grouping import FindingGroup
 
@@ -28,7 +28,7 @@ def title(one: FindingGroup, rules: Rules, seen: Mapping[str, Mapping[str, Itera
         return _title_of_set(one, rules)
     if first.check in rules.gates and not one.rule:
         witnesses = sorted(seen.get(first.check, {}).get(first.subject.host, ()))
-        return translated(rules.gates[first.check].title).format(host=first.subject.host, witnesses=listed(witnesses))
+        return rules.gates[first.check].title.format(host=first.subject.host, witnesses=listed(witnesses))
     if one.rule == "":
         return placed(first)
     if one.rule == "suspect":
@@ -139,8 +139,8 @@ def _title_of_set(one: FindingGroup, rules: Rules) -> str:
     if len(one.findings) == 1:
         return placed(one.findings[0])
     if not one.hosts:
-        return t("title.more", title=f"{translated(of.title)}: {placed(one.findings[0])}", n=len(one.findings) - 1)
-    return f"{translated(of.title)}: {listed(one.hosts)} {translated(of.member if len(one.hosts) == 1 else of.members)}"
+        return t("title.more", title=f"{of.title}: {placed(one.findings[0])}", n=len(one.findings) - 1)
+    return f"{of.title}: {listed(one.hosts)} {of.member if len(one.hosts) == 1 else of.members}"
 
 
 def _clients(one: FindingGroup) -> str:

@@ -12,7 +12,6 @@ from __future__ import annotations
 from .check import Check
 from .errors import CheckError
 from .evaluate import evaluate, judged
-from .explain import explain
 from .load import load_checks, load_limits, with_given
 from .plain import Wanted, judged_in_short
 from .waivers import WaiverRule, load_waivers
@@ -23,7 +22,6 @@ __all__ = [
     "WaiverRule",
     "Wanted",
     "evaluate",
-    "explain",
     "judged",
     "judged_in_short",
     "load_checks",

@@ -13,7 +13,7 @@ from operator import itemgetter
 from typing import Any, TypeVar
 
 from ..model import Evidence, Finding, Status, Subject, duration
-from ..texts import fact_name, t, translated
+from ..texts import t
 from .check import Check
 from .expression import Frame
 from .waivers import WaiverRule, expired_finding
@@ -184,7 +184,7 @@ def subjects_of(context: Context) -> list[Facts] | tuple[Status, str] | None:
     about = context.about(check.subjects[1])
     if about.get("state") == "not_applicable":
         return "skipped", str(about.get("reason") or "does not apply to this host")
-    return "unknown", str(about.get("reason") or f"nothing is known about {fact_name(check.subjects[-1])}")
+    return "unknown", str(about.get("reason") or f"nothing is known about {check.subjects[-1]}")
 
 
 def _records(context: Context) -> list[Facts] | None:
@@ -247,8 +247,8 @@ def _with_last_words(context: Context, finding: Finding) -> Finding:
     last = next((one for one in told[start:end] if one["service"] == context.check.log), None)
     if last is None:
         return finding
-    age = "" if last["age_s"] is None else translated(duration(last["age_s"]))
-    remedy = t("cause.restart", fix=translated(last["remedy"]), host=host) if last["remedy"] else finding.remedy
+    age = "" if last["age_s"] is None else duration(last["age_s"])
+    remedy = t("cause.restart", fix=last["remedy"], host=host) if last["remedy"] else finding.remedy
     if not last["remedy"] and finding.values.get("running") is False:
         remedy = f"Fix the error in the log first, or the service will stop again. {remedy}"
     return replace(
@@ -303,7 +303,7 @@ def _why_unknown(context: Context, record: Facts, frame: Frame) -> str:
         about = context.about(theme)
         if about.get("reason") and about.get("state") != "known":
             return str(about["reason"])
-    return check.unknown_reason or f"the evidence does not show {fact_name(', '.join(missing[:3])) or 'enough data'}"
+    return check.unknown_reason or f"the evidence does not show {', '.join(missing[:3]) or 'enough data'}"
 
 
 @lru_cache(maxsize=1024)

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Any, NamedTuple
 
-from ..texts import catalogue, fact_value, t, translated
+from ..texts import catalogue, t
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
@@ -54,7 +54,7 @@ class Template:
             if not expression:
                 continue
             in_command = self.has_commands and text.count("`") % 2
-            written = _written(value, spec, "" if in_command else expression.text)
+            written = _written(value, spec)
             if self.has_commands and written:
                 # Values come from hosts and tenants: they must not start a command, or be more than one word of it.
                 written = written.replace("`", "'")
@@ -76,7 +76,7 @@ def compile_template(source: str | Sequence[str | Mapping[str, str]], scope: Sco
 def _pieces(text: str, scope: Scope) -> tuple[tuple[str, Expression | None, str], ...]:
     pieces: list[tuple[str, Expression | None, str]] = []
     try:
-        parsed = list(Formatter().parse(translated(" ".join(text.split()))))
+        parsed = list(Formatter().parse(" ".join(text.split())))
     except ValueError as error:
         raise ExpressionError(f"cannot be read: {error}") from None
     for literal, source, spec, conversion in parsed:
@@ -102,14 +102,14 @@ def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
         raise ExpressionError(f'the format "{spec}" does not fit {source}') from None
 
 
-def _written(value: Any, spec: str, path: str) -> str:
-    """Format a value. It is translated only if `path` names the fact it came from."""
+def _written(value: Any, spec: str) -> str:
+    """Format a value."""
     if value is None:
         return t("word.unknown")
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")
     if isinstance(value, (list, tuple)):
-        words = [_written(one, spec, path) for one in value]
+        words = [_written(one, spec) for one in value]
         if spec == WORDS_FORMAT and len(words) > 1:
             return t("word.and", first=", ".join(words[:-1]), last=words[-1])
         return ", ".join(words) or t("word.none")
@@ -117,7 +117,7 @@ def _written(value: Any, spec: str, path: str) -> str:
         return _printable(str(catalogue()["purpose"].get(value, value)))
     if spec:
         return format(value, spec)
-    return f"{value:g}" if isinstance(value, float) else _printable(fact_value(path, str(value)) if path else str(value))
+    return f"{value:g}" if isinstance(value, float) else _printable(str(value))
 
 
 def _printable(text: str) -> str:

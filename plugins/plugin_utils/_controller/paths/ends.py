@@ -16,7 +16,7 @@ from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import Counters, PathFlow
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
-from ..texts import t, translated
+from ..texts import t
 
 # Any address outside.
 EXTERNAL = "external"
@@ -178,7 +178,7 @@ class Site:
             return self.why("datapath")
         if subsystem == "path_flows" and datapath and (sampled or (about and about["state"] == "not_applicable")):
             unread = sampled and sampled["unread"]
-            return f"{self.where}: {translated(unread)}" if unread else t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
+            return f"{self.where}: {unread}" if unread else t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
         return f"{self.where}: {about['reason']}" if about and about["reason"] else t("unseen.other", host=self.where)
 
 

@@ -15,7 +15,6 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import Finding
-from ..texts import translated_fields
 from .diagnosis import finding_dict
 from .plain import natural
 from .types import Threshold
@@ -165,7 +164,7 @@ def _change(pair: _Pair) -> dict[str, Any]:
         "reason": pair.after.reason if pair.after else "",
         "values": _different(pair),
     }
-    return translated_fields(change)
+    return change
 
 
 def _different(pair: _Pair) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..texts import count, fact_name, t
+from ..texts import count, t
 from .page import Page
 from .plain import hosts, label, listed, moment, plain, shorten, value_text
 
@@ -116,4 +116,4 @@ class _Comparison(Page):
 
 def _change(name: str, change: Mapping[str, Any]) -> str:
     before, after = (shorten(value_text(change[side], name), 60) for side in ("before", "after"))
-    return f"{plain(fact_name(name))} {before} → {after}"
+    return f"{plain(name)} {before} → {after}"

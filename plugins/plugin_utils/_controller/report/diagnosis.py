@@ -14,7 +14,7 @@ from itertools import chain
 from typing import Any
 
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
-from ..texts import t, translated, translated_fields
+from ..texts import t
 from . import verdict
 from .confirm import on_host, prove, rerun, trace
 from .plain import hosts as host_list
@@ -129,7 +129,7 @@ def diagnosis(material: Material) -> Diagnosis:
             "by_layer": {layer: _counts(sorted_out.by_layer.get(layer, Counter())) for layer in LAYERS},
             "by_check": {check: _counts(by_status) for check, by_status in sorted(sorted_out.by_check.items())},
         },
-        "asserts": {check: translated(text) for check, text in sorted(material.asserts.items())},
+        "asserts": dict(sorted(material.asserts.items())),
         "causes": failed_causes,
         "unconfirmed": [finding_dict(one) for one in _in_order(material.unconfirmed)],
         "warnings": _warnings(sorted_out, warned_causes, material.causes),
@@ -142,7 +142,7 @@ def diagnosis(material: Material) -> Diagnosis:
         "verdict": _verdict(sorted_out, material, bool(tool_errors)),
         "next": _next(bool(tool_errors), bool(failed_causes), hosts["incomplete"], material),
     }
-    return translated_fields(result)
+    return result
 
 
 def identity(finding: Finding) -> tuple[str, Subject]:
@@ -373,7 +373,7 @@ def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
                 "count": len(found),
                 "hosts": sorted({way.finding.subject.host for way in ways if way.finding.subject.host}, key=natural),
                 "explained_by": sorted({way.explained_by for way in ways}),
-                "because": sorted(map(translated, {way.because for way in ways})),
+                "because": sorted({way.because for way in ways}),
                 "findings": [finding_dict(one, number < _WITH_EVIDENCE) for number, one in enumerate(findings)],
             }
         )

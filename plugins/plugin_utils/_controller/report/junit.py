@@ -16,7 +16,7 @@ from html import escape
 from typing import Any
 
 from ..model import LAYERS, Finding, Quiet, Subject
-from ..texts import t, translated
+from ..texts import t
 from .plain import perhaps_from, plain
 
 # Characters that XML 1.0 does not allow.
@@ -119,13 +119,13 @@ def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Ma
     """Return (key of _ELEMENTS, description)."""
     if finding.status == "pass":
         return "pass", ""
-    where = translated(str(finding.subject))
+    where = str(finding.subject)
     if finding.status == "error":
-        return "broke", f"{where}: {translated(finding.reason)}"
+        return "broke", f"{where}: {finding.reason}"
     if finding.status == "unknown":
-        return "not checked", f"{where}: {translated(finding.reason)}"
+        return "not checked", f"{where}: {finding.reason}"
     if finding.status == "skipped":
-        return "not applicable", translated(finding.reason)
+        return "not applicable", finding.reason
     if finding.waiver:
         return "waived", t("junit.until", where=where, until=finding.waiver.until, reason=finding.waiver.reason)
     if finding.status == "fail":
@@ -133,9 +133,9 @@ def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Ma
         key = (finding.check, subject.kind, subject.host, subject.name, subject.peer, subject.key)
         if key in causes:
             return "explained", t("junit.follows", cause=causes[key])
-        fix = [f"{t('word.fix')}: {translated(finding.remedy)}"] if finding.remedy else []
-        return "failed", "; ".join([f"{where}: {translated(finding.message)}", *fix, *([doubts[key]] if key in doubts else [])])
-    return ("warned", f"{where}: {translated(finding.message)}") if finding.status == "warn" else ("pass", "")
+        fix = [f"{t('word.fix')}: {finding.remedy}"] if finding.remedy else []
+        return "failed", "; ".join([f"{where}: {finding.message}", *fix, *([doubts[key]] if key in doubts else [])])
+    return ("warned", f"{where}: {finding.message}") if finding.status == "warn" else ("pass", "")
 
 
 def _element(layer: str, check: str, role: str, case: _Case) -> str:

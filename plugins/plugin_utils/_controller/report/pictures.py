@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
-from ..texts import fact_value, t, translated
+from ..texts import t
 from .plain import natural
 
 # States of a host and of a tunnel, worst first.
@@ -228,7 +228,7 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
     found: dict[str, list[Node]] = {host: [] for host, known in labels.items() if sessions and "gateway" in known.get("role", "")}
     for one in sessions:
         routes = received.get(one.subject, one)
-        state = fact_value("state", str(one.values.get("state", ""))).replace("_", " ")
+        state = str(one.values.get("state", "")).replace("_", " ")
         detail = t("picture.session", state=state, n=routes.values.get("prefixes_received"))
         found.setdefault(one.subject.host, []).append(_node(routes if routes.status in ("fail", "warn") else one, one.subject.name, detail))
     gateways = [(host, _worst_first(peers)) for host, peers in found.items() if host]
@@ -237,7 +237,7 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
 
 def _voter(finding: Finding) -> Node:
     mode = finding.values.get("mode") or (t("picture.not_serving") if finding.status == "fail" else t("picture.up"))
-    return _node(finding, finding.subject.host, fact_value("mode", mode))
+    return _node(finding, finding.subject.host, mode)
 
 
 def _ring_node(finding: Finding) -> Node:
@@ -258,6 +258,6 @@ def _clocks(findings: Iterable[Finding]) -> dict[str, Any] | None:
     if not any(bins[label] for label in _CLOCK_BINS):
         return None
     return {
-        "bins": [(translated(label), min({*some}, key=STATUSES.index, default="pass"), len(some)) for label, some in bins.items()],
+        "bins": [(label, min({*some}, key=STATUSES.index, default="pass"), len(some)) for label, some in bins.items()],
         "outliers": [node for _apart, node in sorted(outliers)],
     }

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from ..model import Finding
-from ..texts import catalogue, count, t, translated
+from ..texts import catalogue, count, t
 from .plain import hosts, listed, natural, plain
 from .types import NotChecked, Outcome
 
@@ -56,7 +56,7 @@ def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collect
         names = {one.subject.host for one in several} - {""}
         checks = {one.check for one in open_checks if one.reason == reason}
         what = several[0].check if len(checks) == 1 else count(len(checks), "check")
-        text = reason if several[0].message == reason else t("gap.not_checked", what=what, hosts=hosts(names), reason=translated(reason))
+        text = reason if several[0].message == reason else t("gap.not_checked", what=what, hosts=hosts(names), reason=reason)
         found.append({"text": text, "hosts": sorted(names, key=natural), "fix": fix})
     return found
 

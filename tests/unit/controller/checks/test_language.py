@@ -438,16 +438,6 @@ def test_a_wrong_waiver_gives_one_line(entry: Any, says: str) -> None:
     assert says in str(caught.value)
 
 
-def test_explain(tmp_path: Path) -> None:
-    (check,) = load(tmp_path, "limits: {site_mtu: 1500}\n" + textwrap.dedent(CHECK).replace("mtu < 1500", "mtu < limit('site_mtu')"))
-    found = checks.evaluate([check], [host(links=[link(mtu=1400)])], {})
-    told = checks.explain(check, found, {"site_mtu": 1600})
-    assert told["verdicts"] == {"fail": "mtu < limit('site_mtu')"}
-    assert told["limits"] == {"site_mtu": 1600}
-    assert told["findings"][0]["evidence"] == ["c1: underlay.ip_link"]
-    assert told["findings"][0]["values"]["mtu"] == 1400
-
-
 @pytest.mark.parametrize(
     ("value", "schema", "says"),
     [
