@@ -60,6 +60,15 @@ options:
     description: The maximum number of entries per table, busiest first. The rest is totalled in RV(dump.others).
     type: int
     default: 500
+  wildcards:
+    description:
+      - A flow shows the packet that created it, but carries all packets that agree in the fields of its mask. A flow out of a tunnel
+        carries everything that one peer sends to one port.
+      - If V(true), filters by address, MAC address and port also match flows that may carry such packets. Add O(in_port) or O(out_port)
+        to narrow them down to one VM.
+      - If V(false), they only match the values that a flow shows. That is faster, but misses traffic.
+    type: bool
+    default: true
   address:
     description:
       - Only flows from or to this IPv4 or IPv6 address, as it appears in incoming packets (for ARP, the sender or target). Tunnel
@@ -118,7 +127,7 @@ notes:
   - The tools need privileges; use C(become).
   - If the host has no Python, dump its flows with M(ansible.builtin.raw) and read the file with O(path) somewhere else.
     M(midonet.diagnostics.datapath_info) needs no Python.
-  - A masked flow covers many packets. Filters match the addresses of the packet that created it.
+  - The counters of a flow include all packets that its mask lets through, whatever the filters; see O(wildcards).
 seealso:
   - module: midonet.diagnostics.datapath_info
 extends_documentation_fragment:
@@ -140,6 +149,7 @@ EXAMPLES = r"""
   midonet.diagnostics.flows_info:
     address: 10.0.12.110
     dst_port: 443
+    in_port: 7
     force: true
     timeout: 300
   become: true
@@ -228,7 +238,7 @@ dump:
           packets: 29900551
           bytes: 38897228882
     ethertypes:
-      description: Totals by EtherType (inside any VLAN tags); the key is null for flows without one.
+      description: Totals by EtherType (inside any VLAN tags); the key is null for flows that match any.
       type: list
       elements: dict
       sample:
@@ -314,8 +324,12 @@ dump:
       description: The number of matching flows; null without a filter.
       type: int
       sample: 1
+    matched_by_wildcard:
+      description: How many of the matching flows show other values, and only may carry the wanted packets; null without a filter.
+      type: int
+      sample: 0
     matches:
-      description: With a filter, the first flows that match, in full; see RV(dump.top).
+      description: With a filter, the first flows that match, in full; see RV(dump.top). Those that show the wanted values come first.
       type: list
       elements: dict
       sample:
@@ -427,6 +441,7 @@ def arguments():
         timeout={"type": "int", "default": 60},
         limit_flows={"type": "int", "default": 200000},
         force={"type": "bool", "default": False},
+        wildcards={"type": "bool", "default": True},
         top={"type": "int", "default": 10},
         entries={"type": "int", "default": 500},
         query={"type": "str"},  # the action plugin's
@@ -500,7 +515,7 @@ def main():
         if params[name] < (1 if name == "timeout" else 0):
             module.fail_json(msg="%s is too small: %d" % (name, params[name]))
     try:
-        wanted = Matching(**{name: params[name] for name in FILTERS}) or None
+        wanted = Matching(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
         result = from_file(params, wanted) if params["path"] else from_command(params, module.get_bin_path, wanted)
     except (source.SourceError, ValueError) as problem:
         module.fail_json(msg=str(problem))

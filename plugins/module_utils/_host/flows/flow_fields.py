@@ -4,6 +4,8 @@
 
 from __future__ import absolute_import, division, print_function
 
+from .masks import Mask
+
 __metaclass__ = type
 
 _TRANSPORT = ("TCP", "UDP", "SCTP")
@@ -16,6 +18,7 @@ class View:
     Sets of values: source, destination (inner addresses; of ARP sender and target), source_mac, destination_mac (of Ethernet),
     source_port, destination_port (TCP, UDP, SCTP), tunnel_keys (that it arrives with or is sent with), peers, outputs.
     Single values or None: in_port, ethertype, tunnel_source.
+    These are the values of the flow's first packet; `mask` says which others take it too.
     """
 
     def __init__(self, flow):
@@ -24,6 +27,7 @@ class View:
         self.source_port, self.destination_port = set(), set()
         self.tunnel_keys, self.peers, self.outputs = set(), set(), set()
         self.in_port = self.ethertype = self.tunnel_source = None
+        self.mask = Mask(flow)
         self._keys(flow["keys"] or ())
         if flow["match"]:
             self._match(flow["match"])
@@ -84,7 +88,7 @@ def row(flow, view):
     return (
         view.tunnel_source,
         view.in_port,
-        view.ethertype,
+        None if view.mask.matches_any_ethertype else view.ethertype,
         sorted(view.peers),
         sorted(view.outputs, key=str),
         dropped,

@@ -38,6 +38,7 @@ _COUNTED = br"FlowStats\{packets=(?:0, bytes=0|" + _EXACT + br", bytes=" + _EXAC
 _NOT_COUNTED = br"FlowStats\{packets=0, bytes=0\}\n"
 # One digit is enough to show that it is not 0.
 _USED = br"(?:0|([1-9])[0-9]{0,19})\n"
+_ANY_ETHERTYPE = br"EtherType\{0x0\}"
 _ANY_LINE = br"|([^\n]*\n)"
 
 
@@ -67,6 +68,8 @@ def _keys(mask):
         + br"(?:" + line(br"Tunnel\{tun_id=" + _NUMBER + br", ipv4_src=(" + _ADDRESS + br"), [^\n]*") + br"|)"
         + line(br"InPort\{" + _PORT)
         + line(br"Ethernet\{[^\n]*")
+        # Flows that match any EtherType are rare up to 2015.06, and are left to line_reader.py.
+        + br"(?![^\n]*\n        mask: " + _ANY_ETHERTYPE + br")"
         + line(br"EtherType\{0x(?:800|([0-9a-f]{1,8}))")
         + br"(?:" + line(br"(?:KeyIPv4|IPv6|KeyARP)\{[^\n]*") + transport
         + br"|" + line(br"VLAN\{-?[0-9]{1,6}") + line(br"Encap\{keys=\[EtherType\{0x([0-9a-f]{1,8})\}, [^\n]*\]")
@@ -82,7 +85,8 @@ _MASKED_END = br"    stats: " + _COUNTED + br"    tcpFlags: [^\n]*\n    lastUsed
 
 # Groups of each pattern: peer, input port, EtherType (empty: IPv4), EtherType in a VLAN tag, peer that it is sent to, output port
 # (empty: no actions), packets (empty: none), bytes, time of last use (empty: never), one line that is no part of a flow. NEW has
-# the input port before the peer. What most flows have is left empty because making it a value costs as much as matching it.
+# the input port before the peer, and in place of the EtherType in a VLAN tag a 0 if the flow matches any.
+# What most flows have is left empty because making it a value costs as much as matching it.
 FLOWS = {
     OLD: re.compile(br"  Flow:\n" + _keys(b"") + _actions(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
     MASKED: re.compile(br"  Flow:\n" + _keys(br"        mask: [^\n]*\}\n") + _actions(br"actions", br"empty") + _MASKED_END + _ANY_LINE),
@@ -90,8 +94,8 @@ FLOWS = {
         br"  Flow\n    Match: FlowMatch\[InputPortNumber=" + _PORT
         + br"(?:, TunnelKey=" + _NUMBER + br", TunnelSrc=(" + _ADDRESS + br"), TunnelDst=" + _ADDRESS
         + br"(?:, TunnelTOS=-?[0-9]{1,3}, TunnelTTL=-?[0-9]{1,3}|)|)"
-        + br", EthSrc=.{17}, EthDst=.{17}, EtherType=(?:0800|([0-9A-F]{4}))()(?:, [^\n]*|)\]\n"
-        + br"    Mask:  FlowMask\[[^\n]*\]\n"
+        + br", EthSrc=.{17}, EthDst=.{17}, EtherType=(?:0800|([0-9A-F]{4}))(?:, [^\n]*|)\]\n"
+        + br"    Mask:  FlowMask\[(?:[^\n]*EtherType\{0x(0)\}|)[^\n]*\]\n"
         + _actions(br"Actions", br"\[\]")
         + br"    Stats: " + _COUNTED + br"    TCP flags: [^\n]*\n    Last used time: " + _USED + br"(?=  Flow\n|\Z)" + _ANY_LINE
     ),

@@ -28,6 +28,7 @@ _KEYS = (
     ("inside", re.compile(br"Encap\{keys=\[.*\]\}\Z")),
 )
 _INSIDE = re.compile(br"EtherType\{0x([0-9a-fA-F]{1,16})\}")
+_ANY_ETHERTYPE = b"EtherType{0x0}"
 _OUTPUT = re.compile(br"Output\{port=(-?[0-9]{1,10})\}\Z")
 _SET_TUNNEL = re.compile(br"SetKey\{" + _TUNNEL + br"\}\Z")
 _ACTION = re.compile(br"(?:SetKey\{(?!Tunnel)|PushVLAN\{|PopVLAN\{|ToUserspace\{|Sample\{).*\}\Z")
@@ -139,6 +140,11 @@ def _plain(line):
     return line.rstrip(b"\r\n")
 
 
+def _masks_out_ethertype(mask):
+    """Whether the mask of a whole flow (5.x), or of one key (2015), lets any EtherType through."""
+    return mask == _ANY_ETHERTYPE or (mask.startswith(b"FlowMask") and _ANY_ETHERTYPE in mask)
+
+
 class _Flow:
     """The flow that is currently being read."""
 
@@ -154,6 +160,7 @@ class _Flow:
         self.packets = 0
         self.size = 0
         self.used = None
+        self.any_ethertype = False
         self.ended = False
         self.unknown = False
 
@@ -185,6 +192,7 @@ class _Flow:
             self.layout = NEW
             return self._match(rest)
         if label == b"mask":
+            self.any_ethertype = self.any_ethertype or _masks_out_ethertype(rest)
             if not rest.startswith(b"FlowMask"):
                 self.layout = MASKED
                 self.section = b"keys"
@@ -263,7 +271,7 @@ class _Flow:
         return (
             None if source is None else source.decode("ascii"),
             None if port is None else int(port),
-            None if ethertype is None else int(ethertype, 16) & 0xFFFF,
+            None if ethertype is None or self.any_ethertype else (int(ethertype, 16) & 0xFFFF) or None,
             sorted(set(self.peers)),
             sorted(set(self.outputs)),
             self.actions == 0,

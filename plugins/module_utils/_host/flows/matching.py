@@ -2,8 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Flow filters.
 
-The most selective value is searched for as bytes, and each flow that contains it is parsed and checked. False hits in masks, tunnel
-endpoints or actions cost time but do not affect the result.
+A flow matches if it shows the wanted values, or if its mask lets packets with these values through (masks.py).
+
+The most selective value that a matching flow must show is searched for as bytes, and each flow that contains it is parsed and checked.
+False hits in masks, tunnel endpoints or actions cost time but do not affect the result. Without such a value every flow is parsed.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -12,6 +14,7 @@ import re
 
 from . import values
 from .layouts import NEW
+from .masks import Mask
 
 __metaclass__ = type
 
@@ -75,6 +78,19 @@ CRITERIA = (
     ("out_port", _datapath_port, _one("outputs")),
 )
 
+# The options that a mask can leave open: the method of Mask that tests each, and the sides that it may be on.
+_MASKED = {
+    "address": (Mask.admits_address, ("src", "dst")),
+    "src": (Mask.admits_address, ("src",)),
+    "dst": (Mask.admits_address, ("dst",)),
+    "mac": (Mask.admits_mac, ("src", "dst")),
+    "src_mac": (Mask.admits_mac, ("src",)),
+    "dst_mac": (Mask.admits_mac, ("dst",)),
+    "port": (Mask.admits_port, ("src", "dst")),
+    "src_port": (Mask.admits_port, ("src",)),
+    "dst_port": (Mask.admits_port, ("dst",)),
+}
+
 # The context in which a value can appear, by option type. mm-dpctl prints it after "=" or "{".
 _PLACES = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
@@ -100,9 +116,12 @@ def _as_printed(value):
 
 
 class Matching:
-    """Matches flows that meet all criteria. Raises ValueError, with a one-line message, for an invalid value."""
+    """Matches flows that meet all criteria. Raises ValueError, with a one-line message, for an invalid value.
 
-    def __init__(self, **wanted):
+    wildcards  also match flows that show other values, but whose mask lets the wanted ones through
+    """
+
+    def __init__(self, wildcards=False, **wanted):
         self.wanted = []
         for name, read, has in CRITERIA:
             value = wanted.pop(name, None)
@@ -113,6 +132,8 @@ class Matching:
                     raise ValueError("%s: %s" % (name, problem))
         if wanted:
             raise ValueError("no such criterion: " + ", ".join(sorted(wanted)))
+        self._open = set(_MASKED) if wildcards else set()  # the options that a flow need not show
+        self._shown = [(name, value) for name, value, _has in self.wanted if name not in self._open]
         self._patterns = {}
 
     def __bool__(self):
@@ -122,12 +143,22 @@ class Matching:
 
     def accepts(self, view):
         """Whether this View's flow meets the criteria."""
+        return all(has(view, value) or self._is_admitted(view.mask, name, value) for name, value, has in self.wanted)
+
+    def _is_admitted(self, mask, name, value):
+        if name not in self._open:
+            return False
+        admits, sides = _MASKED[name]
+        return any(admits(mask, side, value) for side in sides)
+
+    def is_shown_by(self, view):
+        """Whether the packet that created the flow had the wanted values. Of other flows that match, that is only possible."""
         return all(has(view, value) for _name, value, has in self.wanted)
 
     def _searched(self, layout):
         """The bytes to look for, and the pattern that their surroundings must match."""
         if layout not in self._patterns:
-            name, value, _has = self.wanted[0]
+            name, value = self._shown[0]
             kind = _KIND[name]
             before, pattern = _PLACES.get(kind + " " + layout) or _PLACES[kind]
             text = _as_printed(value)
@@ -135,7 +166,10 @@ class Matching:
         return self._patterns[layout]
 
     def places(self, data, line, start, end, layout):
-        """The (start, end) offsets of candidate flows in data[start:end]. Each flow begins with `line`."""
+        """The (start, end) offsets of runs of candidate flows in data[start:end]. Each flow begins with `line`."""
+        if not self._shown:
+            yield start, end
+            return
         text, pattern = self._searched(layout)
         at = data.find(text, start, end)
         while at >= 0:

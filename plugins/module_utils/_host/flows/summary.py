@@ -46,10 +46,13 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     never_used        flows that never saw a packet
     in_ports, out_ports, tunnel_peers, ethertypes, drops
                       tables of {port | address, direction | ethertype, flows, packets, bytes}, the largest first. A flow counts once
-                      for each port and peer that it goes to. EtherType is the one inside the VLAN tags. Drops are by input port.
+                      for each port and peer that it goes to. EtherType is the one inside the VLAN tags, and None
+                      for flows that match any. Drops are by input port.
     others            by table, the sum of the entries that are left out
     top               the flows with most bytes, in full (see flows/full_reader.py)
     matched, matches  with match: how many flows it accepts, and the first of them in full; None and [] without
+    matched_by_wildcard
+                      how many of them show other values, and only may carry the wanted packets; these come last in matches
     unknown_lines, unknown_flows, unknown
                       lines that were not understood, flows that have such lines, and the first few of the lines;
                       with match only lines outside of flows are looked at
@@ -89,7 +92,9 @@ class _Run:
         self.reader = Reader(self._sink, self.unknown)
         self.ovs = ovs.Reader(self._sink, self.unknown)
         self.fast = 0  # flows that did not pass through a reader of lines
-        self.matches = []
+        self.matches = []  # flows that show the wanted values
+        self.wildcard_matches = []  # flows whose mask only lets them through
+        self.by_wildcard = 0
         self.masked = False  # masks came after flows without any
         self.whole = True  # the dump ends where a flow ends
         self.by_match = {}
@@ -135,8 +140,11 @@ class _Run:
             view = View(flow)
             if self.match.accepts(view):
                 self.tally.add(typed_row(flow, view))
-                if len(self.matches) < self.most:
-                    self.matches.append(flow)
+                is_shown = self.match.is_shown_by(view)
+                self.by_wildcard += not is_shown
+                kept = self.matches if is_shown else self.wildcard_matches
+                if len(kept) < self.most:
+                    kept.append(flow)
 
     def _typed(self, text):
         return ovs.flows(text) if self.layout == layouts.OVS else fast_reader.flows(text)
@@ -215,7 +223,7 @@ class _Run:
             one, two, kind = key if isinstance(key, tuple) else (key, b"", b"")
             port, source = (one, two) if port_first else (two, one)
             tally.never_used += sums.unused
-            tally.matched(source.decode("ascii") or None, int(port), int(kind or b"800", 16) & 0xFFFF, *sums.whole())
+            tally.matched(source.decode("ascii") or None, int(port), _ethertype(kind), *sums.whole())
         for key, sums in self.by_actions.items():
             peer, port = key if isinstance(key, tuple) else (b"", key)
             tally.sent([peer.decode("ascii")] if peer else [], [int(port)], *sums.whole())
@@ -262,12 +270,18 @@ class _Run:
             note=note,
             top=[flow for text in self.top.records() if text for flow in list(self._typed(text))[:1]],
             matched=self.tally.flows if self.match else None,
-            matches=self.matches,
+            matched_by_wildcard=self.by_wildcard if self.match else None,
+            matches=(self.matches + self.wildcard_matches)[: self.most],
             unknown_lines=self.unknown.lines,
             unknown_flows=self.unknown.flows,
             unknown=self.unknown.quotes,
         )
         return result
+
+
+def _ethertype(digits):
+    """The EtherType in a group of the patterns in layouts.py; None for a flow that matches any."""
+    return (int(digits or b"800", 16) & 0xFFFF) or None
 
 
 def _completeness(announced, seen, whole, layout):

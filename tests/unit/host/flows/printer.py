@@ -350,7 +350,7 @@ def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
     return found
 
 
-def sums(flows: list[dict[str, Any]]) -> dict[str, Any]:
+def sums(flows: list[dict[str, Any]], layout: str) -> dict[str, Any]:
     """The flows' totals, named as in the reducer's result."""
     tables: dict[str, dict] = {name: {} for name in ("in_ports", "out_ports", "tunnel_peers", "ethertypes", "drops")}
 
@@ -361,7 +361,8 @@ def sums(flows: list[dict[str, Any]]) -> dict[str, Any]:
 
     for made in flows:
         add("in_ports", made["in_port"], made)
-        add("ethertypes", f"0x{made['ethertype']:04x}", made)
+        any_ethertype = layout not in (OLD, OVS) and not made["wild"] & 1
+        add("ethertypes", None if any_ethertype else f"0x{made['ethertype']:04x}", made)
         for port in {one[1] for one in made["actions"] if one[0] == "output"}:
             add("out_ports", port, made)
         for peer in {one[1]["dst"] for one in made["actions"] if one[0] == "set_tunnel"}:

@@ -27,6 +27,7 @@ class Flow:
     in_port: int | None = None
     ethertype: int | None = None
     inner_ethertype: int | None = None
+    any_ethertype: bool = False
     source: str | None = None
     peers: set = field(default_factory=set)
     outputs: set = field(default_factory=set)
@@ -97,6 +98,7 @@ def understood(flow: Flow, line: str) -> bool:
     if name == "match":
         return match(flow, rest)
     if name == "mask":
+        flow.any_ethertype |= bool(re.fullmatch(r"EtherType\{0x0\}|FlowMask.*EtherType\{0x0\}.*", rest, re.DOTALL))
         if rest.startswith("FlowMask"):
             return rest.endswith("]")
         flow.section = "keys"
@@ -199,7 +201,8 @@ def sums(flows: list[Flow], announced: int | None, unknown: list[str]) -> dict:
 
     for flow in flows:
         add("in_ports", flow.in_port, flow)
-        add("ethertypes", flow.ethertype if flow.inner_ethertype is None else flow.inner_ethertype, flow)
+        ethertype = flow.ethertype if flow.inner_ethertype is None else flow.inner_ethertype
+        add("ethertypes", None if flow.any_ethertype else ethertype or None, flow)
         for port in flow.outputs:
             add("out_ports", port, flow)
         if flow.source is not None:

@@ -54,7 +54,7 @@ def test_the_sums_are_those_of_the_flows(layout: str, seed: int, number: int, si
     data = printer.dump(flows, layout)
     result = read(data.replace(b"\n", b"\r\n") if of_windows else data, size=size)
     assert (result["unknown"], result["unknown_lines"], result["unknown_flows"], result["others"]) == ([], 0, 0, {})
-    assert summed(result) == printer.sums(flows)
+    assert summed(result) == printer.sums(flows, layout)
     assert result["layout"] == (layout if flows else None)
     assert result["announced"] == (None if layout == printer.OVS else number)
     assert result["complete"] is (None if layout == printer.OVS and flows else bool(flows or layout != printer.OVS))
@@ -81,7 +81,7 @@ def test_filters_in_any_combination_find_what_has_it_all(data: Any, layout: str,
     assert (result["flows"], result["matched"], result["unknown_lines"]) == (number, len(expected), 0)
     assert [identity(flow) for flow in result["matches"]] == [identity(made) for made in expected[:most]]
     # The number of flows is that of the dump, all else that of what matches.
-    assert summed(result) == {**printer.sums(expected), "flows": number}
+    assert summed(result) == {**printer.sums(expected, layout), "flows": number}
 
 
 @given(st.sampled_from(printer.LAYOUTS), SEEDS, st.integers(2, 12), st.integers(0, 10**6), SIZES)
@@ -94,7 +94,7 @@ def test_a_dump_that_is_cut_keeps_every_whole_flow(layout: str, seed: int, numbe
     whole = sum(end <= len(data) for end in ends[1:])
     result = read(data, size=size)
     assert result["flows"] in ((whole - 1, whole) if layout == printer.OLD else (whole,))
-    assert summed(result) == printer.sums(flows[: result["flows"]])
+    assert summed(result) == printer.sums(flows[: result["flows"]], layout)
     at_a_line = not data or data.endswith(b"\n")
     assert result["complete"] is (None if layout == printer.OVS and data and at_a_line and whole else False)
     assert bool(result["note"]) is not (result["complete"] is None)

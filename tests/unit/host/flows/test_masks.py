@@ -1,0 +1,61 @@
+"""A flow shows its first packet, and carries all that its mask lets through. The dumps are a real agent's, and MidoNet's own classes'."""
+
+from __future__ import annotations
+
+import io
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import Matching
+
+TESTS = Path(__file__).parents[3]
+# Flows 0 and 2 come out of tunnels, 1 and 3 are routed pings, and 4 is an ARP request for 10.0.0.12.
+PINGS = (TESTS / "recorded/agent-5.6.0/dpctl/dump.pings.txt").read_bytes()
+PACKETS = [46, 36, 49, 4, 37]
+
+
+def matching(dump: bytes, **wanted: Any) -> dict[str, Any]:
+    return summary.reduce(io.BytesIO(dump), top=1000, match=Matching(wildcards=True, **wanted))
+
+
+@pytest.mark.parametrize("dump", [PINGS, PINGS.replace(b"\n", b"\r\n")], ids=["whole flows", "line by line"])
+def test_a_flow_out_of_a_tunnel_has_no_ethertype(dump: bytes) -> None:
+    totals = summary.reduce(io.BytesIO(dump))["ethertypes"]
+    assert {total["ethertype"]: total["packets"] for total in totals} == {None: 46 + 49, "0x0800": 36 + 4, "0x0806": 37}
+
+
+@pytest.mark.parametrize(
+    ("wanted", "shown", "possible"),
+    [
+        ({"src": "10.0.0.12"}, [], [0, 2]),
+        ({"src": "10.0.1.13"}, [2], [0]),
+        ({"address": "10.0.0.12"}, [4], [0, 2]),
+        ({"dst": "10.0.1.13", "in_port": 7}, [1], []),
+        ({"dst_port": 22}, [], [0, 2]),
+        ({"dst_port": 22, "in_port": 7}, [], []),
+        ({"src_mac": "fa:16:3e:00:00:12", "out_port": 7}, [], [0, 2]),
+        ({"src": "2001:db8::1"}, [], [0, 2]),
+    ],
+)
+def test_filters_find_the_flows_that_may_carry_the_packets(wanted: dict[str, Any], shown: list[int], possible: list[int]) -> None:
+    result = matching(PINGS, **wanted)
+    assert [PACKETS.index(flow["packets"]) for flow in result["matches"]] == shown + possible
+    assert (result["matched"], result["matched_by_wildcard"], result["complete"]) == (len(shown + possible), len(possible), True)
+
+
+def test_the_masks_of_2015_are_read_too() -> None:
+    dumps = [path.read_bytes() for path in sorted((TESTS / "golden/data/2015.06").glob("dump-*.txt"))]
+    masked = [dump for dump in dumps if b"mask: EtherType{0x0}" in dump]
+    assert masked
+    for dump in masked:
+        totals = {total["ethertype"]: total["flows"] for total in summary.reduce(io.BytesIO(dump))["ethertypes"]}
+        assert totals[None] == dump.count(b"mask: EtherType{0x0}")
+        assert matching(dump, address="192.0.2.77")["matched_by_wildcard"] >= totals[None]
+
+
+@pytest.mark.parametrize(("address", "matched"), [("10.0.0.200", 1), ("10.0.1.200", 0)])
+def test_a_prefix_in_a_saved_dump_of_open_vswitch(address: str, matched: int) -> None:
+    flow = b"in_port(2),eth_type(0x0800),ipv4(dst=10.0.0.2/255.255.255.0,frag=no), packets:1, bytes:98, used:1.2s, actions:3\n"
+    assert matching(flow, dst=address)["matched"] == matched
