@@ -20,12 +20,25 @@ checks:
     warns_when: count > 1
     message:
       fail:
+        - when: ended_by == 'signal'
+          text: "the agent (Midolman) is not running on {host}: it was killed by signal {last_exit_code - 128} {ended_age_s:duration} ago"
+        - when: ended_by == 'watchdog'
+          text: "the agent (Midolman) is not running on {host}: it hung, and its watchdog ended it {ended_age_s:duration} ago"
+        - when: ended_by == 'request'
+          text: "the agent (Midolman) is not running on {host}: it was stopped {ended_age_s:duration} ago"
         - when: session_lost
           text: the agent (Midolman) is not running on {host} after losing its ZooKeeper session
         - the agent (Midolman) is not running on {host}
       warn: "{count} agents are running on {host}"
     remedy:
-      fail: Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
+      fail:
+        - when: ended_by == 'signal' and last_exit_code == 137
+          text: >-
+            Run `service midolman start` on {host}. Then find out what killed the agent: a person, a script, or a lack of memory (`dmesg -T`,
+            or a heap dump in /var/log/midolman).
+        - when: ended_by == 'request'
+          text: Unless it was stopped on purpose, run `service midolman start` on {host}.
+        - Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
       warn: Check again in 30 seconds. If both are still running, stop the older one.
 
   - id: agent.process.wdog
@@ -128,7 +141,7 @@ checks:
       - when: semicolons
         text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}, and restart the agent.
       - "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
-    unknown_reason: the agent's configuration does not name its ZooKeeper servers
+    unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
 
   - id: agent.config.files
     asserts: The agent's configuration files exist.
@@ -266,14 +279,17 @@ checks:
     remedy: "If it is no longer needed, disable it: `midonet-cli -e trace {key} set enabled false`."
 
   - id: agent.log.errors
-    asserts: The agent logs no errors.
+    asserts: The agent has logged no errors recently.
     layer: simulation
     effect: true
     guide: [G22]
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    warns_when: log.errors_last_hour > limit('agent_log_errors_warn')
-    message: "the agent logged errors in the last hour (errors: {log.errors_last_hour}, warnings: {log.warnings_last_hour})"
+    # Every real agent has errors in its log that it got over, and those of an earlier process are not this one's.
+    warns_when: >-
+      log.errors_last_hour > limit('agent_log_errors_warn') and log.last_error_age_s < limit('agent_log_recent_s')
+      and not (known(uptime_s) and uptime_s < log.last_error_age_s)
+    message: the agent on {host} logged an error {log.last_error_age_s:duration} ago ({log.errors_last_hour} in the last hour)
     remedy: Read the errors in the record (agent.log of {host}), starting with the newest.
     unknown_reason: the agent's log was not read

@@ -92,20 +92,21 @@ checks:
     unknown_reason: the namespace's listening ports were not read
 
   - id: bgp.ns.link
-    asserts: The interfaces in the namespace are up and have addresses.
+    asserts: The agent's interfaces in the namespace are up and have addresses.
     layer: topology
     guide: [G34]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
     where: by_agent
-    fails_when: links < 1 or len(links_down) > 0 or len(addresses) < 1
+    # The kernel puts gre0, gretap0 and erspan0 into every namespace, all down. They carry nothing and are not counted.
+    fails_when: cut_off or len(links_down) > 0
     message:
       - when: links < 1
-        text: "{namespace} has no interfaces"
+        text: "{namespace} has no interface that leads to the uplink"
       - when: len(links_down) > 0
         text: "{namespace} has interfaces that are down: {links_down}"
-      - the interfaces in {namespace} have no addresses
+      - no interface in {namespace} has an address for BGP sessions
     remedy:
       - when: len(links_down) == 1
         text: Run `ip netns exec {namespace} ip link set {links_down} up` on {host}, or restart the agent to recreate the interface.
@@ -138,6 +139,8 @@ checks:
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
+    skip_when: known(daemons) and daemons < 1
+    skip_reason: no BGP daemon is running
     fails_when: >-
       (numbers_told and local_as != nsdb_as) or configured_as != local_as or len(other_as_peers) > 0
       or (known(refused_as_peers) and len(refused_as_peers) > 0) or (known(listed_as_peers) and len(listed_as_peers) > 0)
@@ -180,27 +183,31 @@ checks:
     message:
       fail:
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state}), because {down_reason}
+          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state:words}), because {down_reason}
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state}), because {down_reason}
+          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state:words}), because {down_reason}
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state})
+          text: the session with {address} (AS {remote_as}) in {namespace} has been down for {down_for} (state {state:words})
         - when: not by_agent
-          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state})
-        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state}), because {down_reason}
-        - the session with {address} (AS {remote_as}) is down (state {state}), because {down_reason}
-        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state})
-        - the session with {address} (AS {remote_as}) is down (state {state})
+          text: the session with {address} (AS {remote_as}) in {namespace} is down (state {state:words})
+        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state:words}), because {down_reason}
+        - the session with {address} (AS {remote_as}) is down (state {state:words}), because {down_reason}
+        - the session with {address} (AS {remote_as}) has been down for {down_for} (state {state:words})
+        - the session with {address} (AS {remote_as}) is down (state {state:words})
       warn:
         - when: state == 'restarting'
           text: peer {address} (AS {remote_as}) is restarting; its routes stay in use until the peer is back or the restart timer expires
-        - the session with {address} (AS {remote_as}) is in state {state}; the agent or BGP daemon has only just started
+        - the session with {address} (AS {remote_as}) is in state {state:words}; the agent or BGP daemon has only just started
       info: the session with {address} is administratively shut down
     remedy:
       fail:
         - "{down_remedy} ({host}, {address})."
         - when: state in ['open_sent', 'open_confirm']
           text: "Compare AS numbers and the password on {host} and {address}: they refuse each other."
+        - when: neighbour_state == 'reachable'
+          text: >-
+            Router {address} answers ARP, so the uplink of {host} works. Check that BGP is running on that router, and that no filter blocks TCP
+            port 179.
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
       warn: Check again in two minutes.
 

@@ -111,8 +111,14 @@ checks:
     subjects: facts.datapath
     subject: {kind: datapath, name: name}
     fails_when: not exists
-    message: "{host} has no datapath named midonet"
-    remedy: Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
+    message:
+      - when: facts.agent.running
+        text: "{host} has no datapath named midonet, although its agent is running"
+      - "{host} has no datapath named midonet"
+    remedy:
+      - when: facts.agent.running
+        text: Restart the agent on {host} (`service midolman restart`). It creates the datapath only at startup.
+      - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
 
   - id: overlay.datapath.base_ports
     asserts: The datapath has the port that carries the zone's tunnels.
@@ -205,8 +211,9 @@ checks:
     none_reason: the inventory has no agent host
     skip_when: not present or (present and not known(delta))
     skip_reason: needs the port and a second sample of its counters
-    fails_when: delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
-    warns_when: delta.rx_dropped + delta.tx_dropped > 0
+    fails_when: >-
+      (delta.rx_dropped > 0 or delta.tx_dropped > limit('overlay_tunnel_own_drops')) and delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
+    warns_when: delta.rx_dropped > 0 or delta.tx_dropped > limit('overlay_tunnel_own_drops')
     message: >-
       {name} dropped {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out)

@@ -44,6 +44,23 @@ checks:
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down
     remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
 
+  - id: topology.port.vm_admin
+    asserts: The port of a running VM is administratively up.
+    layer: topology
+    guide: [G19]
+    subjects: fleet.vm_ports
+    subject: {kind: port, name: interface, key: key}
+    none_reason: no bridge port is bound to a host in the inventory
+    # Only a warning, because somebody may have meant to cut the VM off.
+    warns_when: not admin_up and attached
+    message:
+      - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network})"
+      - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network})"
+    remedy:
+      - when: in_neutron
+        text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
+      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
+
   - id: topology.port.bound
     asserts: Each VM's port is bound to the host that the VM runs on.
     layer: topology

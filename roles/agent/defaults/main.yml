@@ -9,6 +9,9 @@ agent_restarts_fail: 5
 # Warn if the agent logged more errors than this in the last hour.
 agent_log_errors_warn: 0
 
+# Seconds after its last error until the agent counts as recovered.
+agent_log_recent_s: 300
+
 # Seconds after startup before the agent is expected to have written to its log.
 agent_log_grace_s: 300
 

@@ -31,6 +31,10 @@ argument_specs:
         type: raw
         default: 0
         description: Warn if the agent logged more errors than this in the last hour. Must be a number.
+      agent_log_recent_s:
+        type: raw
+        default: 300
+        description: Seconds after its last error until the agent counts as recovered. Must be a number.
       agent_log_grace_s:
         type: raw
         default: 300

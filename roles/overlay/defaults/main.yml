@@ -8,6 +8,10 @@ overlay_datapath_lost_fail_ratio: 0.01
 # Fraction of packets dropped by a tunnel port between the two samples (0 to 1) at which the check fails.
 overlay_tunnel_drop_fail_ratio: 0.001
 
+# Outgoing packets that a healthy tunnel port may drop between the two samples. The GRE port drops the host's own IPv6 router
+# solicitations and multicast reports, which have no tunnel destination.
+overlay_tunnel_own_drops: 5
+
 # Warn when this fraction of agent.datapath.max_flow_count is in use (0 to 1).
 overlay_datapath_flows_warn_ratio: 0.8
 

@@ -25,6 +25,11 @@ argument_specs:
         default: 0.001
         description: Fraction of packets dropped by a tunnel port between the two samples (0 to 1) at which the check fails.
           Must be a number.
+      overlay_tunnel_own_drops:
+        type: raw
+        default: 5
+        description: Outgoing packets that a healthy tunnel port may drop between the two samples. The GRE port drops the
+          host's own IPv6 router solicitations and multicast reports, which have no tunnel destination. Must be a number.
       overlay_datapath_flows_warn_ratio:
         type: raw
         default: 0.8

@@ -52,6 +52,7 @@ class Log(TypedDict):
         "Errors in the last hour (count); null if the end of the log is missing.",
     ]
     warnings_last_hour: Annotated[int | None, "Warnings in the last hour (count); null if the end of the log is missing."]
+    last_error_age_s: Annotated[float | None, "Age of the newest error, in seconds; null if there is none."]
     signatures: Annotated[list[Signature], "Known messages by ID."]
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]
@@ -129,6 +130,7 @@ def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bo
     records = [one for one in _once(log["records"]) if not one["benign"] and one["file"] not in left_out]
     levels = [one["level"] for one in records]
     recent = [one["level"] for one in records if now is not None and one["time_s"] is not None and now - one["time_s"] <= HOUR_S]
+    error_ages = [_age(record, now) for record in records if record["level"] in _ERRORS]
     return {
         "files": log["files"],
         "reaches_back_s": reaches_back_s(log),
@@ -136,6 +138,7 @@ def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bo
         "warnings": levels.count("warn"),
         "errors_last_hour": sum(map(recent.count, _ERRORS)) if counted else None,
         "warnings_last_hour": recent.count("warn") if counted else None,
+        "last_error_age_s": min((age for age in error_ages if age is not None), default=None),
         "signatures": signatures(records, now),
         "loggers": _loggers(records),
         "newest": [_record(one, now) for one in list(filter(_is_bad, records))[-_NEWEST:]],

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, TypeVar
+from typing import Any, Callable, Dict, List, Literal, Optional, Tuple, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from ..parsers import _numbers as n
@@ -106,6 +106,11 @@ class Agent(TypedDict):
         int | None,
         "The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper was lost.",
     ]
+    ended_by: Annotated[
+        Literal["exit", "signal", "watchdog", "request"] | None,
+        "What ended the last agent: its own exit, a signal from outside, the watchdog, or a request to stop. Null if it has not ended.",
+    ]
+    ended_age_s: Annotated[float | None, "Time since it ended, in seconds."]
     jvm_error: Annotated[str | None, "The last fatal JVM error on the agent's stderr, if any."]
     session_lost: Annotated[
         bool | None,
@@ -157,6 +162,8 @@ _ZOOKEEPER_PORT = 2181
 _CASSANDRA_PORT = 9042
 # The watchdog logs an unresponsive child, kills it, and then logs its death. That is one restart.
 _SAME_RESTART_S = 60
+_NOT_ENDED = {"ended_by": None, "ended_age_s": None}
+_NO_WATCHDOG_LOG = {"restarts_last_hour": None, "last_exit_code": None, "jvm_error": None, **_NOT_ENDED}
 
 
 def build(evidence: Evidence) -> Dict[str, Any]:
@@ -168,8 +175,10 @@ def build(evidence: Evidence) -> Dict[str, Any]:
     facts["version"] = _version(facts["packages"])
     facts["config"] = _config(evidence)
     facts["settings"] = _settings(evidence)
-    facts.update(_restarts(evidence) if with_agent else {"restarts_last_hour": None, "last_exit_code": None, "jvm_error": None})
+    facts.update(_restarts(evidence) if with_agent else _NO_WATCHDOG_LOG)
     facts.update(_logs(evidence) if with_agent else {"log": None, "starts_last_hour": None})
+    if _ran_again(facts):
+        facts.update(_NOT_ENDED)
     facts["session_lost"] = _session_lost(facts["log"], _log.cut(evidence, "agent.log"))
     facts["pipeline"] = _pipeline(evidence) if with_agent else None
     facts["tracers"] = _listed(evidence, "agent.tracers", mm_trace.parse)
@@ -336,7 +345,7 @@ def _number(values: Dict[str, Any], name: str) -> Optional[int]:
 def _restarts(evidence: Evidence) -> Dict[str, Any]:
     log = _unless_unreadable(evidence, "agent.watchdog_log", watchdog_log.parse, lambda found: not found["events"])
     if log is None:
-        return {"restarts_last_hour": None, "last_exit_code": None, "jvm_error": None}
+        return _NO_WATCHDOG_LOG
     statuses = [event["status"] for event in log["events"] if event["event"] == "died"]
     now = log["now_s"]
     if now is None or any(event["time_s"] is None for event in log["events"]):
@@ -347,7 +356,24 @@ def _restarts(evidence: Evidence) -> Dict[str, Any]:
     else:
         restarts = sum(_in_last_hour(event, now) for event in _restart_events(log["events"]))
     error = first_line(log["jvm_error"]) or None
-    return {"restarts_last_hour": restarts, "last_exit_code": statuses[-1] if statuses else None, "jvm_error": error}
+    return {"restarts_last_hour": restarts, "last_exit_code": statuses[-1] if statuses else None, "jvm_error": error, **_ending(log)}
+
+
+def _ending(log: watchdog_log.WatchdogLog) -> Dict[str, Any]:
+    ending, now = log["ending"], log["now_s"]
+    if ending is None or ending["time_s"] is None or now is None:
+        return _NOT_ENDED
+    return {"ended_by": ending["cause"], "ended_age_s": max(0.0, now - ending["time_s"])}
+
+
+def _ran_again(facts: Dict[str, Any]) -> bool:
+    """Whether an agent has run since the ending that the watchdog logged last."""
+    if facts["running"]:
+        return True
+    if facts["ended_age_s"] is None or facts["log"] is None:
+        return False
+    ages = [entry["age_s"] for entry in facts["log"]["newest"] if entry["age_s"] is not None]
+    return any(age < facts["ended_age_s"] - _SAME_RESTART_S for age in ages)
 
 
 def _restart_events(events: List[watchdog_log.Event]) -> List[watchdog_log.Event]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Literal, Mapping, Optional, Tuple, TypedDict, TypeVar
+from typing import Any, Callable, Dict, List, Literal, Mapping, Optional, Sequence, Tuple, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from ..parsers import (
@@ -46,6 +46,7 @@ class RouterLink(TypedDict):
     admin_up: Annotated[bool | None, "It is enabled."]
     carrier: Annotated[bool | None, "It has a carrier."]
     oper_state: Annotated[str | None, "The kernel's operational state."]
+    addresses: Annotated[list[str] | None, "Its addresses, in CIDR notation."]
 
 
 class Peer(TypedDict):
@@ -391,7 +392,7 @@ def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str,
     return {
         "namespace": name,
         "daemon_pids": pids if pids or not unsure else None,
-        "links": None if links is None else [{key: link[key] for key in ("name", "admin_up", "carrier", "oper_state")} for link in links],
+        "links": None if links is None else [_link(link, addresses) for link in links],
         "addresses": None if addresses is None else [_cidr(one) for one in addresses],
         "router_id": summary["router_id"] if summary else None,
         "local_as": summary["local_as"] if summary else None,
@@ -436,6 +437,13 @@ def _said(evidence: Evidence, item: str) -> str:
     output = evidence.output(item)
     words = (output.stderr or "").strip().split("\n", 1)[0][:160] if output is not None else ""
     return f" ({words})" if words else ""
+
+
+def _link(link: Mapping[str, Any], addresses: Optional[Sequence[Mapping[str, Any]]]) -> Dict[str, Any]:
+    state = _named(link, ("name", "admin_up", "carrier", "oper_state"))
+    if addresses is None:
+        return {**state, "addresses": None}
+    return {**state, "addresses": [_cidr(address) for address in addresses if address["link"] == link["name"]]}
 
 
 def _cidr(address: Any) -> str:

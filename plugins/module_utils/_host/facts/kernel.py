@@ -8,7 +8,7 @@ import re
 from typing import Any, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ..parsers import modinfo
+from ..parsers import modinfo, proc_modules
 from ..parsers._sections import placed, sections
 from . import _shared
 from ._context import Evidence, Missing
@@ -22,6 +22,7 @@ class Kernel(TypedDict):
     ovs_file: Annotated[str | None, "The file that would be loaded for the Open vSwitch module."]
     ovs_matches_running: Annotated[bool | None, "The module file exists and was built for the running kernel."]
     modules: Annotated[list[str] | None, "Names of the loaded modules."]
+    nftables_in_use: Annotated[bool | None, "Something other than a module holds nf_tables, as each of its rules does."]
 
 
 ITEMS: Tuple[str, ...] = ("underlay.kernel_modules",)
@@ -59,7 +60,15 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         "ovs_file": file["filename"] if file else None,
         "ovs_matches_running": _matches(evidence, file, built_in, no_file),
         "modules": names,
+        "nftables_in_use": None if modules is None else any(map(_holds_nftables_rules, modules)),
     }
+
+
+def _holds_nftables_rules(module: proc_modules.Module) -> bool:
+    """Merely running iptables-nft loads nf_tables, so being loaded says nothing about rules."""
+    if module["name"] != "nf_tables":
+        return False
+    return module["references"] is None or module["references"] > len(module["used_by"])
 
 
 def _built_in(listed: Optional[str], exit_code: Optional[int], file: Optional[modinfo.ModuleFile]) -> Optional[bool]:

@@ -497,7 +497,7 @@ edges:
       join: pair
       because: Corrupt frames are lost, in both directions of the link.
       source: seen in packets to servers, which the catalogue does not have
-    - explains: [underlay.ping.quality, overlay.tunnel.dropped, overlay.tunnel.errors, bgp.session.stable, zookeeper.latency]
+    - explains: [underlay.ping.quality, overlay.tunnel.dropped, overlay.tunnel.errors, zookeeper.latency]
       join: pair
       because: Corrupt frames are lost, in both directions of the link.
     - &few_counted
@@ -763,7 +763,7 @@ edges:
       when:
         - effect: status
           in: [warn]
-    - explains: [overlay.tunnel.dropped, bgp.session.stable, zookeeper.latency]
+    - explains: [overlay.tunnel.dropped, zookeeper.latency]
       join: pair
       because: Packet loss also affects tunnels, and retransmissions cause delays.
     - explains: [nsdb.events.expired]
@@ -1967,6 +1967,7 @@ edges:
     - explains: [bgp.neigh, bgp.session]
       join: port
       because: The namespace is cut off from the uplink.
+      when: [{cause: cut_off, in: [true], or_missing: true}]
 
   bgp.neigh:
     - explains: [bgp.session]

@@ -4,7 +4,7 @@
 
 ``"{name} has MTU {mtu}, its zone mostly {common_mtu}"``; a field may be any expression and may carry a format
 (``{used_ratio:.0%}``). The format ``words`` writes what links, file systems and ports are for as people say it
-(``{used_for:words}``). A missing value is written as "unknown".
+(``{used_for:words}``), and ``duration`` writes seconds in the fitting unit. A missing value is written as "unknown".
 
 A message can also be a list of whole sentences. The first one whose ``when`` holds and whose values are all known is used; the last
 one is the fallback. In a remedy, backticks mark a command to paste.
@@ -19,11 +19,13 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Any, NamedTuple
 
-from ..texts import catalogue, t
+from ..model import duration
+from ..texts import t, term
 from .errors import ExpressionError
 from .expression import Expression, Frame, Scope, compile_condition, compile_value
 
 WORDS_FORMAT = "words"
+DURATION_FORMAT = "duration"
 
 
 class _Sentence(NamedTuple):
@@ -92,7 +94,7 @@ def _pieces(text: str, scope: Scope) -> tuple[tuple[str, Expression | None, str]
 
 
 def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
-    if not spec or spec == WORDS_FORMAT:
+    if not spec or spec == WORDS_FORMAT or (spec == DURATION_FORMAT and types & {"number", "integer"}):
         return
     if re.search(r"\d{3}", spec):
         raise ExpressionError(f"the width and precision of {source} must be below 100")
@@ -114,7 +116,9 @@ def _written(value: Any, spec: str) -> str:
             return t("word.and", first=", ".join(words[:-1]), last=words[-1])
         return ", ".join(words) or t("word.none")
     if spec == WORDS_FORMAT:
-        return _printable(str(catalogue()["purpose"].get(value, value)))
+        return _printable(term(value))
+    if spec == DURATION_FORMAT:
+        return duration(value)
     if spec:
         return format(value, spec)
     return f"{value:g}" if isinstance(value, float) else _printable(str(value))

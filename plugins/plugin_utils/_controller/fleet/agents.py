@@ -296,13 +296,11 @@ def _answers(host: Host, server: str) -> bool:
 
 
 def _ensemble_addresses(fleet: Fleet) -> set[str] | None:
-    """The addresses in the ZooKeeper servers' own server lists; None if no configuration was read."""
-    found: set[str] = set()
-    for host in fleet.hosts:
-        found.update(
-            str(server["host"]) for server in (host.section("zookeeper").get("config") or {}).get("servers") or () if server.get("host")
-        )
-    return found or None
+    """The members in the ZooKeeper servers' own server lists, else the standalone servers; None if no configuration was read."""
+    configs = {host.name: config for host in fleet.hosts if (config := host.zookeeper["config"])}
+    members = {server["host"] for config in configs.values() for server in config["servers"] or () if server["host"]}
+    standalone = {name for name in configs if fleet.by_name[name].zookeeper["mode"] == "standalone"}
+    return members or standalone or None
 
 
 def _is_of_ensemble(fleet: Fleet, address: str, ensemble: set[str]) -> bool:

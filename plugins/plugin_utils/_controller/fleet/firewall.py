@@ -244,7 +244,7 @@ def _entry(host: Host, service: Service, traffic: Traffic, unfiltered: list[bool
     # A truncated rule may decide what happens to packets that the others don't match.
     reason = host.why("firewall") if firewall is None or not host.is_complete("firewall") else None
     if firewall and firewall.get("loaded") is False and host.facts["has_nftables"] and firewall.get("nftables") is None:
-        reason = "the host has nftables, whose rules are not read"
+        reason = "the host has nftables rules, but nft is not installed or could not list them"
     blank = {
         "host": host.name,
         "service": service.name,

@@ -18,9 +18,9 @@ from ....module_utils._host.facts.topology import Router
 from ....module_utils._host.parsers._parsed import blank
 from ....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
 from ..model import duration
-from . import session_ends
+from . import ip, session_ends
 from .entry import HostEntry, PairEntry
-from .hosts import Entry, Fleet, Host, Lists, about, lower
+from .hosts import TERMINAL_LINKS, TERMINALS, Entry, Fleet, Host, Lists, about, lower
 
 
 class Gateway(HostEntry):
@@ -71,8 +71,9 @@ class BgpRouter(HostEntry):
     namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").']
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
     daemons: Annotated[int | None, "BGP daemons in it."]
-    links: Annotated[int | None, "Interfaces in it, loopback not counted."]
-    links_down: Annotated[list[str] | None, "Interfaces in it that are down."]
+    links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."]
+    links_down: Annotated[list[str] | None, "Those of them that are down."]
+    cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."]
     addresses: Annotated[list[str] | None, "Addresses in it."]
     router_id: Annotated[str | None, "Router id."]
     local_as: Annotated[int | None, "AS number that the daemon runs with."]
@@ -273,7 +274,7 @@ def _routers(fleet: Fleet) -> list[Entry]:
 _EMPTY_ROUTER: Entry = dict.fromkeys(
     ("namespace", "by_agent", "has_router", "daemons", "links", "links_down", "addresses", "router_id", "local_as", "configured_as",
      "numbers_told", "nsdb_as", "unknown_peers", "other_as_peers", "listed_as_peers", "refused_as_peers", "wanted_networks", "wanted_from",
-     "as_mismatches", "filters_all", "missing_networks", "listens", "established", "has_default", "reason")
+     "as_mismatches", "filters_all", "missing_networks", "listens", "established", "has_default", "cut_off", "reason")
 )  # fmt: skip
 
 
@@ -282,7 +283,7 @@ _PARTLY_TOLD = "the daemon's answer was incomplete, or it has too many routes to
 
 def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | None, listed: dict[str, Any] | None) -> Entry:
     """numbers: of routers by the addresses of their ports; listed: of peers by their addresses, as NSDB has them."""
-    links = [link for link in daemon["links"] or () if link["name"] != "lo"] if daemon["links"] is not None else None
+    links = None if daemon["links"] is None else [link for link in daemon["links"] if _is_in_use(link)]
     addresses = [_plain(address) for address in daemon["addresses"] or ()] if daemon["addresses"] is not None else None
     pids = daemon["daemon_pids"]
     sent = {one["prefixes_sent"] for one in daemon["peers"] or () if one["state"] == "established"}
@@ -302,6 +303,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, numbers: dict[str, int] | 
         "daemons": None if pids is None or not (pids or host.is_complete("bgp", "bgp.namespaces")) else len(pids),
         "links": None if links is None or not (links or host.is_complete("bgp", "bgp.links")) else len(links),
         "links_down": None if links is None else sorted(link["name"] for link in links if _is_down(link)),
+        "cut_off": _is_cut_off(links) if host.is_complete("bgp", "bgp.links", "bgp.addresses") else None,
         "addresses": addresses if addresses or host.is_complete("bgp", "bgp.addresses") else None,
         "router_id": daemon["router_id"],
         "local_as": daemon["local_as"],
@@ -405,6 +407,22 @@ def _compare_announced(entries: list[Entry]) -> None:
             missing = sorted(set(entry["wanted_networks"]) - announced)
             # They may be in the truncated part of the table.
             entry["missing_networks"] = None if missing and not all_seen else missing
+
+
+def _is_in_use(link: RouterLink) -> bool:
+    """Whether the agent made this interface, or somebody gave it an address. Those that the kernel adds by itself have none."""
+    return link["name"].startswith(TERMINAL_LINKS) or (link["name"] != "lo" and bool(link["addresses"]))
+
+
+def _is_cut_off(links: list[RouterLink] | None) -> bool | None:
+    """Whether no working interface can carry a session. The vty link only lets the agent configure the daemon."""
+    if links is None:
+        return None
+    working = [link for link in links if not _is_down(link)]
+    if any(link["addresses"] is None for link in working):
+        return None
+    addresses = [ip.address(_plain(address)) for link in working for address in link["addresses"] or ()]
+    return not any(address and not address.is_link_local and address not in TERMINALS for address in addresses)
 
 
 def _is_down(link: RouterLink) -> bool:

@@ -57,8 +57,8 @@ _REST = "topology.rest"
 _GUESTS = ("veth", "tun", "dummy", "macvtap")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_errors", "tx_errors", "delta")
-_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error")
-_TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master")
+_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "ended_by", "ended_age_s")
+_TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master", "mac")
 
 
 # Subsystems without data.
@@ -255,7 +255,7 @@ def read_host(facts: HostFacts, also: Collection[str] = (), packer: Packer | Non
         "port_names": _port_names(datapath),
         "flows": datapath and datapath["flows"],
         "tunnel_ports": {port["name"]: port for port in ports or () if port["name"].startswith(("tngre", "tnvxlan"))},
-        "has_nftables": "nf_tables" in ((kernel and kernel["modules"]) or ()),
+        "has_nftables": bool(kernel and kernel["nftables_in_use"]),
         "namespace_ports": _namespace_ports(sockets),
         "udp_owners": _udp_owners(sockets),
         "kernel_udp_ports": _kernel_udp_ports(sockets),

@@ -8,6 +8,7 @@ import re
 from functools import lru_cache
 from typing import Annotated, Any, Literal, TypedDict
 
+from ....module_utils._host.facts.agent import Agent
 from .hosts import Entry, Facts, Fleet, Host, Lists, about
 
 
@@ -115,6 +116,8 @@ def _of(host: Host, service: str) -> Entry | None:
     end = next((one for one in log.get("signatures") or () if _ended_by(one, up)), None)
     if end is not None and (not errors or end["age_s"] - (errors[-1].get("age_s") or 0) <= _ENDING_S):
         errors = [{**end, "stack": []}]
+    if service == "agent":
+        errors = [error for error in errors if not _was_survived(error, host.agent)]
     item = f"{service}.log"
     # Java may exit before it opens the log. That output has no timestamp, and is obsolete once the agent stays up.
     if not errors and service == "agent" and host.agent["jvm_error"] and (up or 0) <= _HOUR_S:
@@ -134,6 +137,17 @@ def _of(host: Host, service: str) -> Entry | None:
         "message": message,
         "remedy": remedy_for(message),
     }
+
+
+def _was_survived(error: Facts, agent: Agent) -> bool:
+    """Whether the agent went on after this error, and later ended for another reason."""
+    if agent["ended_age_s"] is None or error.get("age_s") is None:
+        return False
+    if error["age_s"] > agent["ended_age_s"] + _NOW_S:
+        return True
+    # MidoNet starts its JVM with an option that sends SIGKILL when the heap is exhausted.
+    killed_itself = "OutOfMemoryError" in f"{error.get('message')} {_exception(error)}"
+    return agent["ended_by"] in ("signal", "request") and not killed_itself
 
 
 def _ended_by(told: Any, up: float | None) -> bool:

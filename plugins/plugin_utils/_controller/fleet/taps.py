@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, TypedDict
 
 from ....module_utils._host.facts.links import Link
+from ....module_utils._host.facts.topology import Port
 from .entry import HostEntry
 from .hosts import Entry, Fleet, Host, Lists, about
 
@@ -22,11 +23,25 @@ class Tap(HostEntry):
     works_there: Annotated[bool | None, "That host also has the tap, with a VM attached."]
 
 
+class VmPort(HostEntry):
+    interface: Annotated[str, "Name of the interface that the port is bound to."]
+    key: Annotated[str, "UUID of the virtual port."]
+    admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."]
+    attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
+    network: Annotated[str | None, "Name of its network, else the network's UUID."]
+    vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
+    in_neutron: Annotated[bool, "The port belongs to a Neutron port."]
+
+
 class TapFacts(TypedDict):
     taps: Annotated[
         list[Tap] | None,
         "The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not"
         " tell its interfaces; null when the API returned nothing.",
+    ]
+    vm_ports: Annotated[
+        list[VmPort] | None,
+        "Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports.",
     ]
 
 
@@ -37,7 +52,51 @@ _Bound = dict[str, list[tuple[str, str]]]
 def build(fleet: Fleet) -> Lists:
     state = "known" if fleet.topology["bindings"] is not None else "unknown"
     shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
-    return {"taps": (_taps(fleet) if state == "known" else None, about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
+    taps = _taps(fleet) if state == "known" else None
+    return {
+        "taps": (taps, about(state, fleet.topology_reason, ("underlay.ip_link",), shared)),
+        "vm_ports": _vm_ports(fleet),
+    }
+
+
+def _vm_ports(fleet: Fleet) -> tuple[Iterator[VmPort] | None, Entry]:
+    ports, shared = fleet.topology["all_ports"], fleet.shared("topology.rest")
+    if ports is None:
+        return None, about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
+    return _bound_bridge_ports(fleet, ports), about("known", "", ("underlay.ip_link",), shared)
+
+
+def _bound_bridge_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
+    networks = {bridge["id"]: bridge["name"] for bridge in fleet.topology["bridges"] or ()}
+    neutron = fleet.topology["neutron"] or fleet.topology["neutron_copy"]
+    addresses = {port["id"]: port["addresses"] for port in (neutron and neutron["ports"]) or ()}
+    for port in ports:
+        host = fleet.by_name.get(fleet.member(port["host_id"] or ""))
+        if port["kind"] != "bridge" or host is None or not port["interface"]:
+            continue
+        # Looking at the host is dear in a large fleet, and matters only for the few ports that are down.
+        is_down = port["admin_up"] is False
+        attached = _works(host, port["interface"]) if is_down else None
+        yield VmPort(
+            host=host.name,
+            interface=port["interface"],
+            key=port["id"],
+            admin_up=port["admin_up"],
+            attached=attached,
+            network=networks.get(port["device"] or "") or port["device"],
+            vm=_vm_name(addresses.get(port["vif"] or port["id"]), host.link(port["interface"])) if is_down else None,
+            in_neutron=bool(port["vif"]),
+            reason=host.why("links") if is_down and attached is None else None,
+        )
+
+
+def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:
+    if addresses:
+        return ", ".join(addresses)
+    # libvirt gives a tap the VM's MAC address, with fe in place of the first byte. Only OpenStack's prefix can be restored.
+    if tap and tap["mac"] and tap["mac"].startswith("fe:16:3e:"):
+        return "fa" + tap["mac"][2:]
+    return None
 
 
 def _taps(fleet: Fleet) -> Iterator[Entry]:
@@ -63,9 +122,9 @@ _EMPTY: Entry = dict.fromkeys(("interface", "key", "carrier", "bound", "bound_he
 
 
 def _free(fleet: Fleet, bound: Mapping[str, object]) -> dict[str, str]:
-    """Unbound bridge ports that belong to a Neutron port, by expected tap name."""
-    ports = (port for port in fleet.topology["all_ports"] or () if port["kind"] == "bridge" and port["vif"] and not port["host_id"])
-    return {name: str(port["id"]) for port in ports if (name := _tap_of(port["vif"])) not in bound}
+    """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
+    ports = (port for port in fleet.topology["all_ports"] or () if port["kind"] == "bridge" and not port["host_id"] and not port["peer"])
+    return {name: str(port["id"]) for port in ports if (name := _tap_of(port["vif"] or port["id"])) not in bound}
 
 
 def _tap_of(port: object) -> str:

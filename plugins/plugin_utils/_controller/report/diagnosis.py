@@ -404,8 +404,14 @@ def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], causes: Sequ
             "remedy": found[0]["remedy"],
             "findings": found,
         }
-        for check, found in sorted(by_check.items(), key=lambda item: (LAYERS.index(item[1][0]["layer"]), item[0]))
+        for check, found in sorted(by_check.items(), key=lambda item: _warning_rank(item[1][0]))
     ]
+
+
+def _warning_rank(finding: FindingEntry) -> tuple[bool, int, str]:
+    """The screen has room for few warnings. Those about a virtual port come first: they say why one VM has no network."""
+    is_about_virtual_port = finding["subject"]["kind"] == "port" and finding["layer"] == "topology"
+    return not is_about_virtual_port, LAYERS.index(finding["layer"]), finding["check"]
 
 
 def _warning_title(found: Sequence[FindingEntry], titles: Sequence[str]) -> str:

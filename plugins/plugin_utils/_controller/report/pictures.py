@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
-from ..texts import t
+from ..texts import t, term
 from .plain import natural
 
 # States of a host and of a tunnel, worst first.
@@ -228,7 +228,7 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
     found: dict[str, list[Node]] = {host: [] for host, known in labels.items() if sessions and "gateway" in known.get("role", "")}
     for one in sessions:
         routes = received.get(one.subject, one)
-        state = str(one.values.get("state", "")).replace("_", " ")
+        state = term(one.values.get("state", "")).replace("_", " ")
         detail = t("picture.session", state=state, n=routes.values.get("prefixes_received"))
         found.setdefault(one.subject.host, []).append(_node(routes if routes.status in ("fail", "warn") else one, one.subject.name, detail))
     gateways = [(host, _worst_first(peers)) for host, peers in found.items() if host]

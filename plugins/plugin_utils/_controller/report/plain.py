@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from ..texts import catalogue, t
+from ..texts import catalogue, t, term
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -168,7 +168,7 @@ def value_text(value: object, path: str = "") -> str:
         return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
     if isinstance(value, float) and path.endswith("_ratio"):
         return f"{100 * value:.3g}%"
-    return plain(str(value)) or t("word.none")
+    return plain(term(value) if path == "state" else value) or t("word.none")
 
 
 def moment(stamp: object) -> str:

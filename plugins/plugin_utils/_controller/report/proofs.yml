@@ -66,6 +66,7 @@ overlay.zone.address: {line: "{name}"}
 topology: {module: topology_info, group: api}
 topology.sync: {item: topology.neutron}
 topology.port.admin: {item: topology.routers, line: "port {key}"}
+topology.port.vm_admin: {item: topology.rest, line: "{key}"}
 topology.port.bound: {<<: *bindings, line: "{key}"}
 topology.router.state: {item: topology.routers, line: "router {key} name"}
 

@@ -49,3 +49,8 @@ def count(number: int, noun: str) -> str:
     """ "1 host", "10,000 hosts". Nouns that the catalogue does not list get a regular English plural."""
     forms: list[str] = catalogue()["nouns"].get(noun) or [f"# {noun}", f"# {noun}s"]
     return forms[0 if number == 1 else -1].replace("#", f"{number:,}")
+
+
+def term(value: object) -> str:
+    """A one-word value of a fact as people say it, such as "OpenSent" for open_sent. Other values are kept."""
+    return str(catalogue()["terms"].get(str(value), value))

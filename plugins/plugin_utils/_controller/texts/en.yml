@@ -292,6 +292,8 @@ vm: {address: address, MAC: MAC, name: name, host: host, tap: tap, port: port, n
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
   unbound: The port of {a} is not bound to any host.
+  port_down: The port of {a} on {x} is administratively down, so the agent drops its packets.
+  no_route_inside: 'Packets cannot pass between {a} and {b}: {reason}.'
   no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
   not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
@@ -450,7 +452,14 @@ trace_fix:
   foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: openstack port set --allowed-address
     ip-address=ADDRESS,mac-address={mac} {port}.'
   no_zone: 'Add {x} to the tunnel zone: midonet-cli> tunnel-zone ZONE add member host HOST address ADDRESS.'
-  port_down: 'Enable the port: openstack port set --enable {port}.'
+  port_down: 'Unless it was disabled on purpose, enable the port: openstack port set --enable {port}, or without Neutron
+    midonet-cli -e port {port} set admin-state-up true.'
+  no_route_inside: 'Give the router a route to that subnet: attach the subnet again in Neutron, or without Neutron run
+    midonet-cli -e router ID add route.'
+  chain: 'If this traffic should pass, change or remove that rule: midonet-cli -e chain {chain} list rule.'
+  neutron_inbound: 'If this traffic should pass, add an egress rule to a security group of port {port}: openstack security group rule create.'
+  neutron_outbound: 'If this traffic should pass, add an ingress rule to a security group of port {port}: openstack security group rule create.'
+  neutron_anti_spoof: 'Give the VM the addresses of its port, or allow the others: openstack port set --allowed-address … {port}.'
   rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
   no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
   no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
@@ -502,6 +511,8 @@ unseen:
 hop:
   through: through {tap}
   binding: binding of {vm}
+  enabled: the port of {vm} is enabled
+  route_to: a route to {vm}
   plugged: '{tap} in the datapath'
   from: from {vm}
   datapath_in: into the datapath
@@ -533,7 +544,9 @@ drop:
   no_zone: '{host} is in no tunnel zone'
   no_route: the edge router has no route there
   no_router: no router connects their networks
-  unknown_mac: probably because the MAC address of {vm} is unknown to its network
+  no_route_inside:
+    - router {routers} has no route to {vm} on network {network}
+    - router {routers} has no route to {vm}
   unknown: the flow does not say why; -e midonet_mm_trace=true does
   no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
@@ -542,6 +555,7 @@ locate:
   candidate: port {port} in network {network}
   ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
+  only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
   no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID
   no_address:
@@ -588,12 +602,22 @@ stage:
   output: output
   flow: flow
 
+# Whose a port is, after the word "port".
+owner:
+  vm: of {name}
+  network: of network {name}
+  router: ['{address} of router {name}', 'of router {name}']
+
 # The steps in the log of a tracer.
 simulation:
-  enters: enters at {what}
+  enters: enters at port {what}
   port_down: port {what} is administratively down
   accepted: accepted
   refused: a security group or other rule refuses it
+  rule: 'chain {chain} stops it by the rule {rule}'
+  neutron_inbound: no security group rule lets it out of port {what}
+  neutron_outbound: no security group rule lets it into port {what}
+  neutron_anti_spoof: anti-spoofing on port {what} refuses its source address
   bridge_down: network {what} is administratively down
   flooded: MAC address {what} is unknown, so it is flooded
   forwarded: forwarded to port {what}
@@ -693,7 +717,12 @@ changes:
   settings: Other changed values
 
 # What a link, file system or port is used for: {used_for:words} in a check.
-purpose:
+# How the format "words" writes what something is used for, and the state of a BGP session.
+terms:
+  idle_admin: idle (shut down)
+  idle_max_prefixes: idle (prefix limit)
+  open_confirm: OpenConfirm
+  open_sent: OpenSent
   agent: the agent's data
   cassandra: Cassandra
   default_route: the default route
@@ -778,6 +807,7 @@ labels:
   overlay.zone.member: zone membership problems
   overlay.zone.shared: split tunnel zones
   topology.port.admin: disabled ports
+  topology.port.vm_admin: VMs on disabled ports
   topology.port.bound: wrong VM bindings
   topology.router.routes: routes not installed
   topology.router.state: disabled routers

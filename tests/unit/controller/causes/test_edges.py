@@ -32,6 +32,7 @@ CATALOGUE = [
 
 # Where the file says something else than the catalogue; docs/decisions/causes-edges.md has the reasons.
 OTHER_JOIN = {
+    ("underlay.link.errors", "bgp.session.stable"): "same",
     ("overlay.datapath.bound_ports", "overlay.flow.output_port"): "same",  # a port that is gone has only a number
     ("underlay.mtu.headroom", "underlay.mtu.path"): "pair",
     ("underlay.firewall.ports", "cassandra.ring"): "all",
@@ -40,6 +41,7 @@ OTHER_JOIN = {
     ("zookeeper.connections", "nsdb.zookeeper.session"): "pair",
 }
 NOT_DRAWN = {
+    ("underlay.ping.quality", "bgp.session.stable"),
     ("underlay.link.carrier", "underlay.link.bond"),
     ("underlay.link.bond", "underlay.link.speed"),
     ("underlay.resource.memory", "underlay.kernel.messages"),

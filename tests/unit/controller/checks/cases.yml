@@ -214,7 +214,8 @@
 - {check: overlay.host.alive, host: c1, item: agent.host_id, expect: fail, note: not registered, says: "is not registered", replace: ["0e5e0c0b1a11", "0e5e0c0b1aff"]}
 - {check: overlay.host.alive, host: a1, item: [overlay.hosts, overlay.tunnel_zones, overlay.bindings, topology.routers, topology.rest], at: c1, expect: unknown, says: timed out}
 
-- {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: fail, text: "Could not find datapath: midonet\n", output: {state: failed, exit_code: 1}}
+- {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: fail, says: although its agent is running,
+   text: "Could not find datapath: midonet\n", output: {state: failed, exit_code: 1}}
 - {check: overlay.datapath.exists, host: c1, item: overlay.datapath, expect: unknown}
 
 - {check: overlay.datapath.base_ports, host: c1, item: overlay.datapath, expect: fail, replace: ["'tnvxlan-overlay'", "'tnvxlan-other'"]}
@@ -235,12 +236,23 @@
 
 - {check: overlay.tunnel.dropped, host: c1, item: overlay.datapath, round: 2, expect: fail, replace: ["rxDropped=0", "rxDropped=300"]}
 - {check: overlay.tunnel.dropped, host: c1, item: overlay.datapath, round: 2, expect: warn, replace: ["rxDropped=0", "rxDropped=1"]}
+- {check: overlay.tunnel.dropped, host: c1, item: overlay.datapath, round: 2, expect: pass, note: the host's own IPv6, replace: ["txDropped=0", "txDropped=2"]}
+- {check: overlay.tunnel.dropped, host: c1, item: overlay.datapath, round: 2, expect: fail, note: outgoing, replace: ["txDropped=0", "txDropped=300"]}
 - {check: overlay.tunnel.dropped, host: c1, item: overlay.datapath, expect: unknown}
 
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, replace: ["org.midonet.midolman.Midolman", "org.example.Other"]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: skipped, says: keeps restarting,
    replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
    and: [{host: c1, item: agent.watchdog_log, append: "[wdog] Sun Nov 22 12:04:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:05:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:06:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:07:25 2026 Child died with status 114\n[wdog] Sun Nov 22 12:08:25 2026 Child died with status 114\n"}]}
+- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: killed by signal 9, note: killed by signal 9,
+   replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child received signal: 9\n"}]}
+- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: it was stopped, note: it was stopped,
+   replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child received SIGTERM and exited gracefully\n"}]}
+- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: it hung, note: it hung,
+   replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child is unresponsive\n[wdog] 2026-11-22 12:13:31 Child received signal: 9\n"}]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: unknown}
 
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: warn,
@@ -326,6 +338,8 @@
 
 - {check: agent.log.errors, host: c1, item: agent.log, expect: warn,
    replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
+- {check: agent.log.errors, host: c1, item: agent.log, expect: pass, note: survived,
+   replace: ["+0900\n", "+0900\n2026.11.22 11:52:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
 - {check: agent.log.errors, host: c1, item: agent.log, expect: unknown}
 
 - {check: nsdb.zookeeper.connect, host: c1, item: nsdb.zookeeper_connect, expect: warn, says: refused, replace: ["10.0.0.16 2181 open", "10.0.0.16 2181 refused"]}
@@ -534,6 +548,9 @@
 - {check: bgp.process, host: g1, item: bgp.namespaces, expect: unknown}
 
 - {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp-14f2c21_m, replace: ["_m@if42: <BROADCAST,MULTICAST,UP,LOWER_UP>", "_m@if42: <BROADCAST,MULTICAST>"]}
+- {check: bgp.ns.link, host: g1, item: bgp.links, expect: pass, note: the kernel's own,
+   append: "90: sit0@NONE: <NOARP> mtu 1480 qdisc noop state DOWN mode DEFAULT group default qlen 1000\n    link/sit 0.0.0.0 brd 0.0.0.0\n"}
+- {check: bgp.ns.link, host: g1, item: bgp.addresses, expect: fail, says: has an address for BGP sessions, regex: [' +inet 203.*\n', ""]}
 - {check: bgp.ns.link, host: g1, item: bgp.links, expect: unknown}
 
 - {check: bgp.neigh, host: g1, item: bgp.neighbours, expect: fail, replace: ["lladdr 02:cc:cc:00:00:01 REACHABLE", " FAILED"]}
@@ -651,6 +668,13 @@
          {host: a1, item: overlay.tunnel_zones, replace: ["### members", "tzone a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002 name tz2 type vxlan\n### members"]}]}
 - {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: pass, note: there is only one zone}
 - {check: overlay.zone.shared, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
+
+- {check: topology.port.vm_admin, host: a1, item: topology.rest, at: c1, expect: warn, says: "c1 is cut off",
+   replace: ['"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":true', '"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":false']}
+- {check: topology.port.vm_admin, host: a1, item: topology.rest, at: c1, expect: pass, note: the VM is shut off,
+   replace: ['"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":true', '"11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000","adminStateUp":false'],
+   and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
+- {check: topology.port.vm_admin, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is bound to c2", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11", "host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a12 interface tap11"]}
 - {check: topology.port.bound, host: a1, item: overlay.bindings, at: c1, expect: fail, says: "is not bound", replace: ["host 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11 interface tap11f2c21f-6b port 11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000\n", ""],
