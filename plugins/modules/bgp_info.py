@@ -87,6 +87,7 @@ bgp:
             admin_up: {description: Whether it is enabled., type: bool}
             carrier: {description: Whether it has a carrier., type: bool}
             oper_state: {description: The kernel's operational state., type: str}
+            addresses: {description: 'Its addresses, in CIDR notation.', type: list, elements: str}
         addresses: {description: 'Addresses in the namespace, in CIDR notation.', type: list, elements: str}
         router_id: {description: BGP identifier., type: str}
         local_as: {description: Its AS number., type: int}
@@ -232,6 +233,7 @@ bgp:
         errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
         warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
           type: int}
+        last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
         signatures:
           description: Known messages by ID.
           type: list
@@ -278,7 +280,11 @@ bgp:
       - namespace: bgp-b1f0437
         daemon_pids: [92]
         links:
-          - {name: lo, admin_up: true, carrier: true, oper_state: UNKNOWN}
+          - name: lo
+            admin_up: true
+            carrier: true
+            oper_state: UNKNOWN
+            addresses: [127.0.0.1/8, '::1/128']
         addresses: [127.0.0.1/8, '::1/128', 203.0.113.31/24, 'fe80::781f:aaff:fef1:83b0/64']
         router_id: 203.0.113.31
         local_as: 64513
@@ -315,6 +321,7 @@ bgp:
       warnings: 0
       errors_last_hour: 0
       warnings_last_hour: 0
+      last_error_age_s: null
       signatures: []
       loggers: []
       newest: []

@@ -233,6 +233,8 @@ ansible_facts:
             ovs_file: {description: The file that would be loaded for the Open vSwitch module., type: str}
             ovs_matches_running: {description: Whether the module file exists and was built for the running kernel., type: bool}
             modules: {description: Names of the loaded modules., type: list, elements: str}
+            nftables_in_use: {description: 'Whether something other than a module holds nf_tables, as each of its rules
+                does.', type: bool}
         clock:
           description: The system clock and its synchronisation.
           type: dict
@@ -568,6 +570,9 @@ ansible_facts:
                 the log is missing., type: int}
             last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
                 was lost., type: int}
+            ended_by: {description: 'What ended the last agent: its own exit, a signal from outside, the watchdog, or
+                a request to stop. Null if it has not ended.', type: str}
+            ended_age_s: {description: 'Time since it ended, in seconds.', type: float}
             jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
             session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
                 if the log does not cover that hour., type: bool}
@@ -585,6 +590,7 @@ ansible_facts:
                   type: int}
                 warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
                   type: int}
+                last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
                 signatures:
                   description: Known messages by ID.
                   type: list
@@ -731,6 +737,8 @@ ansible_facts:
                 in_port: {description: Number of the ingress datapath port., type: int}
                 tunnel_from: {description: Tunnel source address; null for local traffic., type: str}
                 tunnel_to: {description: Tunnel destination addresses., type: list, elements: str}
+                tunnel_keys: {description: Tunnel keys that the packets are sent with; a key stands for a virtual port.,
+                  type: list, elements: int}
                 out_ports: {description: Output port numbers; empty for dropped traffic., type: list, elements: int}
                 packets: {description: Number of packets since the flows were created., type: int}
                 more: {description: Number of packets between the samples; a lower bound., type: int}
@@ -745,6 +753,13 @@ ansible_facts:
                 number: {description: Number of the datapath port., type: int}
                 received: {description: Number of packets of the flows that enter there., type: int}
                 sent: {description: Number of packets of the flows that output there., type: int}
+            tunnel_keys:
+              description: Totals of all flows by the tunnel key that they set; empty above 20,000 flows.
+              type: list
+              elements: dict
+              contains:
+                key: {description: The tunnel key., type: int}
+                sent: {description: Number of packets sent with it., type: int}
         nsdb: {description: 'See RV(midonet.diagnostics.nsdb_info#module:nsdb).', type: dict}
         zookeeper: {description: 'See RV(midonet.diagnostics.zookeeper_info#module:zookeeper).', type: dict}
         cassandra: {description: 'See RV(midonet.diagnostics.cassandra_info#module:cassandra).', type: dict}

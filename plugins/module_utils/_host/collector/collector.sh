@@ -1113,8 +1113,8 @@ tunnel_flows() {
 # path_flows DUMP: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
 # addresses), as `mm-dpctl DUMP` prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
-# "PORT received|sent PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off. With $path_dump=no only
-# counters are read.
+# "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off.
+# With $path_dump=no only counters are read.
 path_flows() {
   # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
   c_counters() {
@@ -1153,6 +1153,8 @@ path_flows() {
       text = flow
       grown[number("(InputPortNumber=|InPort[{])") " received"] += packets
       while ((port = number("Output[{]port=")) != "") grown[port " sent"] += packets
+      text = flow
+      if ((tunnel = number("SetKey[{]Tunnel[{]tun_id=")) != "") grown[tunnel " tunnel"] += packets
     }
     function finish() {
       shared = flow ~ peers && flow ~ /[Mm]ask:/ && flow !~ /SetKey|[{ ](src|dst|sip|tip)=255[.]/

@@ -27,6 +27,7 @@ class PathFlow(TypedDict):
     in_port: Annotated[int | None, "Number of the ingress datapath port."]
     tunnel_from: Annotated[str | None, "Tunnel source address; null for local traffic."]
     tunnel_to: Annotated[list[str], "Tunnel destination addresses."]
+    tunnel_keys: Annotated[list[int], "Tunnel keys that the packets are sent with; a key stands for a virtual port."]
     out_ports: Annotated[list[int], "Output port numbers; empty for dropped traffic."]
     packets: Annotated[int, "Packets since the flows were created (count)."]
     more: Annotated[int, "Packets between the samples (count); a lower bound."]
@@ -54,6 +55,13 @@ class PortTotals(TypedDict):
     sent: Annotated[int, "Packets of the flows that output there (count)."]
 
 
+class KeyTotals(TypedDict):
+    """Growth of all flows that send with one tunnel key."""
+
+    key: Annotated[int, "The tunnel key."]
+    sent: Annotated[int, "Packets sent with it (count)."]
+
+
 class PathFlows(TypedDict):
     """Flows between two virtual machines, in both directions."""
 
@@ -63,6 +71,7 @@ class PathFlows(TypedDict):
     flows: Annotated[list[PathFlow] | None, "Flows between the VMs, in both directions; null if they could not be read."]
     unread: Annotated[str, "Why the flows could not be read; empty if they were, or were left alone."]
     ports: Annotated[list[PortTotals], "Totals of all flows by port; empty above 20,000 flows."]
+    tunnel_keys: Annotated[list[KeyTotals], "Totals of all flows by the tunnel key that they set; empty above 20,000 flows."]
 
 
 ITEMS: Tuple[str, ...] = ("overlay.path",)
@@ -92,10 +101,11 @@ def build(evidence: Evidence) -> Dict[str, Any]:
         "flows": None,
         "unread": "",
         "ports": [],
+        "tunnel_keys": [],
     }
     try:
         totals = "".join(part.text for part in parts if part.name == "ports")
-        return {**sampled, **_flows(dumps), "ports": _ports(totals)} if dumps else sampled
+        return {**sampled, **_flows(dumps), "ports": _ports(totals), "tunnel_keys": _tunnel_keys(totals)} if dumps else sampled
     except Missing as error:
         return {**sampled, "unread": str(error)}
 
@@ -120,6 +130,11 @@ def _ports(text: str) -> List[Dict[str, int]]:
     for number, name, packets in re.findall(r"(?m)^([0-9]{1,10}) (received|sent) ([0-9]{1,20})$", text):
         ports.setdefault(int(number), {"number": int(number), "received": 0, "sent": 0})[name] = int(packets)
     return [ports[number] for number in sorted(ports)]
+
+
+def _tunnel_keys(text: str) -> List[KeyTotals]:
+    rows = re.findall(r"(?m)^([0-9]{1,20}) tunnel ([0-9]{1,20})$", text)
+    return [KeyTotals(key=int(key), sent=int(packets)) for key, packets in sorted(rows)]
 
 
 def _counters(readings: List[str]) -> List[Dict[str, Any]]:
@@ -170,6 +185,7 @@ def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
         "in_port": match.get("InputPortNumber", keys.get("InPort", {}).get("port")),
         "tunnel_from": match.get("TunnelSrc", keys.get("Tunnel", {}).get("ipv4_src")),
         "tunnel_to": sorted({str(one["ipv4_dst"]) for one in changed if one["key"] == "Tunnel"}),
+        "tunnel_keys": sorted({key["tun_id"] for key in changed if key["key"] == "Tunnel"}),
         "out_ports": sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"}),
     }
     # The agent only matches on the tunnel key. The other fields come from the first packet.

@@ -114,7 +114,7 @@ class ActionModule(FleetAction):
         has_host = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         found = _about(diagnosis, end, host)
-        notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end])} if has_host else {}, diagnosis)
+        notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end], {})} if has_host else {}, diagnosis)
         self.say("\n" + machine_screen(end, found, has_host, notes, display.width(), display.coloured(options["color"])))
         failures, warnings = ([one["message"] for one in found if one["status"] == status] for status in ("fail", "warn"))
         faulty = failures or end["troubles"] or (warnings and options["fail_on"] == "warn")
@@ -130,7 +130,7 @@ class ActionModule(FleetAction):
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         start, goal = ends
         both, service = [start[0], goal[0]], paths.Service(*(options["service"] or ()))
-        tools = {host: paths.tools.read(record.outputs(host), both) for host in facts}
+        tools = {host: paths.tools.read(record.outputs(host), both, paths.names_by_id(topology)) for host in facts}
         path = paths.follow(topology, facts, start, goal, service, tools, link_rule)
         if record.manifest.get("probe") and not paths.tools.can_probe(start[0], goal[0], service):
             path = paths.without_probes(path)
@@ -229,7 +229,7 @@ def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> li
         one
         for cause in diagnosis["causes"]
         for one in cause["findings"]
-        if one["subject"]["host"] == host and one["check"].startswith(paths.AGENT_CHECKS)
+        if one["subject"]["host"] == host and one["check"].startswith(paths.AGENT_CHECKS) and not _is_of_one_port(one)
     ]
     words = {*end["floating"], *(end["security_groups"] or ()), *end["security_group_names"]}
     on_port = [
@@ -242,6 +242,11 @@ def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> li
         )
     ]
     return sorted([*on_host, *(one for one in on_port if one not in on_host)], key=lambda one: one["status"])
+
+
+def _is_of_one_port(finding: Mapping[str, Any]) -> bool:
+    """Whether a finding is about one virtual port. The datapath's tunnel ports serve all VMs, and have no key."""
+    return finding["subject"]["kind"] == "port" and bool(finding["subject"]["key"])
 
 
 def _result(

@@ -40,6 +40,8 @@ PLACES: dict[str, tuple[str, ...]] = {
     "tap_down": AGENT_CHECKS,
     "not_plugged": AGENT_CHECKS,
     "inactive": AGENT_CHECKS,
+    "port_down": (),
+    "no_route_inside": (),
     "silent": (),
     "never_left": ("agent.process.midolman", "overlay.datapath.lost"),
     "tap_filter": (),

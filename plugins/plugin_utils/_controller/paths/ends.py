@@ -17,6 +17,7 @@ from ....module_utils._host.facts.path_flows import Counters, PathFlow
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
 from ..texts import t
+from . import vm_macs
 
 # Any address outside.
 EXTERNAL = "external"
@@ -133,8 +134,36 @@ class Site:
 
     def without_flow(self) -> float:
         """An estimate of the packets from the VM that left no flow, with the counter scaled to the time between the samples."""
+        return self._scaled(self.counters["received"]) - self.in_flows("received") if self.counters else 0
+
+    def forwarded_by_agent(self) -> float:
+        """The same estimate for all VMs and uplinks of the host together."""
+        sampled, datapath = (self.facts["path_flows"], self.facts["datapath"]) if self.facts else (None, None)
+        if not sampled or not datapath:
+            return 0
+        received = {counters["link"]: counters["received"] for counters in sampled["counters"]}
+        in_flows = {totals["number"]: totals["received"] for totals in sampled["ports"]}
+        ports = [port for port in datapath["ports"] or () if port["kind"] == "netdev"]
+        return max(0, sum(self._scaled(received.get(port["name"], 0)) - in_flows.get(port["number"], 0) for port in ports))
+
+    def _scaled(self, packets: int) -> float:
+        """A count over the window of the counters, scaled down to the shorter time between the samples of flows."""
         longer = (self.window[1] - self.window[0]) / self.seconds if self.window else 1
-        return self.counters["received"] / max(1, longer) - self.in_flows("received") if self.counters else 0
+        return packets / max(1, longer)
+
+    def sent_along_with(self, flows: Iterable[PathFlow]) -> int | None:
+        """Packets that all of the host's flows sent to the same virtual port as these; None if flows were not totalled.
+
+        Records without totals by tunnel key only show what went into the same tunnel port, for any destination.
+        """
+        sampled = self.facts and self.facts["path_flows"]
+        if not sampled or not sampled["ports"]:
+            return None
+        if sampled["tunnel_keys"]:
+            keys = {key for flow in flows for key in flow["tunnel_keys"]}
+            return sum(totals["sent"] for totals in sampled["tunnel_keys"] if totals["key"] in keys)
+        ports = {port for flow in flows for port in flow["out_ports"]}
+        return sum(totals["sent"] for totals in sampled["ports"] if totals["number"] in ports)
 
     @property
     def pinged(self) -> bool:
@@ -209,6 +238,9 @@ def find(topology: Topology, asked: str) -> End:
     for one in (neutron and neutron["ports"]) or ():
         if text in {one["id"], one["mac"], (one["name"] or "").lower(), *(one["addresses"] or ())} - {"", None}:
             raise NotFound(t("locate.only_neutron", vm=asked, port=one["id"]))
+    for lease in topology["leases"] or ():
+        if text in {lease["address"], lease["mac"], (lease["name"] or "").lower()} - {"", None}:
+            raise NotFound(t("locate.only_lease", vm=asked, mac=lease["mac"]))
     try:
         address = ipaddress.ip_address(text)
     except ValueError:
@@ -217,6 +249,25 @@ def find(topology: Topology, asked: str) -> End:
     if inside or not machines or topology["leases"] is None:
         raise NotFound(t("locate.no_address", vm=asked, network=inside and inside["network"]) + _doubt(topology))
     return _outside(asked, [str(address)])
+
+
+def names_by_id(topology: Topology) -> dict[str, str]:
+    """What a person calls each host, network, router and chain, by UUID. A port is "of" its VM, router or network."""
+    routers = {router["id"]: router["name"] or router["id"] for router in topology["routers"] or ()}
+    networks = {bridge["id"]: bridge["name"] or bridge["id"] for bridge in topology["bridges"] or ()}
+    names = {**routers, **networks}
+    names.update({host["id"]: host["name"] for host in topology["hosts"] or () if host["name"]})
+    names.update({chain["id"]: chain["name"] for chain in topology["chains"] or () if chain["name"]})
+    for port in topology["all_ports"] or ():
+        device = port["device"] or ""
+        if device in routers:
+            names[port["id"]] = t("owner.router", name=routers[device], address=port["address"])
+        elif device in networks:
+            names[port["id"]] = t("owner.network", name=networks[device])
+    for machine in _machines(topology):
+        if known := _known([*machine["addresses"], *machine["names"], machine["interface"]]):
+            names[machine["port"]] = t("owner.vm", name=known[0])
+    return names
 
 
 def inventory_name(end: End, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
@@ -278,9 +329,9 @@ def _outside(asked: str, addresses: list[str]) -> End:
 
 
 def _machines(topology: Topology) -> list[End]:
-    """The VMs behind all ports of bridges that are bound, or belong to a port of Neutron."""
+    """The VMs behind all ports of bridges that are bound, belong to a port of Neutron, or have a tap."""
     ports = {port["id"]: port for port in topology["all_ports"] or ()}
-    macs = {str(one["port"]): one["mac"] for one in topology["table_entries"] or () if one["port"] and one["mac"]}
+    macs = vm_macs.by_port(topology)
     leases: dict[tuple[str, str], list[tuple[str | None, str | None]]] = {}
     for lease in topology["leases"] or ():
         leases.setdefault((lease["bridge"], lease["mac"]), []).append((lease["address"], lease["name"]))
@@ -296,7 +347,7 @@ def _machines(topology: Topology) -> list[End]:
     routers = _routers(topology, ports)
     found = []
     for port in ports.values():
-        if port["kind"] != "bridge" or not (port["host_id"] or port["vif"]):
+        if port["kind"] != "bridge" or not (port["host_id"] or port["vif"] or port["id"] in macs):
             continue
         twin = of_neutron.get(port["vif"] or port["id"])
         mac = macs.get(port["id"]) or (twin and twin["mac"]) or None

@@ -17,7 +17,7 @@ from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Topology
 from ..texts import t
-from . import captured, security
+from . import blocked, captured, security
 from .answer import MUTE, PARTIAL, TAPS, Path, broken, of_service, stopped, unknown, with_another, works
 from .edge import taken
 from .ends import ICMP, TCP, End, Service, sites
@@ -61,6 +61,8 @@ def follow(
     if path is None or (path["outcome"] == "works" and not captured.is_exact(there)):
         by_flows = _by_flows(there, back, service)
         path = by_flows if path is None or by_flows["kind"] in _PROVEN else path
+    if explained := blocked.corrected(path, there[0].afresh()):
+        return explained
     return _with_known_faults(path, there[0].afresh()) if len(there) == 1 else path
 
 

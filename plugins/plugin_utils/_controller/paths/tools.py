@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from ....module_utils._host.collector.command import Output, is_word
 from ..texts import t
-from . import packets
+from . import packets, tracer
 from .ends import ICMP, TCP, End, Service, Site
 from .packets import PROBE, Capture
 
@@ -23,31 +23,6 @@ START, UNDO = 3, 4
 _MOST_PACKETS = 1000  # of one capture
 PROBE_REPLIES = {(1, 66), (6, 54), (6, 60)}  # (protocol, frame bytes) of the sender's replies to probes: echo replies, or resets
 
-_UUID = r"([0-9a-f-]{36})"
-# (stage, message of the agent, key of its explanation, whether it drops the packet). The messages are those in the sources of MidoNet
-# 2015.06 and 5.6: Coordinator, Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
-_STAGES = (
-    ("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
-    ("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
-    ("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
-    (
-        "filter",
-        r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)",
-        "refused",
-        True,
-    ),
-    ("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
-    ("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
-    ("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
-    ("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", True),
-    ("router", r"No route to network\D+([0-9.]+)", "no_route", True),
-    ("router", r"(BLACKHOLE|REJECT) route", "dead_route", True),
-    ("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", True),
-    ("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", False),
-    ("output", r"towards local dp port (\d+)", "local", False),
-    ("output", r"towards remote host (\S+)", "remote", False),
-    ("flow", r"skipping flow creation", "no_flow", False),
-)
 
 
 class Step(NamedTuple):
@@ -66,6 +41,7 @@ class Results:
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
     dropped: str = ""  # why the simulation dropped the traced packets
+    fix: str = ""  # what to do about that, if the tracer's log shows it
     captured: bool = False  # captures were asked for
     probed: bool = False  # probes were asked for
 
@@ -175,8 +151,8 @@ def _point(point: str) -> str:
     return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
 
 
-def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Results:
-    """The results in the evidence of one host; empty when no tool was started there."""
+def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End], names: Mapping[str, str]) -> Results:
+    """The results in the evidence of one host; empty when no tool was started there. `names` replace UUIDs in the tracer's log."""
     undo = outputs.get(("vm.undo", UNDO))
     pieces = re.split(r"^### (\w+)\n", undo.stdout if undo else "", flags=re.MULTILINE)
     parts = dict(zip(pieces[1::2], pieces[2::2], strict=True))
@@ -193,7 +169,7 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End]) -> Resu
         elif tool == "capture":
             results.captures, lines = _captured(parts[tool])
         elif tool == "mm_trace":
-            results.dropped, lines = _simulated(parts[tool], ends)
+            lines, results.dropped, results.fix = tracer.read(parts[tool], [_ipv4(end) for end in ends], names)
         else:
             lines = [t("tool.failed", why=parts[tool].strip()) if parts[tool].strip() else t("tool.sent")]
         results.lines += [(tool, line) for line in lines]
@@ -215,32 +191,3 @@ def _captured(text: str) -> tuple[dict[str, Capture], list[str]]:
 
     shown = {point: summary(capture) for point, capture in captures.items()}
     return captures, [f"{_point(point)}: {said}" for point, said in {**shown, **errors}.items()]
-
-
-def _simulated(log: str, ends: Sequence[End]) -> tuple[str, list[str]]:
-    """Why all traced packets were dropped, if they were, and the stages of one. Other people's tracers write to the same log."""
-    by_packet: dict[str, list[str]] = {}
-    for cookie, message in re.findall(r"\[cookie:(\d+)\] *(.{0,1000})", log):
-        by_packet.setdefault(cookie, []).append(message)
-    ours = [messages for messages in by_packet.values() if _is_between(" ".join(messages), ends)]
-    if not ours:
-        return "", [t("tool.not_simulated")]
-    stages = [
-        [
-            (stage, t(f"simulation.{text}", what="".join(found.groups())), drops)
-            for message in messages
-            for stage, pattern, text, drops in _STAGES
-            if (found := re.search(pattern, message))
-        ]
-        for messages in ours[:50]
-    ]
-    # A flooded packet is refused by some ports and still leaves through others.
-    reasons = [next((text for _stage, text, drops in one if drops and all(step[0] != "output" for step in one)), "") for one in stages]
-    lines = dict.fromkeys(t(f"stage.{stage}") + f": {text}" for stage, text, _drops in max(stages, key=len))
-    return reasons[0] if len(set(reasons)) == 1 else "", [t("tool.simulated", n=len(ours)), *lines]
-
-
-def _is_between(messages: str, ends: Sequence[End]) -> bool:
-    """Whether a packet's match, the first thing that is logged of it, goes from the first end to the second."""
-    match = re.search(r"NetworkSrc=([0-9.]+), NetworkDst=([0-9.]+)", messages)
-    return match is not None and all(address in (_ipv4(end) or [address]) for address, end in zip(match.groups(), ends, strict=False))

@@ -32,6 +32,8 @@ _ETHERNET = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
 LOSS, FEW = 0.2, 5
 # One host's counts of requests and replies are taken together, so they prove a smaller loss (share, packets).
 PING_LOSS, SOME = 0.05, 3
+# The least share of a shared flow's packets whose loss would stand out from the difference between two hosts' samples.
+_NOTICEABLE = 0.1
 # Multicast, broadcast, DHCP and the metadata service: not the outside.
 _LOCAL = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
 DETOUR = "detour"  # packets take a way that is not followed
@@ -377,7 +379,18 @@ class Walk:
             return False
         if largest_in(arrived) == largest_in(sent) and packets_in(arrived) < (1 + LOSS) * packets_in(sent) + SOME:
             return False
+        if self._counts_agree():
+            return False
         return not (counters and counters["received"] - packets_in(arrived) < packets_in(sent) / 2 and self._is_only_sender())
+
+    def _counts_agree(self) -> bool:
+        """Whether as many packets arrived for the receiver's port as the sender's host sent to it, ours and others together."""
+        ours, everything = packets_in(self.sent), self.a.sent_along_with(self.sent)
+        if everything is None or ours < max(SOME, _NOTICEABLE * everything):
+            return False
+        arrived = packets_in(self.arrived) * self.a.seconds / self.b.seconds
+        # Packets that the agent forwards itself leave no flow on the sender's host, and could stand in for ours.
+        return abs(everything - arrived) + self.a.forwarded_by_agent() <= ours / 2
 
     def _in(self) -> str:
         """What the host of the receiver does with them."""
@@ -506,6 +519,8 @@ class Walk:
         refused = verdicts[0][1] if verdicts and all(allowed is False for allowed, _words in verdicts) else ""
         if refused:
             self.fix = t("trace_fix.rule")
+        elif self._traced():
+            self.fix = self.tools[self.a.host].fix
         if refused or self._traced():
             return "; ".join(filter(None, (self._traced(), refused)))
         if self.a.host != self.b.host and (lone := self._without_zone()):
@@ -519,9 +534,6 @@ class Walk:
         if mac := self._other_mac("from_mac", self.a):
             self.fix = t("trace_fix.foreign_mac", vm=self.a.name, mac=mac, port=a["port"]) if a["filtered"] else ""
             return t("drop.foreign_mac", mac=mac)
-        ports = {one["port"] for one in topology["table_entries"] or () if one["bridge"] == b["network"]}
-        if ports and b["port"] not in ports:
-            return t("drop.unknown_mac", vm=self.b.name)
         macs = set(filter(None, self._macs("to_mac")))
         routed = not (self.is_bridged() or a["outside"])
         if macs - {b["mac"]} and routed and macs.isdisjoint(port["mac"] for port in topology["all_ports"] or ()):

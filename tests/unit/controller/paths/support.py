@@ -51,6 +51,7 @@ def flow(source: str, destination: str, in_port: int, out_ports: list[int], **mo
         "arp": False,
         "tunnel_from": None,
         "tunnel_to": [],
+        "tunnel_keys": [],
         "packets": 50,
         "more": 5,
         "mean_bytes": 98,
@@ -84,6 +85,7 @@ def healthy() -> dict[str, Any]:
                 "window": [100.0, 105.0],
                 "unread": "",
                 "ports": [],
+                "tunnel_keys": [],
                 "counters": [
                     {"link": f"tap-{host}", "received": 50, "sent": 50, "refused": 0, "dropped_in": 0, "dropped_out": 0, "filtered": 0}
                 ],
@@ -110,7 +112,7 @@ def both(told: Topology) -> list[Any]:
 
 def results(tool: str, text: str) -> paths.tools.Results:
     outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### undone\n")}
-    return paths.tools.read(outputs, [end for end, _host in both(topology())])
+    return paths.tools.read(outputs, [end for end, _host in both(topology())], paths.names_by_id(topology()))
 
 
 def under_security_groups() -> tuple[Any, dict[str, Any]]:

@@ -158,7 +158,7 @@ def test_segments_that_a_card_merges_are_not_lost() -> None:
 @pytest.mark.parametrize(
     ("reach", "change", "kind"),
     [
-        (1, lambda told, _facts: told["all_ports"][1].update(admin_up=False), "dropped"),
+        (1, lambda told, _facts: told["all_ports"][1].update(admin_up=False), "port_down"),
         (1, lambda told, _facts: told["hosts"][0].update(alive=False), "no_agent"),
         (1, lambda _told, facts: count(facts, "c1", received=10, dropped_in=10), "tap_filter"),
         (3, lambda _told, facts: facts["c2"]["links"][0].update(mtu=68), "tap_mtu"),

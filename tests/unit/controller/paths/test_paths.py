@@ -480,7 +480,7 @@ def agent_log(case: str) -> str:
         ("tcp", False, "output: to local port 8"),
         ("ping", False, "flow: none is installed"),
         ("unknown-mac", False, "bridge: MAC address fa:16:3e:00:00:02 is unknown"),
-        ("filter", True, "filter: a security group"),
+        ("filter", True, "filter: chain OS_PORT stops it by the rule DROP"),
         ("port-down", True, "is administratively down"),
         ("no-route", True, "router: there is no route to 10.0.0.2"),
     ],
@@ -523,14 +523,14 @@ def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None
     assert paths.follow(told, facts, a, b, paths.Service(protocol))["outcome"] == "unknown"
 
 
-@pytest.mark.parametrize(("protocol", "kind"), [(1, "dropped"), (None, "hidden")])
-def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None, kind: str) -> None:
+@pytest.mark.parametrize("protocol", [1, None])
+def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None) -> None:
     told, facts = under_security_groups()
     told["all_ports"][1]["admin_up"] = False
     flows_of(facts, "c2").clear()
     a, b = both(told)
     path = paths.follow(told, facts, a, b, paths.Service(protocol))
-    assert (path["kind"], "administratively down" in path["answer"]) == (kind, True)
+    assert (path["kind"], "administratively down" in path["answer"]) == ("port_down", True)
 
 
 @pytest.mark.parametrize(("received", "kind"), [(10, "no_replies"), (5, "no_answer_seen")])
@@ -826,3 +826,65 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
     facts["c3"]["links"][0]["carrier"] = carrier
     path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
     assert words in path["answer"]
+
+
+@pytest.mark.parametrize("consequence", ["no_answer_to_arp", "silent", "no_answer", "dropped"])
+@pytest.mark.parametrize("down", ["10.0.0.1", "10.0.0.2"])
+def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, down: str) -> None:
+    told: Any = topology()
+    facts = healthy()
+    next(port for port in told["all_ports"] if port["id"] == port_of(down))["admin_up"] = False
+    BREAKS[consequence][0](facts)
+    path = paths.follow(told, facts, *both(told))
+    assert (path["kind"], path["hosts"]) == ("port_down", [MACHINES[down]])
+    assert f"The port of {down} " in path["answer"]
+    assert set(re.findall(r"[0-9a-f-]{36}", path["fix"])) == {port_of(down)}
+
+
+def silent_vms() -> Any:
+    """Both VMs run on c1, and the MAC table has forgotten them."""
+    told: Any = topology()
+    told["table_entries"] = []
+    told["all_ports"][1]["host_id"] = "id-c1"
+    told["hosts"][0]["addresses"] = ["172.16.0.1", "fe80:0:0:0:fc16:3eff:fe00:1", "fe80:0:0:0:fc16:3eff:fe00:2"]
+    return told
+
+
+def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
+    told = silent_vms()
+    told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
+    assert [paths.find(told, address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
+
+
+def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
+    told = silent_vms()
+    told["all_ports"][1].update(host_id=None, interface=None)
+    told["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
+    told["hosts"][0]["addresses"] = []
+    assert paths.find(told, "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
+
+
+def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
+    with pytest.raises(paths.NotFound, match="has a DHCP entry"):
+        paths.find(silent_vms(), "10.0.0.2")
+
+
+@pytest.mark.parametrize(
+    ("sent_with_key", "arrived", "without_flow", "outcome"),
+    [
+        (15, 15, 0, "works"),
+        (15, 10, 0, "unknown"),  # as many are missing as are ours
+        (15, 15, 5, "unknown"),  # pings that left no flow may have taken their place
+        (500, 500, 0, "unknown"),  # ours would not be missed
+    ],
+)
+def test_a_shared_flow_proves_delivery_only_if_the_counts_agree(sent_with_key: int, arrived: int, without_flow: int, outcome: str) -> None:
+    facts = healthy()
+    flows_of(facts, "c1")[1].update(sources=[], destinations=[], protocol=None, more=arrived)
+    count(facts, "c1", sent=arrived)
+    flows_of(facts, "c2")[0]["tunnel_keys"] = [77]
+    sent = 1000  # most of it to other ports
+    count(facts, "c2", received=sent + without_flow)
+    facts["c2"]["path_flows"]["ports"] = [{"number": TAP, "received": sent, "sent": 5}, {"number": TUNNEL, "received": 5, "sent": sent}]
+    facts["c2"]["path_flows"]["tunnel_keys"] = [{"key": 77, "sent": sent_with_key}, {"key": 78, "sent": sent - sent_with_key}]
+    assert trace(facts)["outcome"] == outcome

@@ -95,3 +95,9 @@ def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path)
     told = sampled(tmp_path, ["", ""], dump)
     assert (told["flows"], told["unread"], len(told["window"]), bool(told["counters"])) == (None, unread, 2, True)
     assert (tmp_path / "mm-dpctl.calls").exists() == (dump == "yes")
+
+
+def test_the_growth_of_all_flows_is_summed_by_tunnel_key(tmp_path: Path) -> None:
+    dump = (ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()
+    grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
+    assert sampled(tmp_path, [dump, grown])["tunnel_keys"] == [{"key": 1849502, "sent": 2}, {"key": 7, "sent": 2}]
