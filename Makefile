@@ -52,6 +52,10 @@ setup: .venv/.run ## create .venv with the pinned ansible-core, and link this tr
 demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH, no network)
 	@tools/demo.sh $(ARGS)
 
+.PHONY: demo-real
+demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=gateway-agent-killed; without it, list them)
+	@.venv/bin/python tools/real_records.py $(RECORD)
+
 test: setup-test ## run all linters and tests, including the live tests if you are root
 	@$(MAKE) -j2 -k $(sync) lint sanity artefact
 	@$(MAKE) live

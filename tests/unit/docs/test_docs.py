@@ -64,7 +64,7 @@ def test_the_export_replaces_ansible_cfg() -> None:
 
 def test_each_row_of_behaviour_is_held_by_a_test() -> None:
     rows = [line for line in (ROOT / "docs/behaviour.md").read_text().splitlines() if line.startswith("| ")][2:]
-    tests = {name for path in (ROOT / "tests/unit").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
+    tests = {name for path in (ROOT / "tests").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
     tests |= {path.parent.name for path in (ROOT / "tests/cases").glob("*/*/case.json")}
     named = [re.findall(r"`([\w-]+)` \|$", row) for row in rows]
     assert len(named) > 10

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""Diagnose a record of a cloud with real MidoNet agents: `make demo-real RECORD=NAME`. Without a name, list the records."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tarfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import yaml
+
+ROOT = Path(__file__).resolve().parents[1]
+
+
+@dataclass(frozen=True)
+class RealRecord:
+    """One entry of a truth.yml, whose head describes the fields."""
+
+    archive: Path
+    truth: str
+    exit: int
+    playbook: str = "analyse"
+    vars: Mapping[str, str] = field(default_factory=dict)
+    causes: Sequence[str] = ()
+    says: Sequence[str] = ()
+    never: Sequence[str] = ()
+
+    def unpack(self, directory: Path) -> Path:
+        """Extract the record into a directory, and return its path."""
+        with tarfile.open(self.archive) as archive:
+            archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+            archive.extractall(directory)
+        return directory / self.archive.name.removesuffix(".tar.xz")
+
+    def arguments(self, record: Path) -> list[str]:
+        """The arguments of ansible-playbook that read the unpacked record."""
+        return [f"midonet.diagnostics.{self.playbook}", "-e", json.dumps({**self.vars, "midonet_record": str(record)})]
+
+
+def real_records() -> dict[str, RealRecord]:
+    """All records, by name."""
+    records = {}
+    for truths in sorted(ROOT.glob("tests/recorded/*/records/truth.yml")):
+        for name, entry in yaml.safe_load(truths.read_text("utf-8")).items():
+            records[name] = RealRecord(truths.with_name(f"{name}.tar.xz"), **entry)
+    return records
+
+
+def main(name: str = "") -> int:
+    """Returns 0 if the playbook ended as the record's truth demands."""
+    records = real_records()
+    if name not in records:
+        print("make demo-real RECORD=NAME, with one of these names:\n")
+        for known, record in records.items():
+            print(f"  {known:34} {record.truth}")
+        return 1 if name else 0
+    record = records[name]
+    playbook = str(Path(sys.executable).with_name("ansible-playbook"))
+    ended = subprocess.run([playbook, *record.arguments(record.unpack(ROOT / ".cache/real"))], check=False)
+    print(f"\nmake demo-real: exit code {ended.returncode}, expected {record.exit}. The truth: {record.truth}.")
+    return int(ended.returncode != record.exit)
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:2]))
