@@ -65,22 +65,10 @@ datapath:
         name: {description: Its name., type: str}
         ports: {description: Names of its interfaces., type: list, elements: str}
     open_vswitch:
-      description: Output of the Open vSwitch tools; null if they are missing or were not run.
+      description: Output of ovs-vsctl; null if it is missing or was not run.
       type: dict
       contains:
         version: {description: Its release., type: str}
-        datapaths:
-          description: All datapaths, including MidoNet's.
-          type: list
-          elements: dict
-          contains:
-            provider: {description: system (the kernel) or netdev., type: str}
-            name: {description: Its name., type: str}
-            flows: {description: Number of installed flows., type: int}
-            hits: {description: Total flow hits., type: int}
-            lost: {description: Total lost upcalls., type: int}
-            misses: {description: Total flow misses., type: int}
-            ports: {description: Names of its ports., type: list, elements: str}
         bridges:
           description: Bridges managed by ovs-vswitchd.
           type: list

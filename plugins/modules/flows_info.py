@@ -16,29 +16,23 @@ description:
   - Dumps the kernel datapath's flows on the host and returns a small summary, even for a million flows. It has totals by input port,
     output port, tunnel peer and EtherType, the flows that drop packets, and the busiest flows.
   - With O(address) or other filters, only flows that match all of them are counted, and the first matches are returned in full.
-  - The dump is streamed in bounded memory. All versions of C(mm-dpctl) are supported, as are C(ovs-dpctl) and C(ovs-appctl).
+  - The dump is streamed in bounded memory. All versions of C(mm-dpctl) are supported and detected automatically.
   - Checks the flow count first and refuses to dump more than O(limit_flows). A dump uses CPU time on the host, and the memory use of
     C(mm-dpctl) grows with the number of flows.
-  - Only runs the tool's show and dump commands.
+  - Only runs the show and dump commands of C(mm-dpctl).
 options:
   datapath:
     description: Name of the datapath.
     type: str
     default: midonet
-  tool:
-    description:
-      - The tool that dumps the flows.
-      - V(mm-dpctl) is MidoNet's tool. Its version is detected automatically.
-    type: str
-    choices: [mm-dpctl, ovs-dpctl, ovs-appctl]
-    default: mm-dpctl
   no_sort:
     description: Save memory by not sorting the flows. Requires C(mm-dpctl) 5.4.6 or newer.
     type: bool
     default: false
   path:
     description:
-      - Read the dump from this file on the host (plain or gzip) instead of running a tool.
+      - Read the dump from this file on the host (plain or gzip) instead of running C(mm-dpctl).
+      - A saved dump in the format of Open vSwitch is read too.
     type: path
   timeout:
     description: Seconds after which the tool is killed. What was read until then is returned, with RV(dump.complete=false).
@@ -124,7 +118,9 @@ attributes:
     details:
       - Needs Python 2.7 or 3.6+ on the host, in a version that your ansible-core supports.
 notes:
-  - The tools need privileges; use C(become).
+  - C(mm-dpctl) needs privileges; use C(become).
+  - Never run C(ovs-dpctl) or C(ovs-appctl dpctl/...) on a MidoNet host. Even their show and dump commands can cut the agent off from
+    its datapath.
   - If the host has no Python, dump its flows with M(ansible.builtin.raw) and read the file with O(path) somewhere else.
     M(midonet.diagnostics.datapath_info) needs no Python.
   - The counters of a flow include all packets that its mask lets through, whatever the filters; see O(wildcards).
@@ -435,7 +431,6 @@ def arguments():
     spec["tunnel_key"]["no_log"] = False  # no secret
     spec.update(
         datapath={"type": "str", "default": "midonet"},
-        tool={"type": "str", "choices": ["mm-dpctl", "ovs-dpctl", "ovs-appctl"], "default": "mm-dpctl"},
         no_sort={"type": "bool", "default": False},
         path={"type": "path"},
         timeout={"type": "int", "default": 60},
@@ -451,11 +446,11 @@ def arguments():
 
 def command_for(params, find):
     """The command that dumps, after asking for the number of flows. SourceError when there is none, or too much to dump."""
-    program = find(params["tool"])
+    program = find(source.TOOL)
     if not program:
-        raise source.SourceError("%s is not on this host" % params["tool"])
+        raise source.SourceError("%s is not on this host" % source.TOOL)
     said = []
-    for show, dump in source.commands(params["tool"], params["datapath"], params["timeout"], params["no_sort"]):
+    for show, dump in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
         show[0] = dump[0] = program
         code, answer, complaint = source.show(show, params["timeout"])
         flows = source.number_of_flows(answer)

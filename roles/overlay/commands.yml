@@ -28,14 +28,10 @@ commands:
     cap: 1048576
 
   - id: overlay.open_vswitch
-    describes: Open vSwitch datapaths and bridges, and Linux bridges, if their tools are installed.
+    describes: Open vSwitch bridges and Linux bridges, if their tools are installed.
     groups: [compute, gateway]
     cost: heavy
     command: |
-      if command -v ovs-dpctl >/dev/null; then
-        section datapaths
-        ovs-dpctl show
-      fi
       if command -v ovs-vsctl >/dev/null; then
         section bridges
         ovs-vsctl --timeout=4 show

@@ -58,7 +58,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     nodetool_tpstats,
     nstat,
     ntpq,
-    ovs_dpctl,
     ovs_vsctl,
     ping,
     proc_modules,
@@ -209,7 +208,6 @@ KINDS = tuple(
         (r"(?:echo )?conf\b", _ANY, zookeeper.parse_conf),
         (r"(?:echo )?cons\b", _ANY, zookeeper_cons.parse),
         (r"ovs-vsctl show", _ANY, ovs_vsctl.parse),
-        (r"ovs-(?:appctl .*dpctl/|dpctl )show", _ANY, ovs_dpctl.parse),
         (r"ovs-(?:appctl .*dpctl/|dpctl )dump-flows", _ANY, parse_flows),
         # The recorder's own words.
         (r"echo rc=", r"rc=[0-9]+$", None),

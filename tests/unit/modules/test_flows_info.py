@@ -77,15 +77,15 @@ def test_either_generation_is_found_out(tool, tmp_path, generation, directory):
 
 
 def test_only_showing_and_dumping_is_ever_run():
-    verbs = {"--show", "--dump", "--show-dp", "--dump-dp", "show", "dump-flows", "dpctl/show", "dpctl/dump-flows"}
-    harmless = {"--timeout", "{timeout}", "datapath", "{datapath}", "-m", "mm-dpctl", "ovs-dpctl", "ovs-appctl"}
-    for pairs in source.COMMANDS.values():
-        for command in (command for pair in pairs for command in pair):
+    verbs = {"--show", "--dump", "--show-dp", "--dump-dp"}
+    harmless = {"--timeout", "{timeout}", "datapath", "{datapath}", "mm-dpctl"}
+    for pair in source.COMMANDS:
+        for command in pair:
             assert len(verbs & set(command)) == 1
             assert set(command) <= verbs | harmless
     for name in ("-x", "--delete", "", "a b", "a;b", "midonet\n", "a/b", "x" * 65):
         with pytest.raises(source.SourceError):
-            source.commands("mm-dpctl", name, 5)
+            source.commands(name, 5)
 
 
 def test_a_heavy_dump_is_refused_unless_forced(tool, tmp_path, monkeypatch):
@@ -137,8 +137,8 @@ def test_no_datapath_and_no_tool(tool, tmp_path):
     with pytest.raises(source.SourceError, match="No such device"):
         run(tmp_path)
     with pytest.raises(source.SourceError) as raised:
-        flows_info.from_command(params(tool="ovs-dpctl"), found(tmp_path), None)
-    assert str(raised.value) == "ovs-dpctl is not on this host"
+        flows_info.from_command(params(), found(tmp_path / "empty"), None)
+    assert str(raised.value) == "mm-dpctl is not on this host"
 
 
 def test_a_kept_dump_plain_compressed_and_damaged(tmp_path):

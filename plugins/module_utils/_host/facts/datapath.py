@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, Dict, List, Mapping, Optional, Pattern, Tuple, TypedDict
 
 from ..annotated import Annotated
-from ..parsers import brctl, mm_dpctl, ovs_dpctl, ovs_vsctl
+from ..parsers import brctl, mm_dpctl, ovs_vsctl
 from ..parsers._parsed import Parsed
 from ..parsers._sections import Section
 from . import _log, _parts, links
@@ -19,16 +19,6 @@ from ._context import Evidence, Missing, delta
 class LinuxBridge(TypedDict):
     name: Annotated[str, "Its name."]
     ports: Annotated[list[str], "Names of its interfaces."]
-
-
-class OpenVswitchDatapath(TypedDict):
-    provider: Annotated[str, "system (the kernel) or netdev."]
-    name: Annotated[str, "Its name."]
-    flows: Annotated[int | None, "Installed flows (count)."]
-    hits: Annotated[int | None, "Total flow hits (count)."]
-    lost: Annotated[int | None, "Total lost upcalls (count)."]
-    misses: Annotated[int | None, "Total flow misses (count)."]
-    ports: Annotated[list[str], "Names of its ports."]
 
 
 class InterfaceError(TypedDict):
@@ -43,10 +33,9 @@ class OpenVswitchBridge(TypedDict):
 
 
 class OpenVswitch(TypedDict):
-    """Output of the Open vSwitch tools; null if they are missing or were not run."""
+    """Output of ovs-vsctl; null if it is missing or was not run."""
 
     version: Annotated[str | None, "Its release."]
-    datapaths: Annotated[list[OpenVswitchDatapath] | None, "All datapaths, including MidoNet's."]
     bridges: Annotated[list[OpenVswitchBridge] | None, "Bridges managed by ovs-vswitchd."]
 
 
@@ -157,20 +146,12 @@ def _other_switches(evidence: Evidence) -> Dict[str, Any]:
 
 
 def _open_vswitch(evidence: Evidence, parts: Dict[str, Section]) -> Optional[Dict[str, Any]]:
-    datapaths = _parts.read(evidence, _OPEN_VSWITCH, parts.get("datapaths"), ovs_dpctl.parse)
-    bridges = _parts.read(evidence, _OPEN_VSWITCH, parts.get("bridges"), ovs_vsctl.parse)
-    if not {"datapaths", "bridges"} & set(parts):
+    if "bridges" not in parts:
         return None
-    return {
-        "version": bridges["version"] if bridges else None,
-        "datapaths": None if datapaths is None else [_datapath(one) for one in datapaths],
-        "bridges": None if bridges is None else [_bridge(one) for one in bridges["bridges"]],
-    }
-
-
-def _datapath(one: ovs_dpctl.Datapath) -> Dict[str, Any]:
-    numbers = {name: one[name] for name in ("flows", "hits", "lost", "misses")}
-    return {"provider": one["provider"], "name": one["name"], **numbers, "ports": [port["name"] for port in one["ports"]]}
+    shown = _parts.read(evidence, _OPEN_VSWITCH, parts["bridges"], ovs_vsctl.parse)
+    if shown is None:
+        return {"version": None, "bridges": None}
+    return {"version": shown["version"], "bridges": [_bridge(bridge) for bridge in shown["bridges"]]}
 
 
 def _bridge(one: ovs_vsctl.Bridge) -> Dict[str, Any]:

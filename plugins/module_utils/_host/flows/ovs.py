@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Dumps of Open vSwitch's own tools, ovs-dpctl dump-flows and ovs-appctl dpctl/dump-flows [-m], one flow a line:
+"""Saved dumps in the format of Open vSwitch (dump-flows, with or without -m), one flow a line:
 
     recirc_id(0),in_port(2),eth(src=00:00:00:00:00:01,dst=...),eth_type(0x0800),ipv4(src=10.0.0.1,dst=10.0.0.2/255.255.255.0,proto=6,
     tos=0/0,ttl=64,frag=no),tcp(src=1,dst=80), packets:10, bytes:980, used:1.2s, flags:SP., actions:set(tunnel(tun_id=0x64,...)),3

@@ -19,21 +19,18 @@ import zlib
 
 __metaclass__ = type
 
-# By tool: its commands for showing and for dumping a datapath, one pair for each generation of the tool, the newest first.
-COMMANDS = {
-    "mm-dpctl": (
-        (
-            ("mm-dpctl", "--timeout", "{timeout}", "datapath", "--show", "{datapath}"),
-            ("mm-dpctl", "--timeout", "{timeout}", "datapath", "--dump", "{datapath}"),
-        ),
-        (
-            ("mm-dpctl", "--timeout", "{timeout}", "--show-dp", "{datapath}"),
-            ("mm-dpctl", "--timeout", "{timeout}", "--dump-dp", "{datapath}"),
-        ),
+TOOL = "mm-dpctl"
+# The commands that show and dump a datapath: one pair for each generation of the tool, the newest first.
+COMMANDS = (
+    (
+        (TOOL, "--timeout", "{timeout}", "datapath", "--show", "{datapath}"),
+        (TOOL, "--timeout", "{timeout}", "datapath", "--dump", "{datapath}"),
     ),
-    "ovs-dpctl": ((("ovs-dpctl", "show", "{datapath}"), ("ovs-dpctl", "dump-flows", "{datapath}")),),
-    "ovs-appctl": ((("ovs-appctl", "dpctl/show", "{datapath}"), ("ovs-appctl", "dpctl/dump-flows", "-m", "{datapath}")),),
-}
+    (
+        (TOOL, "--timeout", "{timeout}", "--show-dp", "{datapath}"),
+        (TOOL, "--timeout", "{timeout}", "--dump-dp", "{datapath}"),
+    ),
+)
 # mm-dpctl since 5.4.6 can leave its flows unsorted, which spares it the memory for all of them.
 NO_SORT = "--no-sort"
 
@@ -49,13 +46,13 @@ class SourceError(Exception):
     """Raised with a one-line reason when no flow dump can be obtained."""
 
 
-def commands(tool, datapath, timeout, no_sort=False):
+def commands(datapath, timeout, no_sort=False):
     """Pairs of argument vectors (show, dump) to try. SourceError for a name that no datapath has."""
     if not _DATAPATH.match(datapath):
         raise SourceError("not the name of a datapath: " + repr(datapath[:64]))
     values = {"datapath": datapath, "timeout": str(max(1, int(timeout)))}
     pairs = []
-    for show, dump in COMMANDS[tool]:
+    for show, dump in COMMANDS:
         pair = [[word.format(**values) for word in command] for command in (show, dump)]
         if no_sort and "--dump" in dump:
             pair[1].append(NO_SORT)

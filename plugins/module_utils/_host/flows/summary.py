@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Summarise a datapath's flow dump, which may hold a million flows.
 
-Reads mm-dpctl's dumps of all releases and those of ovs-dpctl and ovs-appctl. Memory does not grow with the number of flows.
+Reads mm-dpctl's dumps of all releases and saved dumps of Open vSwitch. Memory does not grow with the number of flows.
 Runs on managed hosts, on Python 2.7 and 3.6 and newer.
 """
 

@@ -45,7 +45,7 @@ _PROGRAMS = (
     "|bridge|brctl|ethtool|tc|nstat|lnstat|conntrack|iptables|ip6tables|nft|ebtables|arptables|ping|ping6|arping|tracepath6?|traceroute"
     "|ps|top|df|du|free|lsof|pgrep|pidof|getent|dpkg-query|dpkg|rpm|apt|yum|getenforce|sestatus|ausearch|aa-status|apparmor_status|vtysh"
     "|mm-dpctl|mm-ctl|mm-trace|mm-meter|mn-conf|midonet-cli|midolman|nodetool|cqlsh|cassandra|zkCli|zkServer|java|python[0-9.]*|perl|ruby"
-    "|ovs-dpctl|ovs-vsctl|ovs-appctl|ovs-ofctl"
+    "|ovs-vsctl|ovs-ofctl"
 )
 _COMPLAINTS = re.compile(
     r"(?:"

@@ -72,18 +72,15 @@ def datapath(text: str | None) -> Any:
 
 
 def test_what_open_vswitch_tells_of_itself() -> None:
-    both = datapath("### datapaths\n" + fixture("ovs_dpctl", "3.1_s") + "### bridges\n" + fixture("ovs_vsctl", "3.1_kinds"))
-    assert [(one["provider"], one["name"]) for one in both["datapaths"]] == [("netdev", "ovs-netdev")]
-    assert both["datapaths"][0]["ports"][:2] == ["ovs-netdev", "eth1"]
-    errors = [error for bridge in both["bridges"] for error in bridge["errors"]]
+    shown = datapath("### bridges\n" + fixture("ovs_vsctl", "3.1_kinds"))
+    errors = [error for bridge in shown["bridges"] for error in bridge["errors"]]
     assert [one["error"] for one in errors] == ["could not open network device gone9 (No such device)"]
     assert datapath("### bridges\n" + fixture("ovs_vsctl", "3.1") + '    ovs_version: "3.1.0"\n')["version"] == "3.1.0"
     told = built("compute", **{"overlay.datapath": SHOWN, "overlay.open_vswitch": "### linux_bridges\n" + fixture("brctl", "1.5_tabs")})
     assert told["datapath"]["linux_bridges"][0] == {"name": "br0", "ports": ["em1", "vnet0", "vnet1"]}
     # Not asked; asked, and not installed; installed, and its database does not answer.
     assert (datapath(None), datapath("")) == (None, None)
-    alone = datapath("### datapaths\n" + fixture("ovs_dpctl", "2.0_kernel") + "### bridges\n")
-    assert (alone["bridges"], alone["version"], alone["datapaths"][0]["provider"]) == (None, None, "system")
+    assert datapath("### bridges\n") == {"version": None, "bridges": None}
 
 
 def test_clients_are_counted_by_address_without_the_question_itself() -> None:
