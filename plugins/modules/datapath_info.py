@@ -15,7 +15,7 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(overlay.datapath), C(overlay.open_vswitch).
+  - Runs the commands C(overlay.datapath), C(overlay.open_vswitch), C(overlay.upcalls).
 seealso:
   - module: midonet.diagnostics.flows_info
   - module: midonet.diagnostics.host_bindings_info
@@ -135,6 +135,15 @@ datapath:
     delta: null
     open_vswitch: null
     linux_bridges: null
+upcalls:
+  description: How the datapath hands packets without a flow to the agent. Null if unavailable; RV(about) says why.
+  returned: when the host answered
+  type: dict
+  contains:
+    user_features: {description: 'The datapath''s user features, as a bit mask.', type: int}
+    per_cpu: {description: 'Whether upcalls are dispatched per CPU. The agent listens per port, so it then receives none.',
+      type: bool}
+  sample: null
 tunnels:
   description: Traffic to and from each tunnel peer, from the datapath's flows. Idle flows expire after a minute or more.
     Null if unavailable; RV(about) says why.
@@ -190,6 +199,7 @@ about:
   type: dict
   contains:
     datapath: {description: Status of the subsystem C(datapath)., type: dict}
+    upcalls: {description: Status of the subsystem C(upcalls)., type: dict}
     tunnels: {description: Status of the subsystem C(tunnels)., type: dict}
 """
 

@@ -700,6 +700,7 @@ ansible_facts:
                     port: {description: UUID of the port., type: str}
                     interface: {description: Name of the interface., type: str}
         datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict}
+        upcalls: {description: 'See RV(midonet.diagnostics.datapath_info#module:upcalls).', type: dict}
         tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict}
         path_flows:
           description: Flows between two virtual machines, in both directions.

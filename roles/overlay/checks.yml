@@ -132,6 +132,19 @@ checks:
     message: "the datapath of {host} has no port {name}, which carries {zone_type} tunnels"
     remedy: Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
 
+  - id: overlay.datapath.upcalls
+    asserts: The datapath sends packets without a flow to the agent's sockets.
+    layer: overlay
+    guide: [G17]
+    groups: [compute, gateway]
+    subjects: facts.upcalls
+    subject: {kind: host}
+    fails_when: per_cpu
+    message: the datapath of {host} was switched to per-CPU upcalls, so the agent receives no packets and new connections fail
+    remedy: >-
+      Run `service midolman restart` on {host} to recreate the datapath; this briefly interrupts VM traffic. If agent.midolman.reclaim_datapath
+      is on, turn it off first. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
+
   - id: overlay.datapath.lost
     asserts: Packets without a flow reach the agent.
     layer: overlay

@@ -14,6 +14,12 @@ commands:
     timeout: 25
     cap: 1048576
 
+  - id: overlay.upcalls
+    describes: The user features of the kernel datapaths, which decide where upcalls go. Needs Python 2.7 or 3 on the host.
+    groups: [compute, gateway]
+    command: run_python "$c_datapath_features_py"
+    cap: 16384
+
   - id: overlay.path
     describes: The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
     groups: [compute, gateway]

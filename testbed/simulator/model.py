@@ -235,6 +235,7 @@ class Datapath:
     more_hits: int = 0
     more_misses: int = 0
     more_lost: int = 0
+    user_features: int = 1
     exists: bool = True
 
 

@@ -300,6 +300,7 @@ def _overlay(world: World, host: Host, api: Api, heavy: bool) -> Answers:
     found: Answers = []
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, 1)))
+        found.append(("overlay.upcalls", _ok(_datapath_features(host, host.datapath))))
     if host.api:
         found += [*_topology(world, host, api), *_rest(world, host, api, heavy)]
         found += [("topology.neutron", _ok(neutron.lists(world.fleet)))] if heavy else []
@@ -309,6 +310,14 @@ def _overlay(world: World, host: Host, api: Api, heavy: bool) -> Answers:
 def _datapath(host: Host, datapath: Datapath, round: int) -> Said:
     text, complaint, code = midonet.show(host, datapath, round)
     return text + flows.tunnels(host, round), complaint, code
+
+
+def _datapath_features(host: Host, datapath: Datapath) -> str:
+    if not (host.kernel.ovs_loaded or host.kernel.ovs_built_in):
+        return "no module\n"
+    if not datapath.exists:
+        return "no datapath\n"
+    return f"datapath midonet features {datapath.user_features} masks_cache yes\n"
 
 
 def _listens(world: World, host: Host) -> bool:

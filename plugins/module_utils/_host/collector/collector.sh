@@ -474,6 +474,19 @@ first_file() {
   return 1
 }
 
+#:: run_python
+# run_python PROGRAM: run the text of a program with the host's Python, 2.7 or 3. Returns 69 if there is none.
+run_python() {
+  for c_name in python3 python2 python python2.7 /usr/libexec/platform-python; do
+    command -v "$c_name" >/dev/null || continue
+    # Python imports from its working directory, which another user may own.
+    printf %s "$1" | (cd / && exec "$c_name" -E -S -)
+    return
+  done
+  echo 'Python is not installed' >&2
+  return 69
+}
+
 #:: probe
 # probe NAME COMMAND…: print "### NAME", the output and "rc=N" in one write, because probes run concurrently. Returns the exit code.
 probe() {

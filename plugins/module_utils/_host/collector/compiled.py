@@ -52,6 +52,7 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304},
     {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072},
     {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'java': True},
+    {'id': 'overlay.upcalls', 'timeout_s': 5, 'cap_bytes': 16384},
     {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608},
@@ -242,17 +243,18 @@ SCRIPT: str = (
     "c_27_legacy='show_datapath --show-dp --dump-dp'\n"
     "c_27_v5='show_datapath '\\''datapath --show'\\'' '\\''datapath --dump'\\'''\n"
     'c_27=\'c_either "$c_27_legacy" "$c_27_v5"\'\n'
-    "c_28='midonet-cli -e '\\''list host'\\'''\n"
-    'c_29=\'zones=$(midonet-cli -e \'\\\'\'list tunnel-zone\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$zones"; exit 1; }\nprintf \'\\\'\''
+    'c_28=\'run_python "$c_datapath_features_py"\'\n'
+    "c_29='midonet-cli -e '\\''list host'\\'''\n"
+    'c_30=\'zones=$(midonet-cli -e \'\\\'\'list tunnel-zone\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$zones"; exit 1; }\nprintf \'\\\'\''
     '%s\\n\'\\\'\' "$zones"\nsection members\nprintf \'\\\'\'%s\\n\'\\\'\' "$zones" | while read -r word id rest; do\n  [ "$word" = tzone ]'
     ' && printf \'\\\'\'tunnel-zone %s list member\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
-    'c_30=\'hosts=$(midonet-cli -e \'\\\'\'list host\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$hosts"; exit 1; }\nprintf \'\\\'\'%s\\n\''
+    'c_31=\'hosts=$(midonet-cli -e \'\\\'\'list host\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$hosts"; exit 1; }\nprintf \'\\\'\'%s\\n\''
     '\\\'\' "$hosts" | while read -r word id rest; do\n  [ "$word" = host ] && printf \'\\\'\'host %s list binding\\n\'\\\'\' "$id"\ndone |'
     " midonet-cli'\n"
-    'c_31=\'routers=$(midonet-cli -e \'\\\'\'list router\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$routers"; exit 1; }\nprintf \'\\\'\'%'
+    'c_32=\'routers=$(midonet-cli -e \'\\\'\'list router\'\\\'\') || { printf \'\\\'\'%s\\n\'\\\'\' "$routers"; exit 1; }\nprintf \'\\\'\'%'
     's\\n\'\\\'\' "$routers"\nsection ports\nprintf \'\\\'\'%s\\n\'\\\'\' "$routers" | while read -r word id rest; do\n  [ "$word" = router'
     ' ] && printf \'\\\'\'router %s list port\\n\'\\\'\' "$id"\ndone | midonet-cli\'\n'
-    'c_32=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
+    'c_33=\'rest_login || exit\nhosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)\nprintf \'\\\'\'%s\\n\'\\\'\' "$'
     'hosts"\n# An API that says nothing is not asked again, nor one without its database (503), nor one that refuses its own token (401): e'
     'ach\n# request is a failed login at Keystone.\ncase $hosts in\n  "### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9'
     '].[0-9]" "[45]0[13]*) exit 1 ;;\n  *"${nl}HTTP/"*) ;;\n  *) exit 1 ;;\nesac\n# Up to 2015.06 addresses have a slash, and these types l'
@@ -271,30 +273,30 @@ SCRIPT: str = (
     "ers asNumber | rest_each /routers/ID/routes collection.Route-v1'\\''\n    ;;\nesac\ntogether '\\''rest_get /bridges collection.Bridge-"
     "v4 collection.Bridge-v3 | rest_lean'\\'' '\\''rest_get /chains collection.Chain-v1 | rest_lean'\\'' \\\n  '\\''rest_get /traces collec"
     "tion.TraceRequest-v1'\\'' '\\''rest_get /system_state SystemState-v2'\\'''\n"
-    'c_33=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
+    'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_34='rest_login || exit\nrest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |\n  rest_each /bridges"
+    "c_35='rest_login || exit\nrest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |\n  rest_each /bridges"
     "/ID/dhcp collection.DhcpSubnet-v2'\n"
-    'c_35=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
-    "c_36='ip -s -s -d link show || ip link show'\n"
-    "c_37='ip addr show'\n"
-    "c_38='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
+    'c_36=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
+    "c_37='ip -s -s -d link show || ip link show'\n"
+    "c_38='ip addr show'\n"
+    "c_39='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
     'u); do\n  case $table in\n    local | main | default | \\[*) ;;\n    *)\n      section "table $table"\n      ip -4 route show table "$'
     'table" 2>/dev/null\n      ;;\n  esac\ndone\'\n'
-    "c_39='ip -4 neigh show'\n"
-    'c_40=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\n  places=$(while read -r device mount type rest; do\n    case $type in'
+    "c_40='ip -4 neigh show'\n"
+    'c_41=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\n  places=$(while read -r device mount type rest; do\n    case $type in'
     ' nfs* | cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\n    case $device:$type:$mount in\n'
     '      *[][*?\\\\]*) ;;\n      /*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\n    esac\n  done </proc/moun'
     'ts)\n  text=$(df -P -k $places)\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
-    'c_41=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'c_42=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
     'ib/modules/$(uname -r)/modules.builtin"\'\n'
-    "c_42='date '\\''+%s %z %Z'\\'''\n"
-    "c_43='section chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking\nsection chronyc_sources\ncommand -v chronyc >/dev/nu"
+    "c_43='date '\\''+%s %z %Z'\\'''\n"
+    "c_44='section chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking\nsection chronyc_sources\ncommand -v chronyc >/dev/nu"
     'll 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn\nsection ntpctl\ncommand -v ntpctl >/dev/null'
     " 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|phc2sys'\\'' | s"
     "ort -u\nsection timedatectl\ncommand -v timedatectl >/dev/null 2>&1 && timedatectl status'\n"
-    "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root can "
+    "c_45='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root can "
     "list the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\n  asked=yes\n  if command -v ipt"
     'ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then iptables-sa'
     've -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n    # Witho'
@@ -303,45 +305,45 @@ SCRIPT: str = (
     '\'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r)/modules.'
     'builtin"\nthen echo \'\\\'\'# nf_tables is not loaded\'\\\'\'\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo \'\\'
     "''# these are all rules'\\''\nfi'\n"
-    'c_45=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can se'
+    'c_46=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can se'
     'e which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if command -v ss >/dev/nu'
     'll 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone\'\n'
-    "c_46='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n  /proc/sys/n"
+    "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n  /proc/sys/n"
     'et/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n  /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_fi'
     'lter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n  /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc'
     '/sys/net/ipv4/ip_no_pmtu_disc \\\n  /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tc'
     'p_tw_recycle \\\n  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ '
     "-r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9"
     ']*/status\nfor bond in /proc/net/bonding/*; do\n  [ -r "$bond" ] || continue\n  section "bond ${bond##*/}"\n  cat "$bond"\ndone\'\n'
-    "c_47='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_48='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\n  "
+    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\n  "
     'cat "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\n  echo\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/ap'
     'parmor/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi'
     "\nsection audit\n# To ordinary users even the directory is closed.\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\"
     "''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r /var/log/audit/audit.log ] ||\n  tail -c 2000000 /var/log/audit/audit.log | g"
     'rep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\'\' | tail -n 200\'\n'
-    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
+    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
     "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
     "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
     "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
-    'c_50=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_51='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
+    "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
     "net/*/carrier_changes'\n"
-    "c_52='file=$(zookeeper_config)\n"
+    "c_53='file=$(zookeeper_config)\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$servers"\necho\nsection myid\ncat "$(setting dataDir)/myid"\'\n'
-    "c_53='printf ruok | say $(zookeeper_at)'\n"
-    "c_54='printf srvr | say $(zookeeper_at)'\n"
-    "c_55='printf mntr | say $(zookeeper_at)'\n"
-    "c_56='printf isro | say $(zookeeper_at)'\n"
-    "c_57='printf cons | say $(zookeeper_at)'\n"
-    "c_58='printf conf | say $(zookeeper_at)'\n"
-    "c_59='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
+    "c_54='printf ruok | say $(zookeeper_at)'\n"
+    "c_55='printf srvr | say $(zookeeper_at)'\n"
+    "c_56='printf mntr | say $(zookeeper_at)'\n"
+    "c_57='printf isro | say $(zookeeper_at)'\n"
+    "c_58='printf cons | say $(zookeeper_at)'\n"
+    "c_59='printf conf | say $(zookeeper_at)'\n"
+    "c_60='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
     '/zookeeper/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s'
     'bin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE T'
     'ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor'
@@ -446,6 +448,8 @@ SCRIPT: str = (
     'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
+    'run_python() {\nfor c_name in python3 python2 python python2.7 /usr/libexec/platform-python; do\ncommand -v "$c_name" >/dev/null || co'
+    'ntinue\nprintf %s "$1" | (cd / && exec "$c_name" -E -S -)\nreturn\ndone\necho \'Python is not installed\' >&2\nreturn 69\n}\n'
     'c_guarded() {\nexec 4<&0\n'
     'c_seconds=$1\nshift\n"$@" <&4 4<&- &\n'
     'c_child=$!\n(\nexec >/dev/null 2>&1 4<&-\ntrap \'kill $!; exit\' TERM\nsleep "$c_seconds" &\nwait $!\nkill "$c_child"\n) &\n'
@@ -621,21 +625,49 @@ SCRIPT: str = (
     'text:-9042}"\n}\n'
     'api_at() {\n'
     'c_text=$(sed -n \'s#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p\' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)\nlistenin'
-    'g "$1" $c_text\n}\n\n'
-    'c_serial() {\nc_run 42 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    'g "$1" $c_text\n}\n'
+    'c_datapath_features_py=\'"""Print the user features of every kernel datapath. The collector sends this program to hosts, which may onl'
+    'y have Python 2.7.\nIt only sends generic netlink dumps, which change nothing and need no privileges.\n"""\nfrom __future__ import abs'
+    'olute_import, division, print_function\nimport os\nimport socket\nimport struct\nimport sys\n__metaclass__ = type\nNETLINK_GENERIC = 1'
+    '6\nREQUEST_DUMP = 0x301\nMESSAGE_ERROR = 2\nMESSAGE_DONE = 3\nCOMMAND_GET = 3\nCONTROLLER = 16\nFAMILY_ID = 1\nFAMILY_NAME = 2\nDATAPA'
+    'TH_NAME = 1\nDATAPATH_USER_FEATURES = 5\nDATAPATH_MASKS_CACHE = 7\nMESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, se'
+    'quence, sender\nGENERIC_HEADER = struct.Struct("=BBH")  # command, version, reserved\nATTRIBUTE_HEADER = struct.Struct("=HH")  # lengt'
+    'h, type\nEVERY_DATAPATH = struct.pack("=i", 0)\ndef records(data, header):\n    """Yield the type and payload of each message or attri'
+    'bute."""\n    offset = 0\n    while offset < len(data):\n        length, kind = header.unpack_from(data, offset)[:2]\n        if lengt'
+    'h < header.size or offset + length > len(data):\n            raise ValueError("the kernel\'\\\'\'s reply is malformed")\n        yield'
+    ' kind, data[offset + header.size : offset + length]\n        offset += (length + 3) & ~3\ndef raise_if_failed(payload):\n    """Raise '
+    'the error of a final message. A dump that fails reports it in MESSAGE_DONE."""\n    code = -struct.unpack_from("=i", payload)[0]\n    '
+    'if code:\n        raise OSError(code, os.strerror(code))\ndef dump(channel, family, family_header=b""):\n    """The attributes of ever'
+    'y object of a family."""\n    body = GENERIC_HEADER.pack(COMMAND_GET, 2, 0) + family_header\n    channel.send(MESSAGE_HEADER.pack(MESS'
+    'AGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)\n    objects = []\n    while True:\n        for kind, payload in reco'
+    'rds(channel.recv(65536), MESSAGE_HEADER):\n            if kind in (MESSAGE_DONE, MESSAGE_ERROR):\n                raise_if_failed(payl'
+    'oad)\n                return objects\n            objects.append(dict(records(payload[len(body) :], ATTRIBUTE_HEADER)))\ndef datapath_'
+    'family(channel):\n    """The ID of the datapath family, or None. Asking for it by name would load the module, so list all families."""'
+    '\n    for family in dump(channel, CONTROLLER):\n        if family[FAMILY_NAME] == b"ovs_datapath\\0":\n            return struct.unpac'
+    'k("=H", family[FAMILY_ID])[0]\n    return None\ndef describe(datapath):\n    """One line for a datapath. Kernels before 3.14 have no u'
+    'ser features."""\n    name = "".join(chr(byte) if 32 < byte < 127 else "?" for byte in bytearray(datapath[DATAPATH_NAME].rstrip(b"\\0"'
+    ')))\n    features = struct.unpack("=I", datapath.get(DATAPATH_USER_FEATURES, b"\\0\\0\\0\\0"))[0]\n    masks_cache = "yes" if DATAPATH'
+    '_MASKS_CACHE in datapath else "no"\n    return "datapath %s features %d masks_cache %s" % (name, features, masks_cache)\ndef report(ch'
+    'annel):\n    """The lines to print."""\n    family = datapath_family(channel)\n    if family is None:\n        return ["no module"]\n '
+    '   return [describe(datapath) for datapath in dump(channel, family, EVERY_DATAPATH)] or ["no datapath"]\ndef main():\n    """Print the'
+    ' report, or one line on standard error. Returns the exit code."""\n    try:\n        lines = report(socket.socket(socket.AF_NETLINK, s'
+    'ocket.SOCK_RAW, NETLINK_GENERIC))\n    except (EnvironmentError, KeyError, ValueError, struct.error) as error:\n        sys.stderr.wri'
+    'te("cannot read the datapaths: %s\\n" % error)\n        return 1\n    sys.stdout.write("\\n".join(lines) + "\\n")\n    return 0\nif __'
+    'name__ == "__main__":\n    raise SystemExit(main())\n\'\n\n'
+    'c_serial() {\nc_run 43 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
     '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
     '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
-    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_'
-    'run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc_run 45 500 524289\nc_run 46 500 524289\nc_run 51 '
-    '500 524289\nc_run 52 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 53 500 4097\nc_run 54 500 65537\nc_run 55 500 131073\nc_run 56 '
-    '500 4097\nc_run 57 500 1048577\nc_run 58 500 16385\n}\n'
-    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 32 && c_run 32 2000 67108865\nc_ended 32 0 33 && c_run 33 1000 8388609\nc_ended 32 '
-    '0 34 && c_run 34 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
+    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 500 16385\nc_run 36 500 16385\nc_run 37 500 1048577\nc_r'
+    'un 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 524289\nc_run 47 5'
+    '00 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 5'
+    '00 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 59 500 16385\n}\n'
+    'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
+    '0 35 && c_run 35 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
     'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
     '145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r'
-    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 47'
-    ' 500 262145\nc_run 48 500 262145\nc_run 49 500 131073\nc_run 50 500 16385\nc_run 59 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
-    'd 32 69 28 && c_run 28 1500 4194305\nc_ended 28 0 29 && c_run 29 1500 4194305\nc_ended 28 0 30 && c_run 30 1500 8388609\nc_ended 28 0 '
-    '31 && c_run 31 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
+    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 41 500 65537\nc_run 44 500 16385\nc_run 48'
+    ' 500 262145\nc_run 49 500 262145\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 60 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
+    'd 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 '
+    '32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

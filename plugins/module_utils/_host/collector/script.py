@@ -27,6 +27,8 @@ MARK = "MIDONET_COLLECTOR"
 OPTIONAL = ("log_bytes", "log_age_s")
 
 _COLLECTOR = Path(__file__).parent / "collector.sh"
+# Python programs beside this file. A command that mentions c_NAME_py gets the text of NAME.py in that variable.
+_PROGRAMS = ("datapath_features",)
 _TOKEN_KEY = re.compile(r"[0-9a-f]{64}")
 _NONCE = re.compile(r"[0-9a-f]{16,64}")
 _NAME = re.compile(r"[a-z][a-z0-9_]*")
@@ -203,9 +205,17 @@ def _filter_of(item: Command) -> str:
 
 @lru_cache(maxsize=1)
 def sections() -> Mapping[str, str]:
-    """collector.sh cut at its "#:: name" lines, without comments and indentation."""
+    """collector.sh cut at its "#:: name" lines, without comments and indentation, and a section for each Python program."""
     parts = _SECTION.split(_COLLECTOR.read_text(encoding="utf-8"))
-    return {name: _bare(text) for name, text in zip(parts[1::2], parts[2::2])}
+    shell = {name: _bare(text) for name, text in zip(parts[1::2], parts[2::2])}
+    programs = {f"c_{name}_py": f"c_{name}_py={quote(_program(name))}\n" for name in _PROGRAMS}
+    return {**shell, **programs}
+
+
+def _program(name: str) -> str:
+    """The text of a Python program, without comment lines and blank lines."""
+    lines = _COLLECTOR.with_name(f"{name}.py").read_text(encoding="utf-8").splitlines()
+    return "".join(f"{line}\n" for line in lines if line and not line.startswith("#"))
 
 
 def _bare(text: str) -> str:

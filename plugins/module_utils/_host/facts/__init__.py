@@ -60,6 +60,7 @@ from .sockets import Socket
 from .stack import Stack
 from .topology import Topology
 from .tunnels import Tunnels
+from .upcalls import Upcalls
 from .zookeeper import Zookeeper
 
 
@@ -112,6 +113,7 @@ class HostFacts(TypedDict):
     processes: Annotated[list[Process] | None, "Processes of MidoNet, its dependencies and conflicting services."]
     agent: Agent | None
     datapath: Datapath | None
+    upcalls: Upcalls | None
     tunnels: Tunnels | None
     path_flows: PathFlows | None
     nsdb: Nsdb | None

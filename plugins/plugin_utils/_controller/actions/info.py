@@ -190,7 +190,7 @@ def _payload(facts: HostFacts, source: IPv4Address) -> int | None:
 QUERIES: dict[str, InfoQuery] = {
     "bgp_info": InfoQuery(("bgp",), arguments={"prefix": {"type": "str"}}, second_round=_prefix),
     "cassandra_info": InfoQuery(("cassandra",)),
-    "datapath_info": InfoQuery(("datapath", "tunnels")),
+    "datapath_info": InfoQuery(("datapath", "upcalls", "tunnels")),
     "firewall_info": InfoQuery(("firewall",)),
     "host_bindings_info": InfoQuery(
         ("agent", "links", "datapath", "topology"),

@@ -39,6 +39,7 @@ rules:
     underlay.link.carrier: [underlay.link.oper_up]
     underlay.kernel.ovs_loaded: [overlay.datapath.exists]
     underlay.kernel.ovs_matches: [overlay.datapath.exists, underlay.kernel.ovs_loaded]
+    overlay.datapath.upcalls: [overlay.datapath.lost]
     agent.process.midolman: [nsdb.zookeeper.session]
     zookeeper.process: [zookeeper.ruok, zookeeper.mode]
     zookeeper.ruok: [zookeeper.mode]
@@ -1290,6 +1291,18 @@ edges:
     - explains: [underlay.addr.tunnel_ip]
       join: pair
       because: NSDB lists the wrong address, so the host is right not to have it.
+
+  overlay.datapath.upcalls:
+    - explains: [overlay.datapath.lost]
+      join: same
+      because: No program receives per-CPU upcalls, so the kernel counts every one as lost.
+      source: measured in tests/kernel
+    - explains: [overlay.tunnel.delivery]
+      join: server
+      because: The receiving agent never sees new tunnel packets, so it installs no flows for them.
+      source: as with a stopped agent
+    - through: [lost_keepalives]
+      because: BGP packets without a flow never reach the agent.
 
   overlay.datapath.flows:
     - explains: [overlay.datapath.lost]

@@ -43,7 +43,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     "port_down": (),
     "no_route_inside": (),
     "silent": (),
-    "never_left": ("agent.process.midolman", "overlay.datapath.lost"),
+    "never_left": ("agent.process.midolman", "overlay.datapath.upcalls", "overlay.datapath.lost"),
     "tap_filter": (),
     "wrong_address": (),
     "wrong_mac": (),

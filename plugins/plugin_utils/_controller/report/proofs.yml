@@ -55,6 +55,7 @@ nsdb.cassandra.connect: {item: nsdb.cassandra_connect, line: "{result}"}
 nsdb.zookeeper.connect: {item: nsdb.zookeeper_connect, line: "{result}"}
 
 overlay: {module: datapath_info, item: overlay.datapath}
+overlay.datapath.upcalls: {item: overlay.upcalls, line: "^datapath midonet "}
 overlay.host: {module: host_bindings_info, group: api, item: overlay.hosts, line: "{key}"}
 overlay.mtu: &link {run: "ip -s link show {name}", item: underlay.ip_link, line: '^\d+: {name}[:@]'}
 overlay.tunnel.dropped: {line: "{name}"}

@@ -790,6 +790,7 @@ labels:
   overlay.datapath.exists: missing datapaths
   overlay.datapath.flows: full flow tables
   overlay.datapath.lost: lost upcalls
+  overlay.datapath.upcalls: per-CPU upcalls
   overlay.host.alive: agents dead in NSDB
   overlay.mtu.dhcp: VM MTU too large
   overlay.tunnel.delivery: broken tunnels

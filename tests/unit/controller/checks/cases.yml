@@ -221,6 +221,13 @@
 - {check: overlay.datapath.base_ports, host: c1, item: overlay.datapath, expect: fail, replace: ["'tnvxlan-overlay'", "'tnvxlan-other'"]}
 - {check: overlay.datapath.base_ports, host: c1, item: overlay.datapath, expect: unknown}
 
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: fail, says: per-CPU upcalls, replace: [features 1, features 9]}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: pass, note: Open vSwitch's own datapath, append: "datapath ovs-system features 9 masks_cache yes\n"}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: pass, note: an old kernel ignores the bit, text: "datapath midonet features 9 masks_cache no\n"}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: skipped, says: module is not loaded, text: "no module\n"}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: skipped, says: no datapath named midonet, text: "no datapath\n"}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: unknown, note: a garbled line, text: "datapath other features 1 masks_cache yes\ndatapath mido\n"}
+- {check: overlay.datapath.upcalls, host: c1, item: overlay.upcalls, expect: unknown}
 - {check: overlay.datapath.lost, host: c1, item: overlay.datapath, round: 2, expect: fail, replace: ["Lost   0", "Lost   100"]}
 - {check: overlay.datapath.lost, host: c1, item: overlay.datapath, round: 2, expect: warn, replace: ["Lost   0", "Lost   3"]}
 - {check: overlay.datapath.lost, host: c1, item: overlay.datapath, expect: pass, note: history only, replace: ["Lost   0", "Lost   100000"]}

@@ -1,0 +1,56 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""How the kernel datapath hands packets without a flow to the agent."""
+
+from __future__ import annotations
+
+from typing import Tuple, TypedDict
+
+from ..annotated import Annotated
+from ..parsers import datapath_features
+from . import _log
+from ._context import Evidence, Missing, NotApplicable, not_collected
+
+
+class Upcalls(TypedDict):
+    """How the datapath hands packets without a flow to the agent."""
+
+    user_features: Annotated[int, "The datapath's user features, as a bit mask."]
+    per_cpu: Annotated[bool, "Upcalls are dispatched per CPU. The agent listens per port, so it then receives none."]
+
+
+ITEMS: Tuple[str, ...] = ("overlay.upcalls",)
+GROUPS: Tuple[str, ...] = ("compute", "gateway")
+
+_ITEM = "overlay.upcalls"
+_DATAPATH = "midonet"
+_DISPATCH_PER_CPU = 8
+
+
+def build(evidence: Evidence) -> Upcalls:
+    """The upcall mode of MidoNet's datapath. Other checks report a missing module or datapath."""
+    if _record_predates_command(evidence):
+        raise NotApplicable(not_collected(_ITEM))
+    entries = evidence.read(_ITEM, datapath_features.parse, empty_is_known=False)
+    for entry in entries:
+        if entry["name"] == _DATAPATH:
+            return _upcalls(entry)
+    if evidence.gaps or evidence.unread:
+        raise Missing(f"{_ITEM} is incomplete")
+    if any(entry["missing"] == "module" for entry in entries):
+        raise NotApplicable("the openvswitch module is not loaded")
+    raise NotApplicable("the kernel has no datapath named midonet")
+
+
+def _record_predates_command(evidence: Evidence) -> bool:
+    """Whether the host was queried, but not for this."""
+    answered = evidence.host.get("state") not in ("not_reached", "failed")
+    return answered and not _log.asked(evidence, _ITEM)
+
+
+def _upcalls(entry: datapath_features.Entry) -> Upcalls:
+    features = entry["features"] or 0
+    # Kernels before 5.4 store feature bits that they do not implement. The masks cache (5.9) shows that this is not one of them.
+    kernel_rejects_unknown_features = bool(entry["has_masks_cache"])
+    requested = bool(features & _DISPATCH_PER_CPU)
+    return Upcalls(user_features=features, per_cpu=requested and kernel_rejects_unknown_features)

@@ -1,0 +1,100 @@
+"""The program that reads datapath features: kernel replies that tests/kernel cannot provoke, and hosts with an old Python or none."""
+
+from __future__ import annotations
+
+import errno
+import shutil
+import struct
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import datapath_features
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from support import Run, available_shells
+
+ROOT = Path(__file__).parents[4]
+(COMMAND,) = [command for command in load_commands([ROOT / "roles/overlay/commands.yml"]) if command.id == "overlay.upcalls"]
+FAMILY = 33
+
+
+def attribute(kind: int, value: bytes) -> bytes:
+    return struct.pack("=HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+
+
+def message(kind: int, payload: bytes) -> bytes:
+    return struct.pack("=IHHII", 16 + len(payload), kind, 0, 0, 0) + payload
+
+
+def done(code: int = 0) -> bytes:
+    return message(3, struct.pack("=i", -code))
+
+
+def datapath(name: bytes, attributes: bytes = b"") -> bytes:
+    return message(FAMILY, bytes(8) + attribute(1, name + b"\0") + attributes)
+
+
+class Kernel:
+    """A netlink socket that lists the datapath family, and then returns the given replies."""
+
+    def __init__(self, *replies: bytes) -> None:
+        family = message(16, bytes(4) + attribute(2, b"ovs_datapath\0") + attribute(1, struct.pack("=H", FAMILY)))
+        self.replies = [family + done(), *replies]
+
+    def send(self, _request: bytes) -> None:
+        """Accept any request."""
+
+    def recv(self, _size: int) -> bytes:
+        return self.replies.pop(0)
+
+
+def test_a_dump_in_several_replies_from_an_old_kernel() -> None:
+    kernel = Kernel(datapath(b"midonet"), datapath(b"\xff\x1b", attribute(5, struct.pack("=I", 11))), done())
+    assert datapath_features.report(kernel) == ["datapath midonet features 0 masks_cache no", "datapath ?? features 11 masks_cache no"]
+
+
+@pytest.mark.parametrize("reply", [done(errno.ENODEV), message(2, struct.pack("=i", -errno.EPERM)), datapath(b"midonet")[:-3], bytes(16)])
+def test_a_failed_dump_is_not_an_empty_one(reply: bytes, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setattr(datapath_features.socket, "socket", lambda *_arguments: Kernel(reply))
+    assert datapath_features.main() == 1
+    printed = capsys.readouterr()
+    assert printed.out == ""
+    assert printed.err.startswith("cannot read the datapaths: ")
+
+
+def collect(directory: Path, shell: str = "dash") -> Output:
+    """Run the command with only the collector's own tools and the programs in the directory."""
+    for name in ("date", "head", "tail", "sleep", "cat"):
+        (directory / name).symlink_to(shutil.which(name))
+    return Run([COMMAND], shell, path=str(directory)).outputs[COMMAND.id]
+
+
+def about_upcalls(outputs: list[Output], state: str = "complete") -> tuple[str, str]:
+    """The state of the facts, and its reason."""
+    scrubbed = Pseudonymiser(b"key").scrub_all(outputs, [COMMAND], 30)
+    built = facts.build({(output.item, 1): output for output in scrubbed}, {"name": "c1", "groups": ["compute"], "state": state})
+    return built["about"]["upcalls"]["state"], built["about"]["upcalls"]["reason"]
+
+
+@pytest.mark.parametrize("shell", available_shells())
+def test_without_python_the_reason_is_given(shell: str, tmp_path: Path) -> None:
+    if Path("/usr/libexec/platform-python").exists():
+        pytest.skip("this machine's Python cannot be hidden")
+    assert about_upcalls([collect(tmp_path, shell)]) == ("unknown", "overlay.upcalls failed with exit code 69: Python is not installed")
+
+
+def test_python_2_7_runs_the_program(tmp_path: Path) -> None:
+    pythons = [*Path("~/.pyenv/versions").expanduser().glob("2.7*/bin/python2.7"), *Path("/usr/bin").glob("python2.7")]
+    if not pythons:
+        pytest.skip("Python 2.7 is not installed")
+    (tmp_path / "python2").symlink_to(pythons[0])
+    output = collect(tmp_path)
+    assert (output.exit_code, output.stderr) == (0, "")
+    assert about_upcalls([output])[0] in ("known", "not_applicable")
+
+
+def test_an_older_record_has_no_gap_but_a_silent_host_has() -> None:
+    assert about_upcalls([])[0] == "not_applicable"
+    assert about_upcalls([], state="not_reached")[0] == "unknown"
