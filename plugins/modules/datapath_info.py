@@ -58,7 +58,7 @@ datapath:
     lost: {description: Number of upcalls that did not reach the agent since the datapath was created., type: int}
     misses: {description: Number of packets that matched no flow since the datapath was created., type: int}
     linux_bridges:
-      description: Linux bridges; null if not requested or brctl is missing.
+      description: Linux bridges; null if not requested, or if brctl or the bridge module is missing.
       type: list
       elements: dict
       contains:

@@ -449,6 +449,9 @@ def command_for(params, find):
     program = find(source.TOOL)
     if not program:
         raise source.SourceError("%s is not on this host" % source.TOOL)
+    if not source.module_is_loaded("openvswitch"):
+        # mm-dpctl would load the module, and connection tracking with it.
+        raise source.SourceError("the openvswitch kernel module is not loaded, so there are no flows")
     said = []
     for show, dump in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
         show[0] = dump[0] = program

@@ -5,6 +5,7 @@ commands:
     describes: Established connections to ZooKeeper (on any port for Java processes), with their owners.
     groups: [compute, gateway, api]
     command: |
+      keep_ss_passive
       if command -v ss >/dev/null 2>&1
       then ss -tnp state established
       else netstat -tnp 2>/dev/null || netstat -tn

@@ -42,7 +42,7 @@ commands:
         section bridges
         ovs-vsctl --timeout=4 show
       fi
-      if command -v brctl >/dev/null; then
+      if command -v brctl >/dev/null && is_loaded bridge; then
         section linux_bridges
         brctl show
       fi

@@ -93,24 +93,27 @@ commands:
   - id: underlay.time_daemon
     describes: Whether a time daemon has selected a source, and how far off the clock is.
     command: |
+      answered=
       section chronyc
-      command -v chronyc >/dev/null 2>&1 && chronyc -n tracking
+      command -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes
       section chronyc_sources
       command -v chronyc >/dev/null 2>&1 && chronyc -n sources
       section ntpq
-      command -v ntpq >/dev/null 2>&1 && ntpq -pn
+      # ntpq exits with 0 even if no daemon answers.
+      command -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '' && answered=yes
       section ntpctl
       command -v ntpctl >/dev/null 2>&1 && ntpctl -s status
       section running
       cat /proc/[0-9]*/comm 2>/dev/null | grep -x -E 'chronyd|ntpd|openntpd|phc2sys' | sort -u
       section timedatectl
-      command -v timedatectl >/dev/null 2>&1 && timedatectl status
+      # It makes D-Bus start systemd-timedated, so it is the last resort.
+      [ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }
     lane: slow
     timeout: 5
     cap: 16384
 
   - id: underlay.firewall
-    describes: Firewall rules and counters. Legacy iptables tables are only listed if already loaded, because listing would load them.
+    describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
     command: |
       asked=
       if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
@@ -120,12 +123,17 @@ commands:
         asked=yes
         if command -v iptables-legacy-save >/dev/null 2>&1
         then iptables-legacy-save -c
+        elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
+        then echo 'legacy iptables tables are loaded, but iptables-legacy-save is not installed' >&2
         elif command -v iptables-save >/dev/null 2>&1
         then iptables-save -c
-        else iptables -t filter -L -n -v -x
+        elif grep -qx filter /proc/net/ip_tables_names
+        then iptables -t filter -L -n -v -x
+        else asked=
         fi
       fi
-      case $(iptables -V 2>/dev/null) in
+      # Even -V loads a module.
+      case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
         *nf_tables*)
           asked=yes
           # Without tables it prints nothing, and so it does for who is not root; the exit code tells.
@@ -134,7 +142,7 @@ commands:
       esac
       [ "$asked" ] || echo '# table filter is not loaded'
       section nft
-      if [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r)/modules.builtin"
+      if ! is_loaded nf_tables
       then echo '# nf_tables is not loaded'
       elif command -v nft >/dev/null 2>&1
       then nft list ruleset && echo '# these are all rules'
@@ -153,6 +161,7 @@ commands:
   - id: underlay.sockets
     describes: Listening sockets and their owners, including those in BGP namespaces.
     command: |
+      keep_ss_passive
       if command -v ss >/dev/null 2>&1
       then ss -tulpn
       else netstat -tulpen
@@ -261,6 +270,7 @@ commands:
     rounds: [2]
     needs: [tunnel_address, tunnel_peers]
     command: |
+      keep_ping_passive
       for peer in $tunnel_peers; do
         probe "$peer" ping -n -q -c 20 -i 0.2 -W 1 -I "$tunnel_address" "$peer" || {
           link=$(ip -4 route get "$peer" | sed -n '/ via /!s/.* dev \([^ ]*\).*/\1/p')
@@ -280,6 +290,7 @@ commands:
     rounds: [2]
     needs: [tunnel_address, tunnel_peers, tunnel_payload]
     command: |
+      keep_ping_passive
       for peer in $tunnel_peers; do
         probe "$peer" ping -n -M do -s "$tunnel_payload" -c 2 -i 0.2 -W 1 -I "$tunnel_address" "$peer" || {
           ! command -v tracepath >/dev/null ||
@@ -298,6 +309,7 @@ commands:
     rounds: [2]
     needs: [server_addresses, server_payload]
     command: |
+      keep_ping_passive
       for peer in $server_addresses; do
         {
           probe "$peer" ping -n -q -M do -s "$server_payload" -c 20 -i 0.2 -W 1 "$peer" ||

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.source import module_is_loaded
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
@@ -71,6 +72,7 @@ def mm_dpctl(shop: Shop) -> Path:
     return tool
 
 
+@pytest.mark.skipif(not module_is_loaded("openvswitch"), reason="flows_info starts mm-dpctl only if openvswitch is loaded")
 def test_examples_of_flows(shop: Shop) -> None:
     """An ordinary module: it runs on the host, which is this one, and starts an mm-dpctl that prints a genuine dump."""
     tool = mm_dpctl(shop)

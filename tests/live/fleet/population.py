@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import os
 from pathlib import Path
 
 from .ground import LOST, NETWORK, SILENT_PORT, Host
@@ -69,6 +70,7 @@ def process(line: str) -> str:
 def agent_files() -> dict[str, str | bytes]:
     return {
         "usr/share/midolman/midolman.jar": "",
+        f"usr/lib/modules/{os.uname().release}/modules.builtin": "kernel/net/openvswitch/openvswitch.ko\n",
         "etc/midolman/midolman.conf": midolman_conf(),
         "etc/midonet/midonet.conf": midolman_conf(),
         "etc/midonet_host_id.properties": "#Tue\nhost_uuid=2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00\n",

@@ -49,6 +49,7 @@ def tool(tmp_path, monkeypatch):
         path.chmod(path.stat().st_mode | stat.S_IXUSR)
         return lambda: (tmp_path / "log").read_text().splitlines()
 
+    monkeypatch.setattr(source, "module_is_loaded", lambda _name: True)
     monkeypatch.setenv("LOG", str(tmp_path / "log"))
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     return make

@@ -474,6 +474,28 @@ first_file() {
   return 1
 }
 
+#:: is_loaded
+# is_loaded MODULE: test whether the module is loaded or built in, or the kernel has no modules at all. Many tools make the kernel load a
+# module even to list nothing, so run such a tool only if this holds.
+is_loaded() {
+  [ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"
+}
+
+#:: keep_ss_passive
+# keep_ss_passive: make ss read /proc if its netlink queries would load modules. It then shows an IPv6-only wildcard address as "*".
+keep_ss_passive() {
+  if is_loaded tcp_diag && is_loaded udp_diag; then return; fi
+  PROC_ROOT=/proc
+  export PROC_ROOT
+}
+
+#:: keep_ping_passive
+# keep_ping_passive: stop ping from loading the IPv6 module. Releases without -4 only open IPv4 sockets.
+keep_ping_passive() {
+  if is_loaded ipv6 || ! ping -4 -V >/dev/null 2>&1; then return; fi
+  ping() { command ping -4 "$@"; }
+}
+
 #:: run_python
 # run_python PROGRAM: run the text of a program with the host's Python, 2.7 or 3. Returns 69 if there is none.
 run_python() {
@@ -1046,6 +1068,11 @@ zookeeper_config() {
 # show_datapath SHOW DUMP: print `mm-dpctl SHOW`, then tunnel traffic totals under "### tunnels". The totals need a second, low-priority
 # JVM, and are skipped if there are no flows or more than 100,000.
 show_datapath() {
+  # mm-dpctl would load the module, and connection tracking with it.
+  if command -v mm-dpctl >/dev/null && ! is_loaded openvswitch; then
+    echo 'the openvswitch kernel module is not loaded' >&2
+    return 1
+  fi
   c_text=$(mm-dpctl --timeout 5 $1 midonet)
   c_code=$?
   [ -z "$c_text" ] || printf '%s\n' "$c_text"
@@ -1138,6 +1165,7 @@ path_flows() {
       $1 == "qdisc" { link = $5; name = $2 == "ingress" ? "dropped_in" : $2 == "clsact" ? "filtered" : $6 == "root" ? "dropped_out" : "" }
       $1 == "Sent" && name && sub(/,/, "", $7) { print link, name, $7 }'
   }
+  is_loaded openvswitch || path_dump=no
   c_counters
   for c_pause in 0 5; do
     sleep "$c_pause"

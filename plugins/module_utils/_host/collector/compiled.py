@@ -238,8 +238,8 @@ SCRIPT: str = (
     'c_24=\'for word in info tpstats describecluster; do\n  section "$word"\n  nodetool "$word"\ndone\'\n'
     'c_25=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nlog_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_fil'
     'e /var/log/cassandra/system.log /var/log/cassandra/cassandra.log)"\'\n'
-    "c_26='if command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn\nfi | grep -E '\\"
-    "'':2181([^0-9]|$)|java'\\''\ntrue'\n"
+    "c_26='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
+    "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_27_legacy='show_datapath --show-dp --dump-dp'\n"
     "c_27_v5='show_datapath '\\''datapath --show'\\'' '\\''datapath --dump'\\'''\n"
     'c_27=\'c_either "$c_27_legacy" "$c_27_v5"\'\n'
@@ -292,22 +292,26 @@ SCRIPT: str = (
     'c_42=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
     'ib/modules/$(uname -r)/modules.builtin"\'\n'
     "c_43='date '\\''+%s %z %Z'\\'''\n"
-    "c_44='section chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking\nsection chronyc_sources\ncommand -v chronyc >/dev/nu"
-    'll 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn\nsection ntpctl\ncommand -v ntpctl >/dev/null'
-    " 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|phc2sys'\\'' | s"
-    "ort -u\nsection timedatectl\ncommand -v timedatectl >/dev/null 2>&1 && timedatectl status'\n"
+    "c_44='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
+    'command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\n# ntpq exits with 0 even if no daemon answers.\ncommand -v ntp'
+    "q >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' && answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status"
+    "\nsection running\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|phc2sys'\\'' | sort -u\nsection timedatec"
+    'tl\n# It makes D-Bus start systemd-timedated, so it is the last resort.\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 &'
+    "& timedatectl status; }'\n"
     "c_45='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\n  asked=yes\n  echo '\\''only root can "
     "list the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\n  asked=yes\n  if command -v ipt"
-    'ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif command -v iptables-save >/dev/null 2>&1\n  then iptables-sa'
-    've -c\n  else iptables -t filter -L -n -v -x\n  fi\nfi\ncase $(iptables -V 2>/dev/null) in\n  *nf_tables*)\n    asked=yes\n    # Witho'
-    "ut tables it prints nothing, and so it does for who is not root; the exit code tells.\n    tables=$(iptables-save -c) && printf '\\''%"
-    's\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n    ;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded\'\\\''
-    '\'\nsection nft\nif [ -e /proc/modules ] && [ ! -d /sys/module/nf_tables ] && ! grep -qs /nf_tables "/lib/modules/$(uname -r)/modules.'
-    'builtin"\nthen echo \'\\\'\'# nf_tables is not loaded\'\\\'\'\nelif command -v nft >/dev/null 2>&1\nthen nft list ruleset && echo \'\\'
-    "''# these are all rules'\\''\nfi'\n"
-    'c_46=\'if command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can se'
-    'e which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if command -v ss >/dev/nu'
-    'll 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone\'\n'
+    'ables-legacy-save >/dev/null 2>&1\n  then iptables-legacy-save -c\n  elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)'
+    '" | grep -q nft\n  then echo \'\\\'\'legacy iptables tables are loaded, but iptables-legacy-save is not installed\'\\\'\' >&2\n  elif '
+    'command -v iptables-save >/dev/null 2>&1\n  then iptables-save -c\n  elif grep -qx filter /proc/net/ip_tables_names\n  then iptables -'
+    't filter -L -n -v -x\n  else asked=\n  fi\nfi\n# Even -V loads a module.\ncase $(is_loaded nf_tables && iptables -V 2>/dev/null) in\n '
+    ' *nf_tables*)\n    asked=yes\n    # Without tables it prints nothing, and so it does for who is not root; the exit code tells.\n    ta'
+    'bles=$(iptables-save -c) && printf \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n    ;;\nesac\n[ "$asked" ] || echo'
+    " '\\''# table filter is not loaded'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif co"
+    "mmand -v nft >/dev/null 2>&1\nthen nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
+    'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\n  section "$namespace"\n  if comm'
+    'and -v ss >/dev/null 2>&1\n  then ip netns exec "$namespace" ss -tulpn\n  else ip netns exec "$namespace" netstat -tulpen\n  fi\ndone'
+    "'\n"
     "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n  /proc/sys/n"
     'et/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n  /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_fi'
     'lter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n  /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc'
@@ -448,6 +452,9 @@ SCRIPT: str = (
     'section() {\nprintf \'### %s\\n\' "$*"\n}\n'
     'first_file() {\nfor c_file in "$@"; do\nif [ -r "$c_file" ]; then\nprintf \'%s\\n\' "$c_file"\nreturn 0\nfi\ndone\nprintf \'%s\\n\' "$'
     '1"\nreturn 1\n}\n'
+    'is_loaded() {\n[ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"\n}'
+    '\n'
+    'keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n'
     'run_python() {\nfor c_name in python3 python2 python python2.7 /usr/libexec/platform-python; do\ncommand -v "$c_name" >/dev/null || co'
     'ntinue\nprintf %s "$1" | (cd / && exec "$c_name" -E -S -)\nreturn\ndone\necho \'Python is not installed\' >&2\nreturn 69\n}\n'
     'c_guarded() {\nexec 4<&0\n'
@@ -588,7 +595,8 @@ SCRIPT: str = (
     "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\nfor c_file in $c_text; do\n"
     'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprin'
     'tf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg\n}\n'
-    'show_datapath() {\n'
+    "show_datapath() {\nif command -v mm-dpctl >/dev/null && ! is_loaded openvswitch; then\necho 'the openvswitch kernel module is not load"
+    "ed' >&2\nreturn 1\nfi\n"
     'c_text=$(mm-dpctl --timeout 5 $1 midonet)\n'
     'c_code=$?\n[ -z "$c_text" ] || printf \'%s\\n\' "$c_text"\n[ "$c_code" = 0 ] || return "$c_code"\n'
     'c_ports=$(printf \'%s\\n\' "$c_text" | awk \'$1 == "Port" { printf "%s ", $2 }\')\n'

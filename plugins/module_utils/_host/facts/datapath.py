@@ -79,7 +79,7 @@ class Datapath(TypedDict):
     misses: Annotated[int | None, "Packets that matched no flow since the datapath was created (count)."]
     linux_bridges: Annotated[
         list[LinuxBridge] | None,
-        "Linux bridges; null if not requested or brctl is missing.",
+        "Linux bridges; null if not requested, or if brctl or the bridge module is missing.",
     ]
     open_vswitch: OpenVswitch | None
     ports: Annotated[list[Port] | None, "Its ports; null when there is no datapath."]
@@ -92,8 +92,8 @@ GROUPS: Tuple[str, ...] = ("compute", "gateway")
 # mm-dpctl's errors for a missing datapath: its own up to 2015.06, the kernel's in 5.x.
 _OPEN_VSWITCH = "overlay.open_vswitch"
 _NO_DATAPATH = re.compile(r"Could not find datapath|No such device|No such datapath|Could not find any installed datapath")
-# The kernel has no such netlink family.
-_NO_MODULE = re.compile(r"mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
+# The collector did not start mm-dpctl, or mm-dpctl found no such netlink family.
+_NO_MODULE = re.compile(r"openvswitch kernel module is not loaded|mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
 _GROWING = ("hits", "lost", "misses")
 
 
@@ -176,8 +176,10 @@ def _says(evidence: Evidence, pattern: Pattern[str], number: int = 1) -> bool:
     output = evidence.output("overlay.datapath", number)
     if output is None or output.state not in ("ok", "failed"):
         return False
-    said = (output.stdout or "") + (output.stderr or "")
-    return ("No such" in said or "Could not" in said) and pattern.search(said) is not None
+    text = (output.stdout or "") + (output.stderr or "")
+    # Much faster than the pattern on the long output of a healthy host.
+    may_match = "No such" in text or "Could not" in text or "not loaded" in text
+    return may_match and pattern.search(text) is not None
 
 
 def _is_empty(shown: Mapping[str, Any]) -> bool:

@@ -60,6 +60,17 @@ def commands(datapath, timeout, no_sort=False):
     return pairs
 
 
+def module_is_loaded(name):
+    """Whether a kernel module is loaded or built in, or the kernel has no modules at all. Must match is_loaded in collector.sh."""
+    if not os.path.exists("/proc/modules") or os.path.isdir("/sys/module/" + name):
+        return True
+    try:
+        with open("/lib/modules/%s/modules.builtin" % os.uname()[2]) as built_in:
+            return "/%s.ko" % name in built_in.read()
+    except (IOError, OSError):
+        return False
+
+
 class Command:
     """A command whose output is read like a file: to its end, or until the deadline.
 

@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import tempfile
 import time
+from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
@@ -31,6 +32,11 @@ def available_shells() -> list[str]:
 
 def item(name: str, command: str, **more: object) -> Command:
     return Command(id=f"test.{name}", role="test", describes=name, commands={"any": command}, **more)  # type: ignore[arg-type]
+
+
+def with_modules_loaded(command: Command) -> Command:
+    """The command, made to run its tools whatever this machine's kernel has loaded."""
+    return replace(command, commands={generation: f"is_loaded() {{ :; }}\n{text}" for generation, text in command.commands.items()})
 
 
 def processes_with(word: str) -> list[str]:

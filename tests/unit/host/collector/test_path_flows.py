@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.co
 from .support import Run
 
 ROOT = Path(__file__).parents[4]
-(COMMAND,) = [one for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.path"]
+(COMMAND,) = [with_modules_loaded(one) for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.path"]
 
 
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
