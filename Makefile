@@ -41,7 +41,7 @@ pythons_2.21 := 3.13 3.12
 pythons_2.22 := 3.13
 matrix := 2.16 2.19 2.20 2.21 2.22
 
-.PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live \
+.PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
 help: ## list the targets
@@ -59,6 +59,7 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 test: setup-test ## run all linters and tests, including the live tests if you are root
 	@$(MAKE) -j2 -k $(sync) lint sanity artefact
 	@$(MAKE) live
+	@$(MAKE) kernel
 	@$(MAKE) units
 
 lint: ruff mypy imports shellcheck yamllint ansible-lint changelog docs importer generated ## run all linters (each also has its own target)
@@ -73,7 +74,7 @@ imports: .venv/.lint ## enforce the import order evidence -> facts -> findings -
 	PYTHONPATH=.build:testbed .venv/bin/lint-imports --no-cache --no-logo
 
 shellcheck: .venv/.lint ## lint shell scripts
-	.venv/bin/shellcheck tools/*.sh .ci/run
+	.venv/bin/shellcheck tools/*.sh .ci/run tests/kernel/inside/init tests/kernel/inside/bare-host tests/kernel/inside/start-agent
 
 yamllint: .venv/.lint ## lint YAML
 	.venv/bin/yamllint --strict .
@@ -151,6 +152,13 @@ bench-linear: .venv/.lint ## check that every parser takes linear time and memor
 
 live: .venv/.lint ## run the quick tests that need root and network namespaces
 	@tools/live.sh .venv
+
+kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
+	@if [ -x /usr/bin/linux.uml ]; then $(MAKE) .cache/kernel-tools; fi
+	.venv/bin/python -m pytest -rs tests/kernel $(ARGS)
+
+.cache/kernel-tools: tools/kernel_tools.sh
+	tools/kernel_tools.sh $@
 
 lab := .venv/bin/python testbed/lab/lab.py
 

@@ -1,0 +1,105 @@
+"""A real Linux kernel in a process: Debian's user-mode-linux, with this machine's files and the real network tools."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+import spool
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+KERNEL = Path("/usr/bin/linux.uml")
+TOOLS = ROOT / ".cache" / "kernel-tools"
+
+# The guest plays this host. The demo's healthy record answers for all others.
+HOST = "compute1"
+
+
+@dataclass(frozen=True)
+class KernelState:
+    """What a read must leave alone."""
+
+    modules: list[str]
+    link_flags: dict[str, str]
+    user_features: int | None
+    owner_gets_packets: bool
+
+
+@dataclass(frozen=True)
+class Guest:
+    """A running guest, and the directory that it shares with the tests."""
+
+    directory: Path
+
+    def run(self, command: str, stdin: str = "") -> str:
+        """Run a shell command as root, and return its output. It must succeed."""
+        result = spool.run(self.directory, command, stdin.encode())
+        assert result.code == 0, f"{command}: {result.stderr.decode(errors='replace')}"
+        return result.stdout.decode(errors="replace")
+
+    def count_jobs(self) -> int:
+        """How many commands the guest has finished."""
+        return len(list(self.directory.glob("*/code")))
+
+    def state(self) -> KernelState:
+        """The kernel's current state."""
+        return KernelState(**json.loads(self.run("python3 -S /run/inside/observe.py")))
+
+    def play(self, playbook: str, work: Path, **variables: str) -> subprocess.CompletedProcess[str]:
+        """Run a playbook on the demo fleet from this machine. Records go into `work`."""
+        inventory = work / "guest.json"
+        inventory.write_text(json.dumps(_inventory()))
+        environment = {
+            "HOME": str(work),
+            "PATH": os.environ["PATH"],
+            "LC_ALL": "C.UTF-8",
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
+            "ANSIBLE_PIPELINING": "true",
+            "GUEST_SPOOL": str(self.directory),
+        }
+        program = Path(sys.executable).with_name("ansible-playbook")
+        command = [program, playbook, "-i", ROOT / "inventories/demo/hosts.yml", "-i", inventory, "-e", json.dumps(variables)]
+        return subprocess.run(
+            command, cwd=work, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False
+        )
+
+
+def _inventory() -> dict[str, object]:
+    """Overrides for the demo inventory."""
+    guest = {
+        "ansible_connection": "ssh",
+        "ansible_ssh_executable": str(HERE / "spool.py"),
+        "ansible_python_interpreter": "/usr/bin/python3",
+        "midonet_replay": "",
+        "midonet_host_deadline": 150,
+    }
+    replayed = {"midonet_replay": str(ROOT / "inventories/demo-healthy")}
+    groups = dict.fromkeys(("compute", "gateway", "zookeeper", "cassandra", "api"))
+    return {"replayed": {"children": groups, "vars": replayed}, "compute": {"hosts": {HOST: guest}}}
+
+
+@contextmanager
+def boot(directory: Path) -> Iterator[Guest]:
+    """Run a guest with the bare host of inside/bare-host."""
+    (directory / "queue").mkdir()
+    machine = ["mem=768M", f"uml_dir={directory}", "con=null", "con0=null,fd:1", "quiet"]
+    files = ["rootfstype=hostfs", "rootflags=/", "ro", f"init={HERE}/inside/init", f"spool={directory}", f"tools={TOOLS}"]
+    command = [KERNEL, *machine, *files]
+    with (directory / "console").open("wb") as console:
+        kernel = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=console, stderr=subprocess.STDOUT, start_new_session=True)
+    try:
+        guest = Guest(directory)
+        guest.run("/run/inside/bare-host")
+        yield guest
+    finally:
+        # Every process of the guest is a process in this group.
+        os.killpg(kernel.pid, signal.SIGKILL)
+        kernel.wait()

@@ -1,0 +1,206 @@
+"""Every command, module and playbook leaves a real kernel as it found it.
+
+Ansible runs on this machine, and only the host's side runs in the guest.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script, invocation
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from guest import HOST, KERNEL, ROOT, TOOLS, Guest, boot
+
+pytestmark = [
+    pytest.mark.skipif(not KERNEL.exists(), reason="needs Debian's package user-mode-linux"),
+    pytest.mark.skipif(not TOOLS.exists(), reason="needs the tools that `make kernel` unpacks"),
+]
+
+READS = [command for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"]
+MODULES = ["midonet_facts", *sorted(path.stem for path in ROOT.glob("plugins/modules/*_info.py"))]
+MODULE_ARGUMENTS = {"ping_info": {"peers": ["172.16.1.42"]}}
+CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "merge", "plan"}
+NO_MODULE = "the openvswitch kernel module is not loaded"
+
+# Two VMs of the demo fleet.
+GUEST_TAP = "tap0151559b-dd"
+OTHER_TAP = "tap5acf856b-22"
+# Nothing answers at this address, so the commands go on to arping and tracepath.
+SILENT_PEER = "172.16.1.99"
+PARAMETERS = {
+    "bgp_prefix": ["0.0.0.0", "0"],
+    "cassandra_servers": "172.16.1.21:9042",
+    "path_dump": "yes",
+    "path_from": "10.0.0.41",
+    "path_peers": "172.16.1.42",
+    "path_to": "10.0.0.42",
+    "server_addresses": "172.16.1.11",
+    "server_payload": 1472,
+    "tunnel_address": "172.16.1.41",
+    "tunnel_payload": 1472,
+    "tunnel_peers": SILENT_PEER,
+    "zookeeper_peers": "172.16.1.11:3888",
+    "zookeeper_servers": "172.16.1.11:2181",
+}
+
+
+@pytest.fixture
+def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Guest]:
+    """A fresh kernel without openvswitch, netfilter, bridges or IPv6."""
+    with boot(tmp_path_factory.mktemp("guest")) as booted:
+        assert booted.state().modules == ["overlay", "veth"]
+        yield booted
+
+
+@contextmanager
+def kernel_unchanged(guest: Guest) -> Iterator[None]:
+    """Fail if the block changes the guest's kernel."""
+    before = guest.state()
+    yield
+    assert guest.state() == before
+
+
+def start_agent(guest: Guest) -> None:
+    """Create the datapath. This loads only openvswitch and its dependencies."""
+    guest.run("/run/inside/start-agent")
+    state = guest.state()
+    assert (state.user_features, state.owner_gets_packets) == (1, True)
+
+
+def collect(guest: Guest, commands: list[Command]) -> dict[str, Output]:
+    """Run the collector in the guest, with timeouts so long that a busy machine cuts nothing short."""
+    patient = [replace(command, timeout_s=60) for command in commands]
+    nonce = secrets.token_hex(16)
+    answer = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 170, PARAMETERS))
+    return {output.item: output for output in decode(answer, nonce, patient).outputs}
+
+
+def facts_of(outputs: dict[str, Output]) -> facts.HostFacts:
+    first_round = {(item, 1): output for item, output in outputs.items()}
+    return facts.build(first_round, {"name": HOST, "groups": ["compute"], "state": "complete"})
+
+
+def run_tasks(guest: Guest, tasks: list[dict[str, object]], work: Path) -> subprocess.CompletedProcess[str]:
+    (work / "tasks.json").write_text(json.dumps([{"hosts": HOST, "gather_facts": False, "tasks": tasks}]))
+    return guest.play("tasks.json", work)
+
+
+def run_playbook(guest: Guest, name: str, work: Path, **variables: str) -> Record:
+    """Run one of the collection's playbooks, and return its record."""
+    older = set(work.glob("records/2*"))
+    jobs = guest.count_jobs()
+    finished = guest.play(f"midonet.diagnostics.{name}", work, **variables)
+    assert finished.returncode in (0, 2), finished.stdout + finished.stderr
+    assert guest.count_jobs() > jobs, f"{name} did not contact the guest"
+    (path,) = set(work.glob("records/2*")) - older
+    return Record.open(path)
+
+
+def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> None:
+    """On a host, the playbooks and modules only run these commands, and flows_info."""
+    with kernel_unchanged(guest):
+        outputs = collect(guest, READS)
+        flows = run_tasks(guest, [{"midonet.diagnostics.flows_info": {}}], tmp_path)
+
+    ended = {item for item, output in outputs.items() if output.state in ("ok", "failed")}
+    conditional = {command.id for command in READS if command.after or command.instead_of}
+    assert ended | conditional == {command.id for command in READS}
+    assert f"### {SILENT_PEER} arping" in outputs["underlay.ping"].stdout
+    assert f"### {SILENT_PEER} tracepath" in outputs["underlay.ping_full_size"].stdout
+    assert " 0% packet loss" in outputs["underlay.ping_servers"].stdout
+
+    found = facts_of(outputs)
+    assert NO_MODULE in flows.stdout
+    assert NO_MODULE in found["about"]["datapath"]["reason"]
+    assert found["datapath"]["exists"] is False
+    assert found["about"]["upcalls"]["state"] == "not_applicable"
+    assert found["firewall"]["rules"] == []
+    assert [socket["port"] for socket in found["sockets"]] == [6677]
+
+
+def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
+    start_agent(guest)
+    guest.run("modprobe -a nf_tables udp_diag && ip link add br0 type bridge && iptables-legacy -A INPUT -p udp --dport 9 -j REJECT")
+    guarded = ("overlay.datapath", "overlay.upcalls", "overlay.open_vswitch", "underlay.firewall", "underlay.sockets")
+    with kernel_unchanged(guest):
+        outputs = collect(guest, [command for command in READS if command.id in guarded])
+
+    found = facts_of(outputs)
+    assert found["datapath"]["exists"] is True
+    assert found["datapath"]["linux_bridges"] == [{"name": "br0", "ports": []}]
+    assert found["upcalls"] == {"user_features": 1, "per_cpu": False}
+    assert len(found["firewall"]["rules"]) == 1
+    assert "# these are all rules" in outputs["underlay.firewall"].stdout
+    assert [socket["port"] for socket in found["sockets"]] == [6677]
+
+
+def test_every_module_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:
+    start_agent(guest)
+    tasks = [{f"midonet.diagnostics.{name}": MODULE_ARGUMENTS.get(name, {})} for name in MODULES]
+    tasks.append({"midonet.diagnostics.datapath_info": {}, "check_mode": True})
+    with kernel_unchanged(guest):
+        jobs = guest.count_jobs()
+        finished = run_tasks(guest, tasks, tmp_path)
+        assert guest.count_jobs() >= jobs + len(tasks)
+    assert finished.returncode == 0, finished.stdout + finished.stderr
+
+
+def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:
+    start_agent(guest)
+    with kernel_unchanged(guest):
+        first = run_playbook(guest, "troubleshoot", tmp_path)
+        variables = {
+            "gather": {},
+            "locate": {"midonet_vm": GUEST_TAP},
+            "recheck": {"midonet_record": str(first.path)},
+            "smoke": {},
+            "trace": {"midonet_from": GUEST_TAP, "midonet_to": OTHER_TAP},
+        }
+        for name, given in variables.items():
+            run_playbook(guest, name, tmp_path, **given)
+    playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS == {"troubleshoot", *variables}
+
+
+def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
+    """The tests above can fail: each of these tools is in the guest, and changes a bare kernel."""
+    tools = {
+        "iptables -V": "nfnetlink",
+        "iptables-save": "nf_tables",
+        "ss -uln": "udp_diag",
+        "ping -c 1 127.0.0.1": "ipv6",
+        "brctl show": "bridge",
+        "mm-dpctl datapath --show midonet || true": "nf_conntrack",
+    }
+    for command, module in tools.items():
+        assert module not in guest.run("cat /proc/modules").split()
+        guest.run(command)
+        assert module in guest.run("cat /proc/modules").split(), command
+
+
+def test_control_ovs_dpctl_cuts_the_agent_off(guest: Guest, tmp_path: Path) -> None:
+    """The tests above can fail, and the collection names this fault."""
+    start_agent(guest)
+    guest.run("ovs-dpctl show")
+    state = guest.state()
+    assert (state.user_features, state.owner_gets_packets) == (9, False)
+    assert re.search(r"Lost +[1-9]", guest.run("mm-dpctl datapath --show midonet"))
+
+    # With fewer commands, the one that matters meets its timeout on a busy machine too.
+    record = run_playbook(guest, "smoke", tmp_path, midonet_skip_evidence="underlay.*,agent.*,overlay.datapath")
+    causes = json.loads((record.path / "diagnosis.json").read_text())["causes"]
+    (cause,) = [cause for cause in causes if "per-CPU upcalls" in cause["title"]]
+    assert HOST in cause["title"]
+    assert "service midolman restart" in json.dumps(cause)
