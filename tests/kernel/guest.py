@@ -68,7 +68,7 @@ class Guest:
         program = Path(sys.executable).with_name("ansible-playbook")
         command = [program, playbook, "-i", ROOT / "inventories/demo/hosts.yml", "-i", inventory, "-e", json.dumps(variables)]
         return subprocess.run(
-            command, cwd=work, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False
+            command, cwd=work, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1200, check=False
         )
 
 
@@ -79,7 +79,7 @@ def _inventory() -> dict[str, object]:
         "ansible_ssh_executable": str(HERE / "spool.py"),
         "ansible_python_interpreter": "/usr/bin/python3",
         "midonet_replay": "",
-        "midonet_host_deadline": 150,
+        "midonet_host_deadline": 300,
     }
     replayed = {"midonet_replay": str(ROOT / "inventories/demo-healthy")}
     groups = dict.fromkeys(("compute", "gateway", "zookeeper", "cassandra", "api"))

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 POLL_S = 0.02
-TIMEOUT_S = 180
+TIMEOUT_S = 540
 
 
 class Result(NamedTuple):

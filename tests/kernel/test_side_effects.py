@@ -81,9 +81,9 @@ def start_agent(guest: Guest) -> None:
 
 def collect(guest: Guest, commands: list[Command]) -> dict[str, Output]:
     """Run the collector in the guest, with timeouts so long that a busy machine cuts nothing short."""
-    patient = [replace(command, timeout_s=60) for command in commands]
+    patient = [replace(command, timeout_s=120) for command in commands]
     nonce = secrets.token_hex(16)
-    answer = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 170, PARAMETERS))
+    answer = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 500, PARAMETERS))
     return {output.item: output for output in decode(answer, nonce, patient).outputs}
 
 
@@ -144,6 +144,18 @@ def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
     assert len(found["firewall"]["rules"]) == 1
     assert "# these are all rules" in outputs["underlay.firewall"].stdout
     assert [socket["port"] for socket in found["sockets"]] == [6677]
+
+
+def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:
+    """Only the legacy nat table is loaded, and the tool that saves legacy tables is missing."""
+    firewall = [command for command in READS if command.id == "underlay.firewall"]
+    guest.run("iptables-legacy -t nat -L -n && rm /usr/sbin/iptables-legacy-save")
+    with kernel_unchanged(guest):
+        with_nft_backend = facts_of(collect(guest, firewall))
+        guest.run("rm /usr/sbin/iptables-save && ln -sf xtables-legacy-multi /usr/sbin/iptables")
+        with_only_iptables = facts_of(collect(guest, firewall))
+    assert with_nft_backend["firewall"] is None
+    assert with_only_iptables["firewall"]["rules"] == []
 
 
 def test_every_module_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:

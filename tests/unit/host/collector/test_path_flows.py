@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts im
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_fields, full_reader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 
-from .support import Run
+from .support import Run, with_modules_loaded
 
 ROOT = Path(__file__).parents[4]
 (COMMAND,) = [with_modules_loaded(one) for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.path"]
