@@ -1,4 +1,6 @@
 ---
+bugfixes:
+  - troubleshoot - ``overlay.tunnel.large`` no longer reports lost packets when large and small ones share a flow on the receiving host.
 minor_changes:
   - >-
     troubleshoot - lost tunnel packets are a fault even if pings pass, and idle tunnels are counted as not tested. This runs ``mm-dpctl`` once more per

@@ -173,6 +173,7 @@ tunnels:
             active: {description: Whether a packet used one of the flows in that time; null when the flows were removed.,
               type: bool}
             packets: {description: Number of packets in that time., type: int}
+            bytes: {description: Bytes in that time., type: int}
             large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
               type: int}
             dropped_packets: {description: Number of new packets in drop flows., type: int}

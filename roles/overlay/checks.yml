@@ -277,7 +277,8 @@ checks:
     where: peer != ''
     skip_when: sent_large < limit('overlay_tunnel_delivery_least') or not arrived
     skip_reason: no large packets were sent, or nothing arrives
-    fails_when: received_largest_bytes < limit('overlay_tunnel_large_bytes')
+    # All packets from a peer to a port share one flow, so many small ones lower its mean without any being lost.
+    fails_when: received_largest_bytes < limit('overlay_tunnel_large_bytes') and received_mean_bytes * 2 < sent_mean_bytes
     message: >-
       {host} sent {sent_large} large tunnel packets to {peer}, which received only small ones (at most {received_largest_bytes} bytes on average)
     remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them.

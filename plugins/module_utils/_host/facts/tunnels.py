@@ -18,6 +18,7 @@ class Growth(TypedDict):
 
     active: Annotated[bool | None, "A packet used one of the flows in that time; null when the flows were removed."]
     packets: Annotated[int, "Packets in that time (count)."]
+    bytes: Annotated[int, "Bytes in that time."]
     large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
     dropped_packets: Annotated[int, "New packets in drop flows (count)."]
 
@@ -125,13 +126,13 @@ def _grown(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any
     """Growth between the samples. This is a lower bound, because expired flows take their counters with them."""
     if after is None:
         # It may have carried something before it was removed.
-        return {"active": None, "packets": 0, "large_packets": 0, "dropped_packets": 0}
+        return {"active": None, "packets": 0, "bytes": 0, "large_packets": 0, "dropped_packets": 0}
     old = before or dict.fromkeys((*_SUMS, "last_used_ms"), 0)
     # The packet that makes a flow is not counted in it.
     more = after["packets"] > old["packets"] or after["flows"] > old["flows"]
     active = before is None or more or after["last_used_ms"] > old["last_used_ms"] + _JITTER_MS
     grown: Dict[str, Any] = {"active": active}
-    for name in ("packets", "large_packets", "dropped_packets"):
+    for name in ("packets", "bytes", "large_packets", "dropped_packets"):
         renewed = after[name] < old[name]
         grown[name] = (after[name] if renewed else after[name] - old[name]) if active else 0
     return grown

@@ -26,10 +26,12 @@ class TunnelTraffic(TypedDict):
     to_address: Annotated[str, "Tunnel address to which it is sent."]
     sent: Annotated[int, "Packets sent (count), at least."]
     sent_large: Annotated[int, "Packets sent in flows with 1200 bytes a packet or more (count)."]
+    sent_mean_bytes: Annotated[int, "Mean size of the packets sent, in bytes."]
     seconds: Annotated[float | None, "Time between the two samples of the host that sends, in seconds."]
     arrived: Annotated[bool | None, "The far end saw a packet of this host between its samples."]
     received: Annotated[int | None, "Packets that the far end counted (count), at least."]
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."]
+    received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."]
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
@@ -94,12 +96,19 @@ class _Received(NamedTuple):
     packets: int = 0
     largest_bytes: int = 0
     dropped: int = 0
+    bytes: int = 0
 
     def plus(self, row: Peer) -> _Received:
         states = (self.active, row["delta"] and row["delta"]["active"])
         active = True if True in states else None if None in states else False
         largest = max(self.largest_bytes, row["largest_mean_bytes"])
-        return _Received(active, self.packets + _grown(row, "packets"), largest, self.dropped + _grown(row, "dropped_packets"))
+        return _Received(
+            active=active,
+            packets=self.packets + _grown(row, "packets"),
+            largest_bytes=largest,
+            dropped=self.dropped + _grown(row, "dropped_packets"),
+            bytes=self.bytes + _grown(row, "bytes"),
+        )
 
 
 _NOTHING = _Received()
@@ -146,9 +155,13 @@ def _not_applicable(fleet: Fleet, told: list[Host]) -> str:
     return "" if unknown else "no host reported flow totals"
 
 
-def _grown(row: Peer, name: Literal["packets", "large_packets", "dropped_packets"]) -> int:
+def _grown(row: Peer, name: Literal["packets", "bytes", "large_packets", "dropped_packets"]) -> int:
     """A lower bound for the packets between the samples."""
     return row["delta"][name] if row["delta"] else 0
+
+
+def _mean_size(size: int, packets: int) -> int:
+    return size // packets if packets else 0
 
 
 def _sent(fleet: Fleet, host: Host, ends: _Ends) -> list[TunnelTraffic]:
@@ -174,10 +187,12 @@ def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> Tunne
         "to_address": row["address"],
         "sent": _grown(row, "packets"),
         "sent_large": _grown(row, "large_packets"),
+        "sent_mean_bytes": _mean_size(_grown(row, "bytes"), _grown(row, "packets")),
         "seconds": ends.samples[host.name][1],
         "arrived": arrived,
         "received": None if arrived is None else received.packets,
         "received_largest_bytes": None if arrived is None else received.largest_bytes,
+        "received_mean_bytes": None if arrived is None else _mean_size(received.bytes, received.packets),
         "dropped": None if arrived is None else received.dropped,
         "reason": _why_not(host, there, peer, ends) if arrived is None else None,
     }

@@ -167,7 +167,7 @@
    regex: ['^openvswitch .*\n', ""]}
 - {check: underlay.kernel.ovs_loaded, host: c1, item: underlay.kernel_modules, expect: unknown}
 
-- {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: fail, replace: ["4.4.0-210-generic", "4.4.0-186-generic"]}
+- {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: fail, replace: ["4.15.0-142-generic", "4.4.0-186-generic"]}
 - {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: unknown}
 
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: fail, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"]}
@@ -762,6 +762,9 @@
 - {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
 - {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: fail, says: received only small ones, round: 2, replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 400 40000 0 100"]}
+- {check: overlay.tunnel.large, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: pass, note: large and small packets share the receiver's flow,
+   replace: ["172.16.0.11 from 1 600 840000 600 1400", "172.16.0.11 from 1 3600 1140000 0 317"],
+   and: [{host: c1, item: overlay.datapath, round: 2, replace: ["172.16.0.12 to 1 600 840000", "172.16.0.12 to 2 3600 1140000"]}]}
 - {check: overlay.tunnel.large, host: c2, item: overlay.datapath, at: c1, name: 172.16.0.12, expect: unknown}
 
 - {check: overlay.tunnel.destination, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: fail, says: which drops them, replace: ["172.16.0.11 from 1 600 840000 600 1400 0", "172.16.0.11 from 1 600 840000 600 1400 300"]}
