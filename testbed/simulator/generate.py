@@ -1,10 +1,9 @@
-#!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Write the record of a simulated fleet.
 
-    testbed/simulator/generate.py --hosts 300 --generation v5 --seed 7 --fault S01 --out /tmp/record
-    ansible-playbook midonet.diagnostics.analyse -e midonet_record=/tmp/record
+    .venv/bin/python testbed/simulator/generate.py --hosts 300 --generation v5 --seed 7 --fault S01 --out /tmp/record
+    .venv/bin/ansible-playbook midonet.diagnostics.analyse -e midonet_record=/tmp/record
 
 Several --fault make a fleet with several faults, each on a host of its own as far as there are enough. --list shows all.
 """

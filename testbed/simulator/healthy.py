@@ -62,6 +62,7 @@ def _answers() -> dict[str, tuple[list[write.Output], list[write.Output]]]:
             _set_agent(one, 11 + number)
     layout.add_services(built)
     layout.add_tenant(built)
+    layout.add_old_logs(built)
     built.bridge_id = BRIDGE
     built.zones.append(model.Zone(ZONE, "tz1", "vxlan", [(one.agent.host_id, one.address) for one in built.agents]))
     for one in built.hosts.values():
@@ -98,7 +99,7 @@ def _set_host(one: model.Host, number: int) -> None:
     one.machine = model.Machine(processors=2, memory_kb=16_000_000, available_ratio=9 / 16, tracked_limit=65536)
     one.security = model.Security("permissive", profiles=[("libvirt-2f1e", "enforce")])
     one.clock.offset_s, one.clock.skew_s = -0.000123456, 0.01
-    one.kernel.release = "4.4.0-210-generic"
+    one.kernel.release = "4.15.0-142-generic"
 
 
 def _set_agent(one: model.Host, number: int) -> None:

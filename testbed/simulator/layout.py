@@ -6,6 +6,9 @@ from __future__ import annotations
 
 import random
 import uuid
+from collections.abc import Iterable
+
+from formats import old_logs
 
 from simulator.model import (
     SEED_LETTERS,
@@ -49,7 +52,7 @@ _OS = {
 }
 _KERNEL = {
     "legacy": ("3.13.0-24-generic", "#46-Ubuntu SMP Thu Apr 10 19:11:08 UTC 2014"),
-    "v5": ("4.4.0-116-generic", "#140-Ubuntu SMP Mon Feb 12 21:23:04 UTC 2018"),
+    "v5": ("4.15.0-24-generic", "#26~16.04.1-Ubuntu SMP Fri Jun 15 14:35:08 UTC 2018"),
 }
 
 
@@ -126,6 +129,7 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
     for host in fleet.agents:
         host.tunnel_type = zone.type
     _neighbours(fleet)
+    add_old_logs(fleet)
     return fleet
 
 
@@ -250,6 +254,23 @@ def add_tenant(fleet: Fleet) -> None:
     fleet.tenant_id = identity(chance).replace("-", "")
     for number, vm in enumerate((vm for host in fleet.agents for vm in host.vms), start=10):
         vm.address = f"10.9.{number // 250}.{number % 250 + 2}"
+
+
+def add_old_logs(fleet: Fleet) -> None:
+    """Give the logs the warnings and errors that their programs survived shortly after they started."""
+    for host in fleet.hosts.values():
+        if host.agent:
+            entries = old_logs.of_agent(host.generation, is_gateway=bool(host.speakers))
+            host.agent.log += _logged_after_start(entries, host.agent.uptime_s)
+        if host.zookeeper:
+            host.zookeeper.log += _logged_after_start(old_logs.ZOOKEEPER, host.uptime_s)
+        if host.api and host.generation == "v5":
+            host.api.log += _logged_after_start(old_logs.CLUSTER, host.uptime_s)
+
+
+def _logged_after_start(entries: Iterable[old_logs.Entry], uptime_s: int) -> list[tuple[int, str, str, str]]:
+    """The entries one minute apart, each with its age in seconds."""
+    return [(uptime_s - 60 * minute, *entry) for minute, entry in enumerate(entries, start=2)]
 
 
 def _neighbours(fleet: Fleet) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Literal
@@ -16,6 +17,7 @@ from typing import Any, Literal
 Generation = Literal["legacy", "v5"]
 # In the seeds of random numbers: with them a seed gives the same fleet as ever.
 SEED_LETTERS = {"legacy": "A", "v5": "B"}
+VERSION = {"legacy": "2015.06.1", "v5": "5.2.2"}
 GROUPS = ("compute", "gateway", "zookeeper", "cassandra", "api")
 
 STARTED = 1795317247  # 2026-11-22T03:14:07Z: the wall clock of the controller when the run begins
@@ -59,7 +61,7 @@ class Counters:
 
 @dataclass
 class Link:
-    """One interface. kind: loopback, ether, veth, tun, bridge or dummy. The driver and ethtool fields only apply to ether."""
+    """One interface. `kind` is loopback, ether or a type of `ip link`. The driver and ethtool fields only apply to ether."""
 
     name: str
     mac: str = "00:00:00:00:00:00"
@@ -77,6 +79,10 @@ class Link:
     carrier_changes: int = 2
     more_carrier_changes: int = 0  # between the samples
     more_missed: int = 0  # received packets, between the samples
+    master: str = ""
+    parent: str = ""  # what `ip` prints after "@"
+    multicast: bool = True
+    udp_port: int = 0  # of a VXLAN device
 
     @property
     def works(self) -> bool:
@@ -253,6 +259,13 @@ class Vm:
     rx: Counters = field(default_factory=Counters)  # from the machine
     tx: Counters = field(default_factory=Counters)
     bound_to: str = ""  # NSDB has the binding under this host's identity; empty: under that of the host where the machine is
+    bound: bool = True
+    port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
+
+    @property
+    def is_plugged(self) -> bool:
+        """Whether the tap is a port of the datapath."""
+        return self.bound and self.in_datapath and self.exists and self.admin_up
 
     @property
     def mac(self) -> str:
@@ -307,6 +320,11 @@ class Speaker:
     software: str = "quagga"
     vty: int = 2605
     log: list[tuple[int, str]] = field(default_factory=list)  # seconds ago, message
+
+    @property
+    def outer_link(self) -> str:
+        """The host's end of the veth pair."""
+        return self.link.removesuffix("_m")
 
 
 @dataclass
@@ -404,15 +422,22 @@ class Host:
     def is_agent(self) -> bool:
         return "compute" in self.groups or "gateway" in self.groups
 
+    @property
+    def version(self) -> str:
+        """The version of its agent."""
+        if self.agent and self.agent.version:
+            return self.agent.version
+        return VERSION[self.generation]
+
     def link_of(self, address: str) -> Link | None:
         """The link that holds an address."""
         return next((link for link in self.links.values() if any(own.split("/")[0] == address for own in link.addresses)), None)
 
-    def table(self) -> list[Route]:
-        """The main table as the kernel has it: routes of addresses, then the others; links that are switched off have none."""
+    def table(self, links: Iterable[Link] | None = None) -> list[Route]:
+        """The main table: the connected routes of `links` (by default the host's own) and the others. Links that are down have none."""
         own = [
             Route(network_of(address), "", link.name)
-            for link in self.links.values()
+            for link in links or self.links.values()
             if link.admin_up and link.kind != "loopback"
             for address in link.addresses
         ]

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from formats import rest
 
+from simulator import devices
 from simulator.model import Fleet, Host, Link, Speaker, Vm
 from simulator.printers import bgp
 from simulator.simulate import World
@@ -41,7 +42,7 @@ def api(world: World) -> rest.Api:
             **({"interfaceMTU": fleet.dhcp_mtu} if fleet.dhcp_mtu else {}),
         }],
         "dhcp_hosts": [{**subnet, "macAddr": vm.mac, "ipAddr": vm.address} for vm in machines],
-        "mac_ports": [{"bridgeId": fleet.bridge_id, "macAddr": vm.mac, "portId": vm.port} for vm in machines],
+        "mac_ports": [{"bridgeId": fleet.bridge_id, "macAddr": vm.mac, "portId": vm.port} for host, vm in _vms(fleet) if _is_learned(world, host, vm)],
         "ip_macs": [{"bridgeId": fleet.bridge_id, "ip": vm.address, "mac": vm.mac, "macAddr": vm.mac} for vm in machines],
         "chains": list(_chains(fleet)),
         "rules": list(_rules(fleet)),
@@ -60,7 +61,7 @@ def _registered(fleet: Fleet) -> list[Host]:
 def _interfaces(host: Host) -> Iterator[Row]:
     """A host's interfaces in NSDB. They disappear with its agent's session."""
     assert host.agent is not None
-    for link in host.links.values():
+    for link in devices.links(host):
         yield {
             "hostId": host.agent.host_id, "name": link.name, "mac": link.mac, "mtu": link.mtu, "status": link.admin_up + 2 * link.carrier,
             "type": "Physical" if link.kind == "ether" else "Virtual", "endpoint": _endpoint(link), "addresses": [_long(address) for address in link.addresses],
@@ -95,7 +96,7 @@ def _bindings(fleet: Fleet) -> Iterator[Row]:
         if host.agent and host.agent.registered:
             listed = host.agent.listed_id or host.agent.host_id
             yield from ({"hostId": listed, "interfaceName": one.interface, "portId": one.port} for one in host.speakers if one.bound)
-            yield from ({"hostId": vm.bound_to or listed, "interfaceName": vm.tap, "portId": vm.port} for vm in host.vms)
+            yield from ({"hostId": vm.bound_to or listed, "interfaceName": vm.tap, "portId": vm.port} for vm in host.vms if vm.bound)
     yield from ({"hostId": identity, "interfaceName": interface, "portId": port} for identity, interface, port in _more_bindings(fleet))
 
 
@@ -153,11 +154,19 @@ def _taps(world: World) -> Iterator[Row]:
     for host, vm in _vms(world.fleet):
         assert host.agent is not None
         own = host.agent.listed_id or host.agent.host_id
+        binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
         yield {
             "id": vm.port, "type": "Bridge", "deviceId": world.fleet.bridge_id, "inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2"),
-            "vifId": vm.port, "hostId": vm.bound_to or own, "interfaceName": vm.tap,
-            "active": world.alive(host) and vm.exists and vm.admin_up and vm.in_datapath and vm.bound_to in ("", own),
+            "vifId": vm.port, **binding, "adminStateUp": vm.port_admin_up,
+            "active": world.alive(host) and vm.is_plugged and vm.bound_to in ("", own),
         }  # fmt: skip
+
+
+def _is_learned(world: World, host: Host, vm: Vm) -> bool:
+    """Whether the MAC table has a VM. The bridge forgets one that it has not heard from for about half a minute."""
+    is_sending = vm.rx.more_packets > 0
+    reaches_bridge = world.alive(host) and vm.is_plugged and vm.port_admin_up
+    return is_sending and reaches_bridge
 
 
 def _others(world: World) -> Iterator[Row]:

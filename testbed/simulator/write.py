@@ -19,8 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from formats import mm_tools
 from formats.rest import Api
 
-from simulator import topology
-from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Link, Speaker, drawn, drawn_between
+from simulator import devices, topology
+from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Speaker, drawn, drawn_between
 from simulator.peculiar import edited
 from simulator.printers import (
     bgp,
@@ -201,30 +201,14 @@ def _ok(text: str) -> Said:
     return text, "", 0
 
 
-def _links(host: Host) -> list[Link]:
-    """All interfaces: the model's, then the outer ends of the BGP namespaces, then the VMs' taps."""
-    outer = [_outer(speaker) for speaker in host.speakers]
-    taps = [
-        Link(vm.tap, f"fe{vm.mac[2:]}", mtu=1500,
-             admin_up=vm.admin_up, carrier=vm.carrier, kind="tun", rx=vm.rx, tx=vm.tx)
-        for vm in host.vms
-        if vm.exists
-    ]  # fmt: skip
-    return [*host.links.values(), *outer, *taps]
-
-
-def _outer(speaker: Speaker) -> Link:
-    return Link(speaker.link[: -len("_m")], f"32:1a:23:98:3c:{sum(speaker.link.encode()) % 251:02x}", carrier=speaker.link_up, kind="veth")
-
-
 def _underlay(world: World, host: Host, pids: dict[str, int], round: int) -> Answers:
-    links = _links(host)
+    links = devices.links(host)
     modules = system.kernel_modules(host.kernel)
     found: Answers = [
         ("underlay.system", system.system(host)),
         ("underlay.ip_link", _ok(network.ip_link(links, host.generation, round))),
         ("underlay.ip_addr", _ok(network.ip_addr(links, host.generation))),
-        ("underlay.ip_route", _ok(network.ip_route(host.table(), host.links))),
+        ("underlay.ip_route", _ok(network.ip_route(host.table(links), {link.name: link for link in links}))),
         ("underlay.ip_neigh", _ok(network.ip_neigh(host.neighbours))),
         ("underlay.filesystems", _ok(system.filesystems(host.filesystems.values()))),
         ("underlay.clock", _ok(system.clock(host.clock))),
@@ -358,8 +342,8 @@ def _bgp(world: World, host: Host) -> Answers:
     complaint = "" if daemons else "".join(bgp.NOT_RUNNING[speaker.software] for speaker in up if not speaker.daemon)
     return [
         ("bgp.namespaces", _ok(bgp.namespaces(host, up))),
-        ("bgp.links", _ok(bgp.every(up, lambda one: bgp.ip_link(one, host.generation)))),
-        ("bgp.addresses", _ok(bgp.every(up, lambda one: bgp.ip_addr(one, host.generation)))),
+        ("bgp.links", _ok(bgp.every(up, lambda one: bgp.ip_link(host, one)))),
+        ("bgp.addresses", _ok(bgp.every(up, lambda one: bgp.ip_addr(host, one)))),
         ("bgp.neighbours", _ok(bgp.every(up, lambda one: bgp.neighbours(one, carried(host, one))))),
         (
             "bgp.summary",
@@ -432,7 +416,7 @@ def _api(world: World, host: Host) -> Answers:
 
 
 def _second(world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], chance: random.Random) -> Answers:
-    links = _links(host)
+    links = devices.links(host)
     found: Answers = [
         ("underlay.ip_link", _ok(network.ip_link(links, host.generation, 2))),
         ("underlay.activity", _ok(kernel.activity(host, links, 2))),

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from simulator.model import Generation, Host, Link, Peer, Speaker
+from simulator import devices
+from simulator.model import Host, Link, Peer, Speaker
 from simulator.printers import network
 
 NOT_RUNNING = {"quagga": "Exiting: failed to connect to any daemons.\n", "frr": "bgpd is not running\n"}
@@ -30,26 +31,31 @@ def files(host: Host) -> str:
     return f"{quagga}### /etc/quagga/debian.conf\nvtysh_enable=yes\n\n### /etc/quagga/bgpd.conf\nhostname bgpd\npassword ***REDACTED***\n\n"
 
 
-def links(speaker: Speaker) -> list[Link]:
-    """Loopback and the inner end of the veth pair."""
+def links(host: Host, speaker: Speaker) -> list[Link]:
+    """Loopback, the kernel's fallback devices, and the inner ends of the veth pairs to the datapath and to the agent."""
     number = sum(speaker.namespace.encode()) % 251
-    inner = Link(speaker.link, f"da:1a:23:98:3c:{number:02x}", [speaker.address], admin_up=speaker.link_up, carrier=True, kind="veth")
-    return [Link("lo", addresses=["127.0.0.1/8"], mtu=65536, kind="loopback"), inner]
+    _outer, vty = devices.vty_names(host, speaker)
+    return [
+        Link("lo", addresses=["127.0.0.1/8"], mtu=65536, kind="loopback"),
+        *devices.fallback_links(host),
+        Link(speaker.link, f"da:1a:23:98:3c:{number:02x}", [speaker.address], admin_up=speaker.link_up, kind="veth"),
+        Link(vty, f"3e:4d:39:93:5a:{number:02x}", [devices.VTY_ADDRESS], kind="veth"),
+    ]
 
 
-def ip_link(speaker: Speaker, generation: Generation) -> str:
-    return network.ip_link(links(speaker), generation, 1)
+def ip_link(host: Host, speaker: Speaker) -> str:
+    return network.ip_link(links(host, speaker), host.generation, 1)
 
 
-def ip_addr(speaker: Speaker, generation: Generation) -> str:
-    return network.ip_addr(links(speaker), generation)
+def ip_addr(host: Host, speaker: Speaker) -> str:
+    return network.ip_addr(links(host, speaker), host.generation)
 
 
 def processes(speaker: Speaker) -> str:
     """`ip netns pids` with command lines."""
     if not speaker.daemon:
         return ""
-    short = speaker.link[: -len("_m")]
+    short = speaker.outer_link
     command = f"/usr/lib/quagga/bgpd --vty_port {speaker.vty} --config_file /etc/quagga/bgpd.conf --pid_file /var/run/quagga/bgpd.{speaker.vty}.pid"
     if speaker.software == "frr":
         command = f"/usr/lib/frr/bgpd -d -N {short} -f /etc/frr/{short}/bgpd.conf"

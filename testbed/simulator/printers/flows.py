@@ -2,54 +2,67 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """`mm-dpctl … dump` of 2015.06 (legacy) and 5.2 (v5): flows between VMs, and drop flows.
 
-A line at a time, because a table may have more than a million flows.
+Every VM has a security group, so each of its connections has a flow. Packets out of a tunnel share one flow for each peer and port.
+Flows are printed one at a time, because a table may have more than a million.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from typing import NamedTuple
 
-from formats import mm_dpctl
+from formats import agent_ports, flow_masks, mm_dpctl
+from formats.flow_masks import ARP, ICMPV6, IPV4, IPV6, TCP, UDP, Handling, Packet, Tunnel
 
+from simulator.devices import datapath_ports
 from simulator.model import BETWEEN_ROUNDS, Conversation, Host, Vm, drawn_between
-from simulator.printers.midonet import datapath_ports
 
-_ALL_MACS = "ff:ff:ff:ff:ff:ff"
-_NO_MAC = "00:00:00:00:00:00"
-_ALL6 = ":".join(["ffff"] * 8)
-_NAMES = {1: "icmp", 6: "tcp", 17: "udp", 58: "ipv6-icmp"}
-_ETHER = {"arp": 0x806, "ip4": 0x800, "ip6": 0x86DD}
+_BROADCAST = "ff:ff:ff:ff:ff:ff"
+_ARP_REQUEST = 1
+_LARGE_PACKET = 1200
+# The TCP flags that a flow has seen: PSH and ACK, or SYN, ECE and CWR of a connection that asks for congestion notification.
+_ANSWERED, _ASKED = 0x18, 0xC2
 
 
-@dataclass(frozen=True)
-class _Flow:
-    """kind: arp, ip4 or ip6. tunnel: (key, from, to). ports: of TCP and UDP, type and code of ICMP. Without actions it drops."""
+class _Flow(NamedTuple):
+    """A flow without actions drops its packets."""
 
-    in_port: int
-    macs: tuple[str, str]
-    kind: str
-    addresses: tuple[str, str]
-    protocol: int = 0
-    ports: tuple[int, int] = (0, 0)
-    tunnel: tuple[int, str, str] | None = None
-    actions: tuple[str, ...] = ()
-    packets: int = 1
-    size: int = 98
-    used: int = 0
+    first_packet: Packet
+    handling: Handling
+    actions: list[flow_masks.Key]
+    packets: int
+    bytes: int
+    used: int
+
+
+class _TunnelFlow(NamedTuple):
+    """The counters of a flow into (`sent`) or out of a tunnel."""
+
+    peer: str
+    sent: bool
+    dropped: bool
+    packets: int
+    bytes: int
+
+
+class _Endpoint(NamedTuple):
+    """A VM on this host, or the outside behind an uplink."""
+
+    port: int
+    vm: Vm
 
 
 def dump(host: Host) -> Iterator[str]:
-    """All flows of a host's datapath, the least lately used first; nothing when there is no datapath."""
+    """All flows of a host's datapath, least recently used first; nothing if there is no datapath."""
     if host.datapath is None or not host.datapath.exists:
         return
     count = host.datapath.flows
-    old = host.generation == "legacy"
-    yield f"{count} flow{'s' if count != 1 or old else ''}\n"
-    first = [*_dropped(host), *_tunnelled(host)][:count]
+    is_legacy = host.generation == "legacy"
+    yield f"{count} flow{'s' if count != 1 or is_legacy else ''}\n"
+    endpoints = _endpoints(host)
+    first = [*_dropped(host, endpoints), *_tunnelled(host, endpoints[0])]
     for number in range(count):
-        flow = first[number] if number < len(first) else _local(host, number)
-        yield from _old(flow) if old else _new(flow)
+        yield _printed(host, first[number] if number < len(first) else _local(host, endpoints, number))
 
 
 def tunnels(host: Host, round: int) -> str:
@@ -60,143 +73,113 @@ def tunnels(host: Host, round: int) -> str:
         return f"### tunnels\n0 of {host.datapath.flows} flows at 0\n"
     now = 100 * (host.uptime_s + round * BETWEEN_ROUNDS)
     lines = [f"### tunnels\n{host.datapath.flows} of {host.datapath.flows} flows at {now}\n"]
-    peers: dict[tuple[str, str], list[Conversation]] = {}
-    for one in host.conversations:
-        peers.setdefault((one.peer, "to" if one.sent else "from"), []).append(one)
-    for (peer, direction), same in peers.items():
-        packets = [(one, one.packets + (round - 1) * one.more_packets) for one in same]
+    by_peer: dict[tuple[str, str], list[_TunnelFlow]] = {}
+    for flow in _tunnel_flows(host, round):
+        by_peer.setdefault((flow.peer, "to" if flow.sent else "from"), []).append(flow)
+    for (peer, direction), flows in by_peer.items():
         sums = (
-            len(same),
-            sum(number for _one, number in packets),
-            sum(number * one.size for one, number in packets),
-            sum(number for one, number in packets if one.size >= 1200),
-            max(one.size for one in same),
-            sum(number for one, number in packets if one.dropped),
+            len(flows),
+            sum(flow.packets for flow in flows),
+            sum(flow.bytes for flow in flows),
+            sum(flow.packets for flow in flows if flow.bytes >= _LARGE_PACKET * flow.packets),
+            max(_mean_size(flow) for flow in flows),
+            sum(flow.packets for flow in flows if flow.dropped),
             10 * now - 400,
         )
         lines.append(f"{peer} {direction} {' '.join(map(str, sums))}\n")
     return "".join(lines)
 
 
-def _numbers(host: Host) -> dict[str, int]:
-    return {name: number for number, name, *_rest in datapath_ports(host)}
+def _mean_size(flow: _TunnelFlow) -> int:
+    return round(flow.bytes / flow.packets) if flow.packets else 0
 
 
-def _dropped(host: Host) -> Iterator[_Flow]:
+def _tunnel_flows(host: Host, round: int) -> list[_TunnelFlow]:
+    """One flow for each conversation into a tunnel, and one for all that a peer sends to a port."""
+    outgoing = [[conversation] for conversation in host.conversations if conversation.sent]
+    incoming: dict[tuple[str, bool], list[Conversation]] = {}
+    for conversation in host.conversations:
+        if not conversation.sent:
+            # Dropped packets carry the key of a port that is not here.
+            incoming.setdefault((conversation.peer, conversation.dropped), []).append(conversation)
+    return [_summed(conversations, round) for conversations in (*outgoing, *incoming.values())]
+
+
+def _summed(conversations: list[Conversation], round: int) -> _TunnelFlow:
+    packets = size = 0
+    for conversation in conversations:
+        count = conversation.packets + (round - 1) * conversation.more_packets
+        packets += count
+        size += count * conversation.size
+    first = conversations[0]
+    return _TunnelFlow(first.peer, first.sent, first.dropped, packets, size)
+
+
+def _endpoints(host: Host) -> list[_Endpoint]:
+    """The plugged VMs; on a host without any, the outside at the first port after the built-in ones."""
+    numbers = {port.name: port.number for port in datapath_ports(host)}
+    outside = _Endpoint(len(agent_ports.built_in(host.version)), Vm("00000000", "", "203.0.113.9"))
+    return [_Endpoint(numbers[vm.tap], vm) for vm in host.vms if vm.tap in numbers] or [outside]
+
+
+def _dropped(host: Host, endpoints: list[_Endpoint]) -> Iterator[_Flow]:
     """Short-lived drop flows of a few packets each, for a booting VM's unanswered requests."""
-    ports = _numbers(host)
-    for number, vm in enumerate(vm for vm in host.vms if vm.tap in ports and host.booting):
-        port, used = ports[vm.tap], 4_000_000 + number
-        local = f"fe80:0:0:0:{_word(vm, 0)}:{_word(vm, 1)}:{_word(vm, 2)}:{_word(vm, 3)}"
-        yield _Flow(port, (vm.mac, _ALL_MACS), "arp", ("0.0.0.0", vm.address), 1, packets=1, size=42, used=used)
-        yield _Flow(port, (vm.mac, _ALL_MACS), "ip4", ("0.0.0.0", "255.255.255.255"), 17, (68, 67), packets=2, size=342, used=used)
-        yield _Flow(port, (vm.mac, "33:33:00:00:00:02"), "ip6", (local, "ff02:0:0:0:0:0:0:2"), 58, (133, 0), packets=3, size=70, used=used)
-        yield _Flow(port, (vm.mac, "01:00:5e:00:00:fb"), "ip4", (vm.address, "224.0.0.251"), 17, (5353, 5353), packets=2, size=87, used=used)
+    if not host.booting:
+        return
+    for number, (port, vm) in enumerate(endpoints):
+        link_local = "fe80::" + ":".join(f"{int(vm.port[at : at + 2], 16) + 1:x}" for at in (0, 2, 4, 6))
+        requests = (
+            (Packet(port, vm.mac, _BROADCAST, ARP, "0.0.0.0", vm.address, _ARP_REQUEST), 1, 42),
+            (Packet(port, vm.mac, _BROADCAST, IPV4, "0.0.0.0", "255.255.255.255", UDP, (68, 67)), 2, 342),
+            (Packet(port, vm.mac, "33:33:00:00:00:02", IPV6, link_local, "ff02::2", ICMPV6, (133, 0), ttl=255), 3, 70),
+            (Packet(port, vm.mac, "01:00:5e:00:00:fb", IPV4, vm.address, "224.0.0.251", UDP, (5353, 5353)), 2, 87),
+        )
+        for packet, count, size in requests:
+            yield _Flow(packet, Handling.FILTERED, [], count, count * size, 4_000_000 + number)
 
 
-def _word(vm: Vm, place: int) -> str:
-    return f"{int(vm.port[place * 2 : place * 2 + 2], 16) + 1:x}"
+def _tunnelled(host: Host, local: _Endpoint) -> Iterator[_Flow]:
+    """The flows between one local endpoint and the VMs on other hosts."""
+    overlay_port = 2 if host.tunnel_type == "vxlan" else 1
+    for number, flow in enumerate(_tunnel_flows(host, 1)):
+        remote = Vm(f"{number + 1:06x}00", "", f"10.9.200.{number % 250 + 2}")
+        key, used = 256 + number, 4_000_050 + number
+        if flow.sent:
+            packet = _connection(local, remote, (1024 + number, 80))
+            actions = flow_masks.into_tunnel(Tunnel(key, host.address, flow.peer), overlay_port)
+            yield _Flow(packet, Handling.FILTERED, actions, flow.packets, flow.bytes, used)
+            continue
+        # The conversation began with ARP, so that is the packet that the flow shows.
+        tunnel = Tunnel(key, flow.peer, host.address)
+        packet = Packet(overlay_port, remote.mac, local.vm.mac, ARP, remote.address, local.vm.address, _ARP_REQUEST, tunnel=tunnel)
+        actions = [] if flow.dropped else [flow_masks.output(local.port)]
+        yield _Flow(packet, Handling.FROM_TUNNEL, actions, flow.packets, flow.bytes, used)
 
 
-def _tunnelled(host: Host) -> Iterator[_Flow]:
-    """One flow for each conversation with another host."""
-    ports = _numbers(host)
-    overlay = 2 if host.tunnel_type == "vxlan" else 1
-    vm = next((vm for vm in host.vms if vm.tap in ports), Vm("00000000", "", "203.0.113.9"))
-    for number, one in enumerate(host.conversations):
-        far = Vm(f"{number + 1:08x}", "", f"10.9.200.{number % 250 + 2}")
-        key, client, used = 256 + number, (1024 + number, 80), 4_000_050 + number
-        port = ports.get(vm.tap, 5)
-        if one.sent:
-            tunnel = f"Tunnel{{tun_id={key}, ipv4_src={host.address}, ipv4_dst={one.peer}, tun_flag=0, ipv4_tos=0, ipv4_ttl=-1}}"
-            action: tuple[str, ...] = (f"SetKey{{{tunnel}}}", f"Output{{port={overlay}}}")
-            yield _Flow(port, (vm.mac, far.mac), "ip4", (vm.address, far.address), 6, client, None, action, one.packets, one.size, used)
-        else:
-            action = () if one.dropped else (f"Output{{port={port}}}",)
-            ends = (key, one.peer, host.address)
-            yield _Flow(overlay, (far.mac, vm.mac), "ip4", (far.address, vm.address), 6, client, ends, action, one.packets, one.size, used)
-
-
-def _local(host: Host, number: int) -> _Flow:
-    """One connection between two machines here, in one direction; on hosts without machines, one of the uplink with itself."""
-    ports = _numbers(host) if host.vms else {}
-    mine = [vm for vm in host.vms if vm.tap in ports] or [Vm("00000000", "", "203.0.113.9")]
-    vm, far = mine[number % len(mine)], mine[(number + 1) % len(mine)]
-    client = (1024 + number % 60_000, (22, 53, 80, 443, 3306)[number // 60_000 % 5])
+def _local(host: Host, endpoints: list[_Endpoint], number: int) -> _Flow:
+    """One direction of a connection between two endpoints on this host."""
+    sender = endpoints[number % len(endpoints)]
+    receiver = endpoints[(number + 1) % len(endpoints)]
+    ports = (1024 + number % 60_000, (22, 53, 80, 443, 3306)[number // 60_000 % 5])
     packets = drawn_between(1, 90_000, "flow", host.name, number)
-    action = (f"Output{{port={ports.get(far.tap, 5)}}}",)
-    return _Flow(ports.get(vm.tap, 5), (vm.mac, far.mac), "ip4", (vm.address, far.address), 6, client, None, action, packets, 540, 4_000_100 + number)
+    actions = [flow_masks.output(receiver.port)]
+    return _Flow(_connection(sender, receiver.vm, ports), Handling.FILTERED, actions, packets, packets * 540, 4_000_100 + number)
 
 
-# ---- the keys, which both generations print in the same words
+def _connection(sender: _Endpoint, receiver: Vm, ports: tuple[int, int]) -> Packet:
+    return Packet(sender.port, sender.vm.mac, receiver.mac, IPV4, sender.vm.address, receiver.address, TCP, ports)
 
 
-def _keys(flow: _Flow) -> list[tuple[str, str]]:
-    """(key, mask) in the kernel's order."""
-    keys = [("Priority{0}", "Priority{0}")]
-    if flow.tunnel:
-        key, source, target = flow.tunnel
-        keys.append((
-            f"Tunnel{{tun_id={key}, ipv4_src={source}, ipv4_dst={target}, tun_flag=0, ipv4_tos=0, ipv4_ttl=64}}",
-            "Tunnel{tun_id=-1, ipv4_src=255.255.255.255, ipv4_dst=255.255.255.255, tun_flag=0, ipv4_tos=0, ipv4_ttl=0}",
-        ))  # fmt: skip
-    keys.append((f"InPort{{{flow.in_port}}}", "InPort{-1}"))
-    keys.append((f"Ethernet{{src={flow.macs[0]}, dst={flow.macs[1]}}}", f"Ethernet{{src={_ALL_MACS}, dst={_ALL_MACS}}}"))
-    keys.append((f"EtherType{{{_ETHER[flow.kind]:#x}}}", "EtherType{0xffffffff}"))
-    source, target = flow.addresses
-    if flow.kind == "arp":
-        keys.append((
-            f"KeyARP{{sip={source}, tip={target}, op={flow.protocol}, sha={flow.macs[0]}, tha={_NO_MAC}}}",
-            f"KeyARP{{sip=255.255.255.255, tip=255.255.255.255, op=255, sha={_NO_MAC}, tha={_NO_MAC}}}",
-        ))  # fmt: skip
-        return keys
-    if flow.kind == "ip6":
-        keys.append((
-            f"IPv6{{src={source}, dst={target}, label=0, proto={flow.protocol}, tclass=0, hlimit=-1, frag=0}}",
-            f"IPv6{{src={_ALL6}, dst={_ALL6}, label=0, proto=-1, tclass=-1, hlimit=-1, frag=-1}}",
-        ))  # fmt: skip
-        return [*keys, (f"ICMPv6{{type={flow.ports[0]}, code={flow.ports[1]}}}", "ICMPv6{type=255, code=255}")]
-    keys.append((
-        f"KeyIPv4{{src={source}, dst={target}, proto={flow.protocol}, tos=0, ttl=64, frag=0}}",
-        "KeyIPv4{src=255.255.255.255, dst=255.255.255.255, proto=-1, tos=0, ttl=-1, frag=-1}",
-    ))  # fmt: skip
-    name = "TCP" if flow.protocol == 6 else "UDP"
-    return [*keys, (f"{name}{{src={flow.ports[0]}, dst={flow.ports[1]}}}", f"{name}{{src=65535, dst=65535}}")]
+def _printed(host: Host, flow: _Flow) -> str:
+    fields = flow_masks.describe(flow.first_packet, flow.handling, host.version)
+    fields.update(actions=flow.actions, packets=flow.packets, bytes=flow.bytes, tcp_flag_names=_tcp_flags(flow), last_used_ms=flow.used)
+    text: str = mm_dpctl.flow_a(fields) if host.generation == "legacy" else mm_dpctl.flow_b(fields)
+    return text
 
 
-def _old(flow: _Flow) -> Iterator[str]:
-    yield "  Flow:\n    match keys:\n"
-    yield "".join(f"      {key}\n        mask: {mask}\n" for key, mask in _keys(flow))
-    yield "    actions: \n" + "".join(f"      {action}\n" for action in flow.actions) if flow.actions else "    actions: empty\n"
-    yield f"    stats: FlowStats{{packets={flow.packets}, bytes={flow.packets * flow.size}}}\n    tcpFlags: {_flags(flow)}\n    lastUsedTime: {flow.used}\n"
-
-
-# What packets of a connection had, as a byte: PSH and ACK, or SYN, ECE and CWR of one that asks for congestion notification.
-_ANSWERED, _ASKED = ("|".join(mm_dpctl.flag_names(byte)) for byte in (0x18, 0xC2))
-
-
-def _flags(flow: _Flow) -> str:
-    return "" if flow.protocol != 6 else _ASKED if flow.packets == 1 else _ANSWERED
-
-
-# The order of the mask's keys is that of their numbers in the kernel.
-_LAST = ("KeyARP", "Tunnel")
-
-
-def _new(flow: _Flow) -> Iterator[str]:
-    fields = [f"InputPortNumber={flow.in_port}"]
-    if flow.tunnel:
-        key, source, target = flow.tunnel
-        fields.append(f"TunnelKey={key}, TunnelSrc={source}, TunnelDst={target}, TunnelTOS=0, TunnelTTL=64")
-    fields.append(f"EthSrc={flow.macs[0]}, EthDst={flow.macs[1]}, EtherType={_ETHER[flow.kind]:04X}, NetworkSrc={flow.addresses[0]}, NetworkDst={flow.addresses[1]}")
-    if flow.kind == "arp":
-        fields.append(f"ArpOp={flow.protocol}")
-    else:
-        fields.append(f"NetworkProto={_NAMES[flow.protocol]}, NetworkTTL={255 if flow.kind == 'ip6' else 64}, NetworkTOS=0, FragmentType=None")
-    if flow.kind == "ip4":
-        fields.append(f"SrcPort={flow.ports[0]}, DstPort={flow.ports[1]}")
-    masks = [mask for _key, mask in _keys(flow)]
-    masks = [*(mask for mask in masks if not mask.startswith(_LAST)), *(mask for last in _LAST for mask in masks if mask.startswith(last))]
-    yield f"  Flow\n    Match: FlowMatch[{', '.join(fields)}]\n    Mask:  FlowMask[{', '.join(masks)}]\n"
-    yield "    Actions: \n" + "".join(f"      {action}\n" for action in flow.actions) if flow.actions else "    Actions: []\n"
-    yield f"    Stats: FlowStats{{packets={flow.packets}, bytes={flow.packets * flow.size}}}\n    TCP flags: {_flags(flow)}\n    Last used time: {flow.used}\n"
+def _tcp_flags(flow: _Flow) -> list[str]:
+    carries_tcp = flow.first_packet.protocol == TCP or flow.handling is Handling.FROM_TUNNEL
+    if not carries_tcp:
+        return []
+    names: list[str] = mm_dpctl.flag_names(_ASKED if flow.packets == 1 else _ANSWERED)
+    return names

@@ -11,40 +11,11 @@ from typing import Any
 
 from formats import midonet_cli, mm_dpctl, mm_tools, rest
 
-from simulator.model import Agent, Clock, Counters, Datapath, Fleet, Generation, Host
+from simulator.devices import datapath_ports
+from simulator.model import VERSION, Agent, Clock, Counters, Datapath, Fleet, Generation, Host
 from simulator.printers.system import date_line, local_time
 
-VERSION = {"legacy": "2015.06.1", "v5": "5.2.2"}
-
-
 # ---- mm-dpctl
-
-
-def datapath_ports(host: Host) -> list[tuple[int, str, str, Counters, Counters, bool]]:
-    """(number, name, type, received, sent, whether the counters are a tunnel's) in the order of their numbers."""
-    none = Counters()
-    mine = (host.tunnel_rx, host.tunnel_tx)
-    vxlan = host.tunnel_type == "vxlan"
-    ports = [(0, "midonet", "Internal", none, none, False)]
-    if host.base_ports:
-        ports += [
-            (1, "tngre-overlay", "Gre", *((none, none) if vxlan else mine), True),
-            (2, "tnvxlan-overlay", "VXLan", *(mine if vxlan else (none, none)), True),
-            (3, "tnvxlan-vtep", "VXLan", none, none, True),
-        ]
-        if host.generation == "v5":
-            ports.append((4, "tnvxlan-recirc", "VXLan", none, none, True))
-    number = 5
-    for speaker in host.speakers:
-        link = host.links[speaker.interface]
-        if speaker.bound:
-            ports.append((number, link.name, "NetDev", link.rx, link.tx, False))
-        number += 1
-    for vm in host.vms:
-        if vm.in_datapath and vm.exists and vm.admin_up:
-            ports.append((number, vm.tap, "NetDev", vm.rx, vm.tx, False))
-        number += 1
-    return ports
 
 
 def _stats(received: Counters, sent: Counters, round: int) -> str:
@@ -70,12 +41,12 @@ def show(host: Host, datapath: Datapath, round: int) -> tuple[str, str, int]:
     misses = datapath.misses + late * datapath.more_misses
     if host.generation == "legacy":
         head = f"Datapath name   : midonet\nDatapath index : {datapath.index}\nDatapath Stats: \n  Flows :{flows}\n  Hits  :{hits}\n  Lost  :{lost}\n  Misses:{misses}\n"
-        rows = (f'Port #{number} "{name}"  {kind}  {_stats(r, s, round)}\n' for number, name, kind, r, s, _ in datapath_ports(host))
+        rows = (f'Port #{number} "{name}"  {kind}  {_stats(r, s, round)}\n' for number, name, kind, r, s in datapath_ports(host))
     else:
         head = f"Name: midonet\nIndex: {datapath.index}\nSupports megaflows: yes\nStats:\n  Flows  {flows}\n  Hits   {hits}\n  Lost   {lost}\n  Misses {misses}\n"
         # The kernel's order is that of a hash table.
-        ports = sorted(datapath_ports(host), key=lambda port: (port[0] * 7) % 11)
-        rows = (f"Port #{number} '{name}' {kind} {_stats(r, s, round)}\n" for number, name, kind, r, s, _ in ports)
+        ports = sorted(datapath_ports(host), key=lambda port: (port.number * 7) % 11)
+        rows = (f"Port #{number} '{name}' {kind} {_stats(r, s, round)}\n" for number, name, kind, r, s in ports)
     return head + "".join(rows), "", 0
 
 
@@ -176,7 +147,7 @@ def meters(fleet: Fleet, host: Host, agent: Agent) -> tuple[str, str, int]:
     """`mm-meter list`: devices, then both directions of each port."""
     if not agent.running:
         return "", mm_tools.no_agent("mm-meter"), 1
-    ports = [*(one.port for one in host.speakers), *(vm.port for vm in host.vms if vm.in_datapath)]
+    ports = [*(one.port for one in host.speakers), *(vm.port for vm in host.vms if vm.bound and vm.in_datapath)]
     lines = [f"meters:device:{fleet.router_id}"] + [f"meters:device:{fleet.bridge_id}"] * bool(host.vms)
     return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{way}:{port}" for port in ports for way in ("tx", "rx"))]), "", 0
 

@@ -7,15 +7,34 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Mapping
 
+from formats.agent_ports import DATAPATH
+
 from simulator.model import Generation, Link, Route, network_of
 
 _TAIL_B = "addrgenmode eui64 numtxqueues 1 numrxqueues 1 gso_max_size 65536 gso_max_segs 65535 tso_max_size 65536 tso_max_segs 65535 gro_max_size 65536 "
-_KIND_B = {"tun": "tun type tap pi off vnet_hdr on persist on ", "bridge": "bridge forward_delay 1500 hello_time 200 max_age 2000 ", "veth": "veth ", "dummy": "dummy "}
+_TUNNEL_ENDS = "remote any local any ttl inherit nopmtudisc"
+_KIND_B = {
+    "tun": "tun type tap pi off vnet_hdr on persist on ",
+    "bridge": "bridge forward_delay 1500 hello_time 200 max_age 2000 ",
+    "veth": "veth ",
+    "dummy": "dummy ",
+    "openvswitch": "openvswitch ",
+    "gre": f"gre {_TUNNEL_ENDS} ",
+    "gretap": f"gretap {_TUNNEL_ENDS} ",
+    "erspan": f"erspan {_TUNNEL_ENDS} okey 0.0.0.0 erspan_index 0 erspan_ver 1 ",
+    "vxlan": "vxlan external id 0 srcport 0 0 dstport {udp_port} nolearning ttl auto ageing 300 udpcsum noudp6zerocsumtx udp6zerocsumrx ",
+}
+_FLAGS = {"loopback": ("LOOPBACK",), "dummy": ("BROADCAST", "NOARP"), "gre": ("NOARP",)}
+# These drivers report no state while they have a carrier.
+_STATELESS = ("loopback", "tun", "dummy", "gretap", "vxlan")
+_NEVER_UP = ("gre", "gretap", "erspan", "openvswitch")
 
 
 def flags(link: Link) -> str:
     """The flags between < and >."""
-    words = {"loopback": ["LOOPBACK"], "dummy": ["BROADCAST", "NOARP"]}.get(link.kind, ["BROADCAST", "MULTICAST"])
+    words = list(_FLAGS.get(link.kind, ("BROADCAST", "MULTICAST")))
+    if not link.multicast:
+        words.remove("MULTICAST")
     if link.admin_up and not link.carrier:
         words.insert(0, "NO-CARRIER")
     if link.admin_up:
@@ -26,23 +45,57 @@ def flags(link: Link) -> str:
 
 
 def state(link: Link) -> str:
-    """Loopback and tun drivers report no state while they have a carrier."""
+    """The operational state."""
     if not link.works:
         return "DOWN"
-    return "UNKNOWN" if link.kind in ("loopback", "tun", "dummy") else "UP"
+    return "UNKNOWN" if link.kind in _STATELESS else "UP"
+
+
+def _queue(link: Link, generation: Generation) -> str:
+    if link.kind in _NEVER_UP and not link.admin_up:
+        return "noop"
+    if link.kind in ("loopback", "bridge", "vxlan"):
+        return "noqueue"
+    if link.kind == "veth":
+        return "noqueue" if generation == "v5" else "pfifo_fast"
+    return "fq_codel" if generation == "v5" else "mq"
+
+
+def _name(number: int, link: Link, generation: Generation) -> str:
+    if link.parent:
+        return f"{link.name}@{link.parent}"
+    if link.kind == "veth" and generation == "v5":
+        return f"{link.name}@if{number + 40}"
+    return link.name
 
 
 def _head(number: int, link: Link, generation: Generation, mode: str) -> str:
-    queue = {"loopback": "noqueue", "bridge": "noqueue", "veth": "noqueue" if generation == "v5" else "pfifo_fast"}.get(link.kind, "mq" if generation == "legacy" else "fq_codel")
-    name = f"{link.name}@if{number + 40}" if link.kind == "veth" and generation == "v5" else link.name
-    length = "" if link.kind == "loopback" and generation == "legacy" else " qlen 1000" if generation == "v5" else "qlen 1000"
-    return f"{number}: {name}: <{flags(link)}> mtu {link.mtu} qdisc {queue} state {state(link)} {mode}group default{length if generation == 'v5' else ' ' + length}"
+    master = f"master {link.master} " if link.master else ""
+    length = "" if link.kind == "loopback" and generation == "legacy" else "qlen 1000"
+    settings = f"mtu {link.mtu} qdisc {_queue(link, generation)} {master}state {state(link)} {mode}group default {length}"
+    return f"{number}: {_name(number, link, generation)}: <{flags(link)}> {settings}"
 
 
 def _hardware(link: Link) -> str:
     if link.kind == "loopback":
         return "link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00"
+    if link.kind == "gre":
+        return "link/gre 0.0.0.0 brd 0.0.0.0"
     return f"link/ether {link.mac} brd ff:ff:ff:ff:ff:ff"
+
+
+def _details(link: Link) -> list[str]:
+    """The lines that `ip -d` of 6.1 adds, beginning with the one that has the hardware address."""
+    promiscuity = int(bool(link.master) or link.kind == "openvswitch")
+    lines = [f"    {_hardware(link)} promiscuity {promiscuity}  allmulti 0 minmtu 0 maxmtu 65535 "]
+    if link.kind == "gretap" and link.master:
+        lines.append(f"    gretap external {_TUNNEL_ENDS} ")
+    elif link.kind in _KIND_B:
+        lines.append(f"    {_KIND_B[link.kind].format(udp_port=link.udp_port)}")
+    if link.master:
+        lines.append("    openvswitch_slave " if link.master == DATAPATH else "    bridge_slave state forwarding priority 32 cost 2 ")
+    lines[-1] += _TAIL_B
+    return lines
 
 
 def ip_link(links: Iterable[Link], generation: Generation, round: int) -> str:
@@ -65,9 +118,7 @@ def ip_link(links: Iterable[Link], generation: Generation, round: int) -> str:
             lines.append("    TX errors: aborted fifo    window  heartbeat")
             lines.append("               0        0       0       0      ")
             continue
-        lines.append(f"    {_hardware(link)} promiscuity 0  allmulti 0 minmtu 0 maxmtu 65535 {'' if link.kind in _KIND_B else _TAIL_B}")
-        if link.kind in _KIND_B:
-            lines.append(f"    {_KIND_B[link.kind]}{_TAIL_B}")
+        lines += _details(link)
         lines.append("    RX:  bytes packets errors dropped  missed   mcast           ")
         lines.append("    {:>10} {:>7} {:>6} {:>7} {:>7}       0 ".format(*received, missed))
         lines.append("    RX errors:  length    crc   frame    fifo overrun")

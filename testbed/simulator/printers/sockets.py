@@ -6,6 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from formats import agent_ports
+
+from simulator import devices
 from simulator.model import Generation, Host, Speaker
 
 # protocol, address, port, program, process; no process: the kernel's own.
@@ -28,8 +31,8 @@ def _of_host(host: Host, pids: Mapping[str, int], leads: bool) -> Iterator[Socke
     if daemon:
         yield "udp", "127.0.0.1" if daemon[0] == "chronyd" else "*", daemon[1], daemon[0], 700 + host.number % 90
     if host.agent and host.datapath and host.datapath.exists and host.base_ports:
-        ports = (host.agent.overlay_port, 4789, *((8899,) if host.generation == "v5" else ()))
-        yield from (("udp", "*", port, "", 0) for port in ports)
+        vxlan_ports = (port for port in agent_ports.built_in(host.version) if port.udp_port)
+        yield from (("udp", "*", devices.udp_port(host, port), "", 0) for port in vxlan_ports)
     yield "tcp", "*", 22, "sshd", 650 + host.number % 90
     if "agent" in pids:
         yield "tcp", "::", 7200, "java", pids["agent"]

@@ -1,0 +1,153 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Simulated hosts print what the hosts of real agents printed (tests/recorded/agent-5.6.0)."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import ip_link, mm_dpctl
+from formats import old_logs
+from simulator import layout, simulate, topology, write
+from simulator.model import Fleet, Generation, Host
+from simulator.printers import flows
+
+RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "agent-5.6.0"
+LINK_FIELDS = ("kind", "flags", "oper_state", "mtu", "master", "parent", "udp_port", "tx_dropped")
+LINK_HEAD = re.compile(r"^\d+: ([^:@]+)\S*: <(\S+)> mtu (\d+) qdisc \S+ (?:master (\S+) )?state (\S+)", re.MULTILINE)
+
+
+def recorded(name: str) -> str:
+    return (RECORDED / name).read_text("utf-8")
+
+
+def fleet_of(generation: Generation = "v5", version: str = "5.6.0") -> Fleet:
+    """A fleet like the recorded one, with one VXLAN zone."""
+    fleet = layout.build(9, generation, 1)
+    for host in fleet.agents:
+        assert host.agent is not None
+        host.agent.version, host.tunnel_type = version, "vxlan"
+    return fleet
+
+
+def printed(fleet: Fleet, host: Host, item: str) -> str:
+    first_round, _second = dict(write.answers(simulate.world(fleet)))[host.name]
+    return next(output.stdout for output in first_round if output.item == item)
+
+
+def anonymous(text: str) -> str:
+    """Remove the parts of interface names that come from a port's ID."""
+    return re.sub(r"bgp-[0-9a-f]{7}", "bgp", re.sub(r"tap[0-9a-f]{8}-[0-9a-f]{2}", "tap", text))
+
+
+def links(text: str) -> dict[str, dict[str, Any]]:
+    """The links of `ip -d -s link` without the NICs, which differ between machines."""
+    parsed = ip_link.parse(anonymous(text)).data
+    return {link["name"]: {name: link[name] for name in LINK_FIELDS} for link in parsed if link["kind"] != "ether"}
+
+
+def link_heads(text: str) -> set[tuple[str, ...]]:
+    """The name, flags, MTU, master and state of each link in `ip addr`, without the NICs."""
+    return {head for head in LINK_HEAD.findall(anonymous(text)) if not head[0].startswith(("eth", "old"))}
+
+
+def built_in_ports(text: str) -> set[tuple[int, str, str]]:
+    ports = mm_dpctl.parse_show(text.partition("### ")[0]).data["ports"]
+    return {(port["no"], port["name"], port["type"]) for port in ports if not port["name"].startswith("tap")}
+
+
+def masks(text: str, pattern: str) -> set[str]:
+    """The masks of the flows whose match has the pattern."""
+    return {mask for match, mask in re.findall(r"Match: (.*)\n *Mask: +(.*)", text) if re.search(pattern, match)}
+
+
+def api_rows(fleet: Fleet, path: str) -> list[dict[str, Any]]:
+    _status, _media, body = topology.api(simulate.world(fleet)).answer(path, "*/*")
+    return list(json.loads(body))
+
+
+def test_a_compute_has_the_recorded_links() -> None:
+    fleet = fleet_of()
+    assert links(printed(fleet, fleet.of("compute")[0], "underlay.ip_link")) == links(recorded("ip/link.compute1.txt"))
+
+
+@pytest.mark.parametrize(("item", "file"), [("underlay.ip_addr", "ip/addr.gw1.txt"), ("bgp.addresses", "ip/addr.bgp-namespace.txt")])
+def test_a_gateway_has_the_recorded_links(item: str, file: str) -> None:
+    fleet = fleet_of()
+    assert link_heads(printed(fleet, fleet.of("gateway")[0], item)) == link_heads(recorded(file))
+
+
+def test_every_agent_has_the_same_recirculation_route() -> None:
+    fleet = fleet_of()
+    [route] = [line for line in recorded("ip/addr.gw1.txt").splitlines() if line.startswith("169.254.")]
+    assert all(route in printed(fleet, host, "underlay.ip_route") for host in fleet.agents)
+
+
+def test_the_datapath_has_the_recorded_ports() -> None:
+    fleet = fleet_of()
+    assert built_in_ports(printed(fleet, fleet.of("compute")[0], "overlay.datapath")) == built_in_ports(recorded("dpctl/show.txt"))
+
+
+def test_older_kernels_and_agents_have_fewer_links() -> None:
+    fleet = fleet_of("legacy", "2015.06.1")
+    ubuntu, centos = fleet.of("compute")[:2]
+    layout.centos(centos)
+    without_tunnels = {"lo", "midonet", "tap"}
+    assert set(links(printed(fleet, ubuntu, "underlay.ip_link"))) == without_tunnels
+    tunnels = {"gre0", "gretap0", "tngre-overlay", "tnvxlan-overlay", "tnvxlan-vtep"}
+    assert set(links(printed(fleet, centos, "underlay.ip_link"))) == without_tunnels | tunnels
+
+
+def test_flows_have_the_recorded_masks() -> None:
+    host = simulate.world(fleet_of()).fleet.of("compute")[0]
+    host.booting = True
+    dump, real = "".join(flows.dump(host)), recorded("dpctl/dump.chain-drops-ssh.txt")
+    assert masks(dump, "TunnelKey") == masks(recorded("dpctl/dump.pings.txt"), "TunnelKey")
+    assert masks(dump, "NetworkProto=tcp") == masks(real, "NetworkProto=tcp")
+    assert masks(dump, "^(?!.*Tunnel).*ArpOp") == masks(real, "^(?!.*Tunnel).*ArpOp")
+
+
+def test_all_packets_from_a_peer_to_a_port_share_one_flow() -> None:
+    host = simulate.world(fleet_of()).fleet.of("compute")[0]
+    received = [conversation for conversation in host.conversations if not conversation.sent]
+    peers = {conversation.peer for conversation in received}
+    counted = re.findall(r"TunnelSrc=([\d.]+).*ArpOp.*\n(?:.*\n){3}.*packets=(\d+)", "".join(flows.dump(host)))
+    assert len(received) > len(peers) == len(counted)
+    for peer, packets in counted:
+        assert int(packets) == sum(conversation.packets for conversation in received if conversation.peer == peer)
+
+
+def test_the_mac_table_forgets_a_silent_vm_and_dhcp_does_not() -> None:
+    fleet = fleet_of()
+    silent, talking = (host.vms[0] for host in fleet.of("compute")[:2])
+    silent.rx.more_packets = 0
+    learned = {row["macAddr"] for row in api_rows(fleet, f"bridges/{fleet.bridge_id}/mac_table")}
+    leased = {row["macAddr"] for row in api_rows(fleet, f"bridges/{fleet.bridge_id}/dhcp/10.9.0.0_16/hosts")}
+    assert talking.mac in learned
+    assert leased - learned == {silent.mac}
+
+
+def test_a_port_that_is_administratively_down_stays_active() -> None:
+    fleet = fleet_of()
+    fleet.of("compute")[0].vms[0].port_admin_up = False
+    for ports in (json.loads(recorded("rest/ports.admin-down.json")), api_rows(fleet, "ports")):
+        assert [port["active"] for port in ports if not port["adminStateUp"]] == [True]
+
+
+@pytest.mark.parametrize(
+    ("group", "item", "file", "entries"),
+    [
+        ("gateway", "agent.log", "midolman", old_logs.of_agent("v5", is_gateway=True)),
+        ("api", "api.log", "midonet-cluster", old_logs.CLUSTER),
+        ("zookeeper", "zookeeper.log", "zookeeper", old_logs.ZOOKEEPER),
+    ],
+)
+def test_healthy_logs_hold_recorded_errors(group: str, item: str, file: str, entries: tuple[old_logs.Entry, ...]) -> None:
+    fleet = fleet_of()
+    for log in (recorded(f"log/{file}.healthy.txt"), printed(fleet, fleet.of(group)[0], item)):
+        for entry in entries:
+            assert re.search(".*".join(map(re.escape, entry)), log), entry
