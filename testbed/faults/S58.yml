@@ -11,13 +11,13 @@ lab:
   expect: {causes: [overlay.tunnel.destination@compute1>compute4]}
   inject:
     - on: compute1
-      run: bridge fdb del fa:16:3e:00:00:2b dev tnvxlan dst 172.16.2.43 && bridge fdb append fa:16:3e:00:00:2b dev tnvxlan dst 172.16.2.44
+      run: bridge fdb del fa:16:3e:00:00:2b dev tnvxlan-overlay dst 172.16.2.43 && bridge fdb append fa:16:3e:00:00:2b dev tnvxlan-overlay dst 172.16.2.44
     # What carries nothing is not tested.
     - {on: compute, run: /opt/lab/service overlay talk}
   undo:
     - {on: compute, run: /opt/lab/service overlay hush}
     - on: compute1
-      run: bridge fdb del fa:16:3e:00:00:2b dev tnvxlan dst 172.16.2.44 && bridge fdb append fa:16:3e:00:00:2b dev tnvxlan dst 172.16.2.43
+      run: bridge fdb del fa:16:3e:00:00:2b dev tnvxlan-overlay dst 172.16.2.44 && bridge fdb append fa:16:3e:00:00:2b dev tnvxlan-overlay dst 172.16.2.43
   evidence:
     - on: compute1
       run: ip netns exec vm0 ping -n -q -c 2 -W 1 10.0.0.43

@@ -152,13 +152,13 @@ def recover(fleet: Fleet, faults: Iterable[Fault], seconds: float = HEALTHY_WITH
 
 
 def forget(fleet: Fleet) -> None:
-    """Clear the agents' logs and the kernel's neighbour and path caches."""
+    """Reset the agents' logs to their old entries, and clear the kernel's neighbour and path caches."""
     for host in fleet.hosts.values():
         if pid_of(host) is None:
             continue
         clean = "ip neigh flush all; ip route flush cache; "
         if host.role in AGENT_KINDS:
-            clean += "for log in /var/log/midolman/upstart-stderr.log /var/log/midolman/midolman.log; do : >$log; done; "
+            clean += ": >/var/log/midolman/upstart-stderr.log; cat /etc/lab-old.log >/var/log/midolman/midolman.log; "
             clean += "while read -r short namespace rest; do ip -n $namespace neigh flush all; done </etc/lab-bgp; " if host.role == "gateway" else ""
         run(*enter(host), "/bin/bash", "-c", clean + "true")
 

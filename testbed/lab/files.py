@@ -5,7 +5,10 @@ from __future__ import annotations
 import json
 import os
 import shlex
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
+
+from formats import old_logs
 
 from lab.fleet import AGENT_KINDS, VNI, Fleet, Host
 from lab.names import HERE, STATE
@@ -162,6 +165,7 @@ def _described(host: Host) -> dict[str, object]:
         **host.fleet.topology(), "name": host.name, "role": host.role, "number": host.number, "host_id": host.host_id,
         "underlay": host.underlay_address, "vni": VNI, "tunnels": host.fleet.tunnels, "ports": taps + (["eth2"] if host.role == "gateway" else []),
         **({"machines": machines} if host.role == "neutron" else {}),
+        "router_macs": [other.vm_mac(0) for other in host.fleet.of_role("gateway")],
         # From which host the packets of each machine come, whatever a bridge believes.
         "senders": {other.vm_mac(vm): other.underlay_address for other in host.fleet.of_role("compute") for vm in range(other.vms) if other is not host}
         | {other.vm_mac(0): other.underlay_address for other in host.fleet.of_role("gateway")},
@@ -246,6 +250,7 @@ def _agent(host: Host, layer: Layer) -> None:
     layer.write("/etc/midolman/midolman.conf", f"[zookeeper]\nzookeeper_hosts = {fleet.zookeeper_hosts}\nroot_key = {fleet.root_key}\n"
                 "session_gracetime = 30000\n\n"
                 + (f"[cassandra]\nservers = {cassandra}\nreplication_factor = {len(servers)}\ncluster = midonet\n" if servers else ""))  # fmt: skip
+    layer.write("/etc/lab-old.log", _old_log(host))
     layer.write("/etc/midolman/midolman-env.sh", "MAX_HEAP_SIZE=2048M\n")
     layer.write("/etc/midolman/logback.xml", LOGBACK_XML.format(target="System.out", level="INFO"))
     layer.write("/etc/midonet_host_id.properties", f"#Lab\nhost_uuid={host.host_id}\n")
@@ -253,6 +258,13 @@ def _agent(host: Host, layer: Layer) -> None:
     layer.write(f"/usr/lib/modules/{os.uname().release}/modules.builtin",
                 "kernel/net/openvswitch/openvswitch.ko\nkernel/drivers/net/vxlan/vxlan.ko\n")  # fmt: skip
     layer.write(f"/usr/share/midolman/{f'midolman-{fleet.version}.jar' if fleet.generation == 'legacy' else 'midolman.jar'}", "stand-in\n")
+
+
+def _old_log(host: Host) -> str:
+    """The beginning of the agent's log: warnings and errors of the day before."""
+    yesterday = datetime.now(timezone.utc) - timedelta(days=1)
+    entries = old_logs.of_agent(host.fleet.generation, is_gateway=host.role == "gateway")
+    return "".join(f"{yesterday:%Y.%m.%d %H:%M:%S}.000 {level:<5} [main] {logger} -  {message}\n" for level, logger, message in entries)
 
 
 def _gateway(host: Host, layer: Layer) -> None:

@@ -29,10 +29,12 @@ try() {
 }
 
 restore=$(nsdb restore) port='change vm_ports address=10.0.0.44' works='Packets get from|the replies leave the cloud'
-fdb='bridge fdb replace fa:16:3e:00:00:2c dev tnvxlan dst'
+fdb='bridge fdb replace fa:16:3e:00:00:2c dev tnvxlan-overlay dst'
 drop='FORWARD -p udp --dport 6677 -j DROP' deaf='vm sysctl net.ipv4.icmp_echo_ignore_all' arp='vm ip neigh replace 10.0.0.44 dev eth0 lladdr'
 
 from=10.0.0.41 to=10.0.0.44 more=midonet_probe=true
+# As between real VMs, ARP comes first, so that is the packet that the flows out of the tunnels show.
+on compute1 "$arp fa:16:3e:00:00:2c nud probe; sleep 1; $arp fa:16:3e:00:00:2c"
 try probe "$works"
 try probe-lost 'none comes out at compute4' spine1 "iptables -I $drop" 'iptables -F FORWARD'
 more=
@@ -56,7 +58,7 @@ try stale-arp 'to the MAC address' compute1 "$arp fa:16:3e:99:99:99" "$arp fa:16
 try withheld 'could not be checked' compute4 'mv /usr/bin/mm-dpctl /root' 'mv /root/mm-dpctl /usr/bin'
 pings -s 1400 $to
 try maybe-too-large 'MTU may be too low' spine1 'iptables -I FORWARD -d 172.16.2.44 -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
-try tap-mtu 'too large for tap' compute4 'ip link set $tap mtu 1000' 'ip link set $tap mtu 1450'
+try tap-mtu 'too large for tap' compute4 'ip link set $tap mtu 1000' 'ip link set $tap mtu 65000'
 more=midonet_probe=true try too-large 'large ones' spine1 'iptables -I FORWARD -d 172.16.2.44 -m length --length 1300:9000 -j DROP' 'iptables -F FORWARD'
 pings $to
 try undone "$works"
@@ -100,7 +102,7 @@ more=midonet_capture=true try capture-source-nat "$works" compute1 "$(nsdb unflo
 try out-other-way-back "$works" rtr1 'ip route add 198.51.100.41 via 203.0.113.32' 'ip route del 198.51.100.41'
 try out-lost 'none comes out at gw1' gw1 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
 more=midonet_capture=true try out-upstream 'No packet from the outside.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
-on compute1 "bridge fdb del fa:16:3e:00:00:1f dev tnvxlan"
+on compute1 "bridge fdb del fa:16:3e:00:00:1f dev tnvxlan-overlay"
 # Only 5.x lists the routes of the edge router.
 on api1 '[ $GENERATION = legacy ]' || try out-no-route 'compute1 drops.*no route' rtr1 '/opt/lab/service frr stop; sleep 15' '/opt/lab/service frr start; sleep 20'
 on compute1 '/opt/lab/service outside start'

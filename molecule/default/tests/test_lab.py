@@ -148,13 +148,13 @@ def test_virtual_machines_talk_tcp_through_the_tunnels():
     first, *_, last = hosts("compute")
     last.check_output("timeout 20 ip netns exec vm0 sh -c 'nc -l -p 5000 | sha256sum > /tmp/received' >/dev/null 2>&1 & sleep 1")
     rx_bytes = COUNTERS.index("rx_bytes")
-    before = counted(last, "tnvxlan")[rx_bytes]
+    before = counted(last, "tnvxlan-overlay")[rx_bytes]
     sent = first.check_output(
         f"head -c 3000000 /dev/urandom > /tmp/sent; ip netns exec vm0 nc -q 1 -w 5 10.0.0.{described(last)['number']} 5000 < /tmp/sent; sha256sum < /tmp/sent"
     )
     assert within(10, lambda: last.check_output("cat /tmp/received") == sent)
     # Open vSwitch tells its counters every few seconds.
-    assert within(15, lambda: counted(last, "tnvxlan")[rx_bytes] - before > 3000000)
+    assert within(15, lambda: counted(last, "tnvxlan-overlay")[rx_bytes] - before > 3000000)
 
 
 @named("all")
@@ -176,8 +176,8 @@ def shown(one):
 
 def counted(one, interface):
     """What the kernel counts for an interface, or Open vSwitch for its tunnel."""
-    if interface == "tnvxlan" and described(one)["tunnels"] == "openvswitch":
-        told = dict(re.findall(r"(\w+)=(\d+)", one.check_output("ovs-vsctl get interface tnvxlan statistics")))
+    if interface == "tnvxlan-overlay" and described(one)["tunnels"] == "openvswitch":
+        told = dict(re.findall(r"(\w+)=(\d+)", one.check_output("ovs-vsctl get interface tnvxlan-overlay statistics")))
         return [int(told.get(name, 0)) for name in COUNTERS]
     return [int(number) for number in one.check_output(f"cd /sys/class/net/{interface}/statistics; cat {' '.join(COUNTERS)}").split()]
 
@@ -185,13 +185,12 @@ def counted(one, interface):
 @named("compute")
 def test_the_datapath_shows_the_counters_of_the_interfaces(one):
     (tap,) = described(one)["ports"]
-    interfaces = {tap: tap, "tnvxlan-overlay": "tnvxlan"}
     earlier = None
     for traffic in ("true", "ip netns exec vm0 ping -q -c 5 -i 0.2 10.0.0.255 -b; ip netns exec vm0 ping -q -c 3 -i 0.2 10.0.0.41"):
         one.run(traffic)
-        for port, interface in interfaces.items():
+        for port in (tap, "tnvxlan-overlay"):
             # Other hosts talk too: an instant in which nothing moved while the three were read is what one waits for.
-            assert within(30, lambda port=port, interface=interface: counted(one, interface) == shown(one)[port] == counted(one, interface))
+            assert within(30, lambda port=port: counted(one, port) == shown(one)[port] == counted(one, port))
         now = counted(one, tap)
         assert earlier is None or now[0] > earlier[0]
         earlier = now

@@ -45,6 +45,9 @@ class Database:
         addresses = {"eth0": host.address("management"), "eth1": host.underlay_address}
         return [{"hostId": host_id, "name": name, "addresses": [address], "status": 3} for name, address in addresses.items()]
 
+    def mac_table(self, _host_id: str) -> list[str]:
+        return []
+
     def bgp_status(self, host_id: str, _port: str) -> str:
         """The recorded output of the gateway's BGP daemon."""
         return HEALTHY.outputs(self.names[host_id])["bgp.sessions", 1].stdout.partition("\n")[2]

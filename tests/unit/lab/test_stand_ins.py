@@ -110,6 +110,9 @@ class Database:
     def interfaces(self, host_id: str) -> list[Any]:
         return [{"hostId": host_id, "name": "eth1", "addresses": ["172.16.1.41"], "status": 3}]
 
+    def mac_table(self, host_id: str) -> list[str]:
+        return []
+
     def bgp_status(self, host_id: str, port: str) -> str:
         return "BGP neighbor is 203.0.113.2"
 
@@ -211,9 +214,9 @@ OVS_RULES = """\
  cookie=0x0, duration=15.593s, table=0, n_packets=12, n_bytes=1008, priority=30,dl_dst=fa:16:3e:00:00:29 \
 actions=multipath(symmetric_l3l4,0,modulo_n,1,0,NXM_NX_REG0[0]),output:"tapedc185e2-34"
  cookie=0x0, duration=15.592s, table=0, n_packets=4, n_bytes=336, priority=5,dl_dst=fa:16:3e:00:00:2a \
-actions=multipath(symmetric_l3l4,0,modulo_n,1,0,NXM_NX_REG0[0]),load:0xac10012a->NXM_NX_TUN_IPV4_DST[],output:tnvxlan
+actions=multipath(symmetric_l3l4,0,modulo_n,1,0,NXM_NX_REG0[0]),load:0xac10012a->NXM_NX_TUN_IPV4_DST[],output:tnvxlan-overlay
  cookie=0x0, duration=15.590s, table=0, n_packets=11, n_bytes=782, priority=1,dl_dst=01:00:00:00:00:00/01:00:00:00:00:00 \
-actions=output:"tapedc185e2-34",load:0xac10011f->NXM_NX_TUN_IPV4_DST[],output:tnvxlan
+actions=output:"tapedc185e2-34",load:0xac10011f->NXM_NX_TUN_IPV4_DST[],output:tnvxlan-overlay
 """
 
 
@@ -229,27 +232,32 @@ def test_flows_of_open_vswitch_are_told_apart_by_addresses_and_protocol_and_adde
     vswitch["ovs-appctl"] = OVS_FLOWS
     tcp = ("fa:16:3e:00:00:2b", "fa:16:3e:00:00:29", "10.0.0.43", "10.0.0.41", 6)
     icmp = ("fa:16:3e:00:00:29", "fa:16:3e:00:00:2a", "10.0.0.41", "10.0.0.42", 1)
-    assert openvswitch.flows() == {"tnvxlan": {tcp: [9, 896, 0.5]}, "tapedc185e2-34": {icmp: [0, 0, 0.0]}}
+    assert openvswitch.flows() == {"tnvxlan-overlay": {tcp: [9, 896, 0.5]}, "tapedc185e2-34": {icmp: [0, 0, 0.0]}}
 
 
 def test_where_open_vswitch_sends_packets(vswitch: dict[str, str]) -> None:
     vswitch["ovs-ofctl"] = OVS_RULES
-    assert openvswitch.places() == {"fa:16:3e:00:00:29": ("tapedc185e2-34", None), "fa:16:3e:00:00:2a": ("tnvxlan", "172.16.1.42")}
+    assert openvswitch.places() == {"fa:16:3e:00:00:29": ("tapedc185e2-34", None), "fa:16:3e:00:00:2a": ("tnvxlan-overlay", "172.16.1.42")}
 
 
 def test_counters_of_open_vswitch(vswitch: dict[str, str]) -> None:
     vswitch["ovs-vsctl"] = "{rx_bytes=2746, rx_packets=33, tx_bytes=17644, tx_packets=122}\n"
-    assert openvswitch.statistics("tnvxlan") == {"rx_bytes": 2746, "rx_packets": 33, "tx_bytes": 17644, "tx_packets": 122}
+    assert openvswitch.statistics("tnvxlan-overlay") == {"rx_bytes": 2746, "rx_packets": 33, "tx_bytes": 17644, "tx_packets": 122}
     vswitch["ovs-appctl"] = "netdev@ovs-netdev:\n  lookups: hit:291 missed:78 lost:0\n  flows: 76\n"
     assert openvswitch.lookups() == (291, 78)
 
 
 def test_ports_of_open_vswitch_are_those_of_the_overlay(vswitch: dict[str, str]) -> None:
-    listed = 'name,ofport\nbr-eth1,65534\n"tapedc185e2-34",1\neth1,1\ntnvxlan,1000\nbr-overlay,65534\n'
-    vswitch["ovs-vsctl"] = f"{listed}tapedc185e2-34\ntnvxlan\n"
-    assert openvswitch.numbers() == {"tapedc185e2-34": 1, "tnvxlan": 1000}
+    listed = 'name,ofport\nbr-eth1,65534\n"tapedc185e2-34",1\neth1,1\ntnvxlan-overlay,1000\nbr-overlay,65534\n'
+    vswitch["ovs-vsctl"] = f"{listed}tapedc185e2-34\ntnvxlan-overlay\n"
+    assert openvswitch.numbers() == {"tapedc185e2-34": 1, "tnvxlan-overlay": 1000}
 
 
 def test_an_open_vswitch_that_does_not_answer(vswitch: dict[str, str]) -> None:
-    assert (openvswitch.flows(), openvswitch.places(), openvswitch.statistics("tnvxlan"), openvswitch.lookups()) == ({}, {}, {}, (0, 0))
+    assert (openvswitch.flows(), openvswitch.places(), openvswitch.statistics("tnvxlan-overlay"), openvswitch.lookups()) == (
+        {},
+        {},
+        {},
+        (0, 0),
+    )
     assert openvswitch.numbers() == {}

@@ -61,6 +61,14 @@ def members(lab):
     return {name: number for name, number in numbers.items() if name != openvswitch.TUNNEL}
 
 
+def received(interface):
+    """The packets that an interface has received; 0 if it is missing."""
+    try:
+        return int(Path(f"/sys/class/net/{interface}/statistics/rx_packets").read_text())
+    except OSError:
+        return 0
+
+
 def in_datapath(lab, interface):
     """Whether the interface belongs to the datapath."""
     return interface in members(lab)

@@ -1,7 +1,8 @@
 """NSDB on a real ZooKeeper. The lab stores JSON instead of MidoNet's own format.
 
 Under the root key (/midonet/v1 or /midonet): `topology`, what is configured; `hosts/ID/alive`, `hosts/ID/interfaces`,
-`hosts/ID/active/PORT`, `hosts/ID/bgp/PORT` and `hosts/ID/learned/PORT`, which each agent's session carries and which go with it.
+`hosts/ID/active/PORT`, `hosts/ID/mac_table`, `hosts/ID/bgp/PORT` and `hosts/ID/learned/PORT`, which each agent's session carries
+and which go with it.
 """
 
 import json
@@ -50,6 +51,10 @@ class Nsdb:
 
     def interfaces(self, host_id):
         return json.loads(self._read(f"{host_id}/interfaces") or b"[]")
+
+    def mac_table(self, host_id):
+        """The host's ports whose VMs are in the MAC table."""
+        return json.loads(self._read(f"{host_id}/mac_table") or b"[]")
 
     def bgp_status(self, host_id, port):
         told = self._read(f"{host_id}/bgp/{port}")

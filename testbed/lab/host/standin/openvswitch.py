@@ -5,7 +5,7 @@ import re
 import subprocess
 
 BRIDGE = "br-overlay"
-TUNNEL = "tnvxlan"
+TUNNEL = "tnvxlan-overlay"
 # What Open vSwitch calls a tunnel's port in its datapath.
 TUNNEL_PORT = re.compile(r"vxlan_sys_\d+")
 FLOW = re.compile(r"in_port\((?P<port>[^)]+)\).*\beth\(src=(?P<src>[0-9a-f:]+),dst=(?P<dst>[0-9a-f:]+)\),eth_type\(0x0800\),"

@@ -9,7 +9,7 @@ import uuid
 
 # Bits of the packet mark. TRACKED: the packet reached a security group, so the real agent would have looked up its connection.
 DROPPED, TRACKED = 1, 2
-ROUTER, TUNNEL = "router", "tnvxlan"
+ROUTER, TUNNEL = "router", "tnvxlan-overlay"
 # The router's address for source NAT; `service outside` uses the same.
 SHARED_ADDRESS = "198.51.100.254"
 RULE = re.compile(r"(in|out):(?:any|(icmp|tcp|udp)(?:(?<=tcp|udp)/(\d+)(?:-(\d+))?)?)(?::([\d./]+))?")
@@ -89,7 +89,6 @@ def chains(topology, host_id):
         "receiver": [rule for vm in vms for rule in _receiver(vm)],
         "entrance": [
             # Packets from a tunnel were filtered by the host that sent them.
-            *(f'iifname "{TUNNEL}" ether {end} {vm["mac"]} {TRACK}' for vm in vms if "rules" in vm for end in ("saddr", "daddr")),
             f"iifname != {{ {entrances} }} accept",
             "jump sender",
             *([REFUSE] if topology.get("network_state") == "down" else []),

@@ -33,7 +33,7 @@ def of(nsdb):
         "ports": _ports(topology, nsdb, network),
         "subnets": [{**subnet, "defaultGateway": "10.0.0.1", "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
-        "mac_ports": [{"bridgeId": topology["network_id"], "macAddr": row["mac"], "portId": row["port"]} for row in topology["vm_ports"] if row.get("state") != "unlearned"],
+        "mac_ports": [{"bridgeId": topology["network_id"], "macAddr": row["mac"], "portId": row["port"]} for row in _learned(topology, nsdb)],
         "routes": _routes(topology, nsdb, network),
         "chains": [{"id": row["chain"], "name": "OS_PORT"} for row in topology["vm_ports"] if row.get("chain")],
         "neutron": topology.get("neutron") or _neutron(topology),
@@ -59,6 +59,12 @@ def of(nsdb):
         for one in topology["networks"]
     ]
     return things
+
+
+def _learned(topology, nsdb):
+    """The VMs in the MAC table: they have sent lately, and their port has let it through."""
+    heard = {port for host in topology["hosts"] for port in nsdb.mac_table(host["id"])}
+    return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") not in ("unlearned", "down")]
 
 
 def _neutron(topology):
