@@ -99,7 +99,7 @@ _LINK_FIELDS = (
 
 
 # Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
-_NO_UPLINKS = ("tap", "tn", "midonet", "metadata", *TERMINAL_LINKS)
+_NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
 
 
 Target = tuple[str, str, str]  # an address that a host must reach, the purpose, and whose address it is
