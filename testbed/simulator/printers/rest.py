@@ -18,6 +18,7 @@ _AT_MOST = 100  # of each kind in the detailed answers
 _ZONES = _EDGES = 64
 _BRIDGES = 500
 _HOSTS = 1000
+_HOSTS_WITH_TAPS = 500
 _LINK = re.compile(r'"https?://[^"]*"')
 _PASSWORD = re.compile(r'("password":)"[^"]*"')
 _TOKEN = re.compile(r'(/tokens/|find token: )[^",} ]*')
@@ -102,13 +103,17 @@ def subnets(api: rest.Api) -> str:
 
 
 def machines(api: rest.Api) -> str:
-    """topology.machines: where the machines on the first bridges are."""
+    """topology.machines: where the VMs on the first bridges are, and the hosts' interfaces if a MAC table has forgotten one."""
     client, unseen = Client(api), Client(api)
     bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))[:_BRIDGES]
     found = [(bridge, one) for bridge in bridges for one in unseen.get(f"/bridges/{bridge}/dhcp", "collection.DhcpSubnet-v2")]
     places = [f"{bridge}/dhcp/{one['subnetPrefix']}_{one['subnetLength']}" for bridge, one in found]
-    client.each("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
-    client.each("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
+    leases = client.each("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
+    learned = client.each("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
+    forgotten = {row["macAddr"] for row in leases} - {row["macAddr"] for row in learned}
+    if forgotten:
+        for host in _ids(unseen.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_HOSTS_WITH_TAPS]:
+            client.get(f"/hosts/{host}/interfaces", "collection.Interface-v1", lean=True)
     return client.text
 
 
