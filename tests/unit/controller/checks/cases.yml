@@ -456,7 +456,7 @@
    append: "2026-11-22 12:03:37,000 [myid:2] - WARN  [WorkerSender[myid=2]:QuorumCnxManager@382] - Cannot open channel to 1 at election address /10.0.0.16:3888\n"}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: pass, note: somebody hung up,
    append: "2026-11-22 12:13:37,000 [myid:2] - WARN  [z2/10.0.0.17:3888:QuorumCnxManager@397] - Exception reading or writing challenge: java.io.EOFException\n"}
-- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, note: it reaches back too short, says: last 102 s, regex: ["^(### .*)", '\1 from 2026-11-22 12:12:25']}
+- {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, note: it reaches back too short, says: last 102 s, regex: ['^(### .*)\n(?:20.*\n)*', '\1 from 2026-11-22 12:12:25\n']}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, says: zookeeper.log}
 
 - {check: zookeeper.disk, host: z1, item: underlay.filesystems, name: /var/lib/zookeeper, expect: fail, regex: ['\d{8} .*%(?= /var/lib)', "20511312 20511312         0     100%"]}
@@ -554,7 +554,7 @@
 - {check: bgp.process, host: g1, item: bgp.namespaces, expect: fail, regex: ['.*/quagga/bgpd .*\n', ""]}
 - {check: bgp.process, host: g1, item: bgp.namespaces, expect: unknown}
 
-- {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp-14f2c21_m, replace: ["_m@if42: <BROADCAST,MULTICAST,UP,LOWER_UP>", "_m@if42: <BROADCAST,MULTICAST>"]}
+- {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp-14f2c21_m, replace: ["_m@if45: <BROADCAST,MULTICAST,UP,LOWER_UP>", "_m@if45: <BROADCAST,MULTICAST>"]}
 - {check: bgp.ns.link, host: g1, item: bgp.links, expect: pass, note: the kernel's own,
    append: "90: sit0@NONE: <NOARP> mtu 1480 qdisc noop state DOWN mode DEFAULT group default qlen 1000\n    link/sit 0.0.0.0 brd 0.0.0.0\n"}
 - {check: bgp.ns.link, host: g1, item: bgp.addresses, expect: fail, says: has an address for BGP sessions, regex: [' +inet 203.*\n', ""]}
@@ -738,9 +738,9 @@
 - {check: underlay.port.conflict, host: c1, item: underlay.sockets, expect: unknown}
 
 - {check: underlay.conflict.ovs_vswitchd, host: c1, item: overlay.datapath, expect: fail, says: "attached to brq3f", replace: ["'tap11f2c21f-6b'", "'tap99f2c21f-6b'"],
-   and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc fq_codel", "tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc fq_codel master brq3f"]}]}
+   and: [{host: c1, item: underlay.ip_link, replace: ["mtu 65000 qdisc fq_codel master midonet", "mtu 65000 qdisc fq_codel master brq3f"]}]}
 - {check: underlay.conflict.ovs_vswitchd, host: c1, item: underlay.ip_link, expect: pass, note: the datapath is shown as its master,
-   replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc fq_codel", "tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc fq_codel master ovs-system"]}
+   replace: ["mtu 65000 qdisc fq_codel master midonet", "mtu 65000 qdisc fq_codel master ovs-system"]}
 - {check: underlay.conflict.ovs_vswitchd, host: c1, item: overlay.datapath, expect: unknown}
 
 - {check: overlay.tunnel.traffic, host: c1, item: overlay.datapath, round: 2, expect: warn, says: sent 2000 packets and received none, replace: ["VXLan Stats{rxPackets=2000", "VXLan Stats{rxPackets=1000"]}
@@ -778,9 +778,9 @@
    and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 9 gone 100\n"]}]}
 - {check: overlay.flow.output_port, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 86402000\n", "at 86402000\nport 9 gone 900\n"]}
 - {check: overlay.flow.output_port, host: c1, item: overlay.datapath, expect: unknown, says: 1300000 flows, replace: [50 of 50, 0 of 1300000]}
-- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: info, says: from tap, replace: ["at 86402000\n", "at 86402000\nport 5 drops 900\n"],
-   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 5 drops 100\n"]}]}
-- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 86402000\n", "at 86402000\nport 5 drops 900\n"]}
+- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: info, says: from tap, replace: ["at 86402000\n", "at 86402000\nport 6 drops 900\n"],
+   and: [{host: c1, item: overlay.datapath, round: 1, replace: ["at 86401000\n", "at 86401000\nport 6 drops 100\n"]}]}
+- {check: overlay.flow.drops, host: c1, item: overlay.datapath, round: 2, expect: pass, note: in one sample only, replace: ["at 86402000\n", "at 86402000\nport 6 drops 900\n"]}
 - {check: overlay.flow.drops, host: c1, item: overlay.datapath, expect: unknown, says: 1300000 flows, replace: [50 of 50, 0 of 1300000]}
 
 # Neutron's lists have no spaces and MidoNet's copies do, so that a case can change either.
