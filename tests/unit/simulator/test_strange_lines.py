@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
@@ -16,6 +17,8 @@ STRANGE = "@@ 17 none of ours"
 # Files of settings, where a line may be anything, and single words of which the absence is told by the value itself.
 FREE = {"api.config", "api.http", "cassandra.config", "underlay.ping_servers", "underlay.security"}
 LINES = 12  # of each item
+# Any line may follow a log record, as the rest of its message.
+LOG_RECORD = re.compile(r"\d{4}[.-]\d\d[.-]\d\d \S+ .*(WARN|ERROR)")
 
 
 def _changes(text: str) -> Iterator[str]:
@@ -23,6 +26,8 @@ def _changes(text: str) -> Iterator[str]:
     lines = text.split("\n")
     places = [place for place, line in enumerate(lines) if line.strip() and not line.startswith(("#", "==="))]
     for place in places[:LINES]:
+        if place and LOG_RECORD.match(lines[place - 1]):
+            continue
         yield "\n".join([*lines[:place], STRANGE, *lines[place + 1 :]])
 
 
