@@ -40,13 +40,15 @@ try probe-lost 'none comes out at compute4' spine1 "iptables -I $drop" 'iptables
 more=
 pings $to
 try never-left '10.0.0.41 sends nothing|but none to' compute1 'vm iptables -I OUTPUT -j DROP' 'vm iptables -F'
-try port-down 'compute1 drops.*administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
-try unknown-mac 'compute1 drops.*MAC address' compute1 "$(nsdb "$port" state=unlearned)" "$restore"
+try port-down 'port of 10.0.0.44 on compute4 is administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
+try port-unbound 'not bound' compute4 "$(nsdb drop bindings 'interface=$tap')" "$restore"
 try network-down 'compute1 drops.*network.*down' compute1 "$(nsdb network down)" "$restore"
 try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
 try way-back 'Only the return path.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
 try two-faults 'none comes out at compute4.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}; $deaf=1" "iptables -F INPUT; $deaf=0"
 try no-answer 'does not answer' compute4 "$deaf=1" "$deaf=0"
+# After half a minute without a packet, the VM is no longer in the MAC table.
+try silent 'does not answer' compute4 "$deaf=1 net.ipv6.conf.eth0.disable_ipv6=1; sleep 35" "$deaf=0"
 try rejected 'rejects them' compute4 'vm iptables -I INPUT -j REJECT' 'vm iptables -F'
 try tap-filter 'before they enter the datapath' compute1 'tc qdisc add dev $tap clsact; tc filter add dev $tap ingress bpf da bytecode "1,6 0 0 2"' \
   'tc qdisc del dev $tap clsact'

@@ -73,7 +73,7 @@ def _sender(vm, tap):
 
 def _receiver(vm):
     which = f"ether daddr {vm['mac']}"
-    if vm.get("state") in ("down", "unlearned"):
+    if vm.get("state") == "down":
         return [f"{which} {REFUSE}"]
     return [f"{which} {TRACK}", *_filter(vm, "ingress", which)] if "rules" in vm else []
 

@@ -64,7 +64,7 @@ def of(nsdb):
 def _learned(topology, nsdb):
     """The VMs in the MAC table: they have sent lately, and their port has let it through."""
     heard = {port for host in topology["hosts"] for port in nsdb.mac_table(host["id"])}
-    return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") not in ("unlearned", "down")]
+    return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") != "down"]
 
 
 def _neutron(topology):
