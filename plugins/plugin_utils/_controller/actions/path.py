@@ -14,7 +14,7 @@ from typing import Any
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.facts.topology import Topology
 from .. import paths, pipeline
-from ..fleet.packet_filter import host_rule, link_rule
+from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
 from ..record.record import Record, RecordError
 from ..report.html import path_html

@@ -24,7 +24,7 @@ _LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
 Facts = Mapping[str, Any]
 T = TypeVar("T")
 
-# What was measured of the same kind of traffic decides over what an entry deduces from configuration (fleet/measured.py).
+# What was measured of the same kind of traffic decides over what an entry deduces from configuration (fleet/underlay/observed_traffic.py).
 _MEASURED: dict[tuple[Status, Any], tuple[Status, str]] = {
     ("fail", "works"): ("info", "; however, {}"),
     ("warn", "works"): ("info", "; however, {}"),

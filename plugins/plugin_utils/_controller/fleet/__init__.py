@@ -14,33 +14,15 @@ from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
 from ..packed import PackedList
-from . import (
-    agents,
-    bindings,
-    cards,
-    common,
-    coverage,
-    dhcp,
-    firewall,
-    gateways,
-    last_words,
-    links,
-    measured,
-    neutron,
-    plan,
-    server_paths,
-    servers,
-    services,
-    software,
-    taps,
-    times,
-    tunnel_traffic,
-    tunnels,
-    uplink_ports,
-    zones,
-)
+from . import coverage, last_errors, plan, times
+from .agent import agents, bindings, software
+from .bgp import gateways, uplink_ports
 from .entry import About
 from .hosts import Entry, Fleet, Host, Lists, about, index, read_host
+from .nsdb import servers, services
+from .overlay import dhcp, tunnel_traffic, tunnels, zones
+from .topology import neutron, taps
+from .underlay import common, firewall, links, nics, observed_traffic, reachability
 
 __all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host"]
 
@@ -48,16 +30,16 @@ __all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "pl
 class FleetFacts(
     agents.AgentFacts,
     bindings.BindingFacts,
-    cards.CardFacts,
+    nics.CardFacts,
     common.CommonFacts,
     coverage.CoverageFacts,
     dhcp.DhcpFacts,
     firewall.FirewallFacts,
     gateways.GatewayFacts,
-    last_words.LastWordsFacts,
+    last_errors.LastWordsFacts,
     links.LinkFacts,
     neutron.NeutronFacts,
-    server_paths.ServerPathFacts,
+    reachability.ServerPathFacts,
     servers.ServerFacts,
     services.ServiceFacts,
     software.SoftwareFacts,
@@ -94,24 +76,24 @@ def lists(hosts: Iterable[Host]) -> Iterator[tuple[str, Any, Entry]]:
     """
     fleet = index(sorted(hosts, key=lambda host: host.name))
     has_midonet = fleet.agents or any(host.is_in("api") for host in fleet.hosts)
-    for theme in _themes(fleet):
-        for name in list(theme):
-            value, source = theme.pop(name)
+    for lists_by_name in _themes(fleet):
+        for name in list(lists_by_name):
+            value, source = lists_by_name.pop(name)
             if not has_midonet and source["state"] == "unknown" and source["reason"] == fleet.topology_reason:
                 value, source = None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
             yield name, value, source
 
 
 def _themes(fleet: Fleet) -> Iterator[Lists]:
-    for theme in (last_words, taps, neutron, zones, bindings, software, common, times, coverage, servers):
-        yield theme.build(fleet)
+    for builder in (last_errors, taps, neutron, zones, bindings, software, common, times, coverage, servers):
+        yield builder.build(fleet)
     bound = agents.router_bindings(fleet)
     yield gateways.build(fleet, bound)
     yield uplink_ports.build(fleet, bound)
     endpoints: list[Any] = tunnels.endpoints_of(fleet)
     yield dhcp.build(fleet, endpoints)
     asked = plan.build(fleet, endpoints)
-    probed = server_paths.build(fleet, asked)
+    probed = reachability.build(fleet, asked)
     yield {"round_two": (asked, about())}
     del asked
     peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
@@ -119,17 +101,17 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     ends = tunnels.build(fleet, endpoints, peers)
     pairs, about_pairs = ends.pop("tunnel_pairs")
     yield ends
-    traffic = measured.Traffic(fleet, pairs or (), probed)
+    traffic = observed_traffic.Traffic(fleet, pairs or (), probed)
     yield agents.build(fleet, traffic.missed())
     if traffic.unanswered:
-        pairs = server_paths.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
+        pairs = reachability.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
     yield {"tunnel_pairs": (pairs and iter(pairs), about_pairs)}
     del pairs
     yield probed
     yield firewall.build(fleet, endpoints, peers, traffic)
     underlay = links.build(fleet, endpoints, peers, traffic)
     del endpoints, peers, traffic
-    yield cards.build(fleet, underlay["used_links"][0])
+    yield nics.build(fleet, underlay["used_links"][0])
     yield underlay
 
 

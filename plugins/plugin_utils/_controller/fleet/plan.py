@@ -8,9 +8,11 @@ from collections.abc import Mapping
 from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.collector.command import is_word
-from . import server_paths, servers, tunnels
-from .firewall import way_out
 from .hosts import Entry, Fleet, Host, host_of, is_everywhere, most_common
+from .nsdb import servers
+from .overlay import tunnels
+from .underlay import reachability
+from .underlay.firewall import way_out
 
 
 class RoundTwo(TypedDict, total=False):
@@ -48,7 +50,7 @@ def build(fleet: Fleet, endpoints: list[Entry], sliced: bool = False) -> dict[st
     # Of an API server's networks, agents certainly share the one that leads to ZooKeeper.
     nsdb = next(map(host_of, fallback["zookeeper"]), "")
     apis = [address for host in fleet.hosts if host.is_in("api") and (address := way_out(host, nsdb)[0] or _first_address(host))]
-    for name, more in server_paths.plan(fleet, asked, apis).items():
+    for name, more in reachability.plan(fleet, asked, apis).items():
         asked.setdefault(name, {}).update(_usable(more))
     return asked
 

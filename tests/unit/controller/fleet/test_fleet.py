@@ -15,7 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import hosts, routing, server_paths, tunnels
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import hosts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
 from simulator import healthy
 
@@ -141,7 +143,7 @@ def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> No
         one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
     asked = fleet.build([*every, *agents])["round_two"]
     pinged = Counter(address for one in asked.values() for address in one.get("server_addresses", ()))
-    assert set(pinged.values()) == {server_paths.CLIENTS}
+    assert set(pinged.values()) == {reachability.CLIENTS}
 
 
 def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str, dict[str, Any]]:

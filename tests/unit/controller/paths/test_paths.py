@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, texts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.packet_filter import host_rule, link_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule, link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_words import remedy_for
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_errors import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
 from test_needed import COMMANDS

@@ -12,13 +12,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Annotated, Literal, TypedDict
 
-from ....module_utils._host.facts.links import Growth as LinkGrowth
-from ....module_utils._host.facts.probes import PING_HEADERS
-from . import ip
-from .entry import UNMEASURED, HostEntry, Measured, PairEntry
-from .hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, is_ipv4, most_common
-from .packet_filter import Stopped, stopped_pings
-from .routing import Networks, RouteTable
+from .....module_utils._host.facts.links import Growth as LinkGrowth
+from .....module_utils._host.facts.probes import PING_HEADERS
+from .. import ip
+from ..entry import UNMEASURED, HostEntry, Measured, PairEntry
+from ..hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, is_ipv4, most_common
+from ..underlay.packet_filter import Stopped, stopped_pings
+from ..underlay.routing import Networks, RouteTable
 
 _OTHER_RUN = "hosts from different runs did not probe each other"
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts.links import Link
-from ....module_utils._host.facts.topology import Port
-from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about
+from .....module_utils._host.facts.links import Link
+from .....module_utils._host.facts.topology import Port
+from ..entry import HostEntry
+from ..hosts import Entry, Fleet, Host, Lists, about
 
 
 class Tap(HostEntry):

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections import Counter
 from typing import Annotated, TypedDict
 
-from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about
+from ..entry import HostEntry
+from ..hosts import Entry, Fleet, Host, Lists, about
 from .tunnels import overlay_zones
 
 

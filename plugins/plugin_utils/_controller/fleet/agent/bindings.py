@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
-from .entry import HostEntry
-from .hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about
 
 
 class PortChains(TypedDict):

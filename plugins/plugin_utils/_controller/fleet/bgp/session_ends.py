@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ....module_utils._host.facts._log import Log
-from ....module_utils._host.facts.kernel_log import KernelLog
+from .....module_utils._host.facts._log import Log
+from .....module_utils._host.facts.kernel_log import KernelLog
 
 
 class End(NamedTuple):

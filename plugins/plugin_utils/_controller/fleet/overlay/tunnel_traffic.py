@@ -14,8 +14,8 @@ from itertools import combinations
 from operator import itemgetter
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
-from ....module_utils._host.facts.tunnels import Peer
-from .hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
+from .....module_utils._host.facts.tunnels import Peer
+from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
 from .tunnels import Endpoint
 
 

@@ -8,9 +8,9 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, Any, Literal, TypedDict
 
-from .entry import HostEntry, PairEntry
-from .hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, most_common
-from .last_words import remedy_for
+from ..entry import HostEntry, PairEntry
+from ..hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, most_common
+from ..last_errors import remedy_for
 
 
 class Ensemble(TypedDict):

@@ -8,10 +8,10 @@ import re
 from collections import Counter
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts._log import Log, Message
-from ....module_utils._host.facts.zookeeper import Server
-from .entry import HostEntry
-from .hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, is_address
+from .....module_utils._host.facts._log import Log, Message
+from .....module_utils._host.facts.zookeeper import Server
+from ..entry import HostEntry
+from ..hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, is_address
 
 
 class Voter(HostEntry):

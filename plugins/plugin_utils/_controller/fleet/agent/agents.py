@@ -8,9 +8,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Any, Literal, TypedDict
 
-from . import tunnels
-from .entry import HostEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_local, most_common
+from ..entry import HostEntry
+from ..hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_local, most_common
+from ..overlay import tunnels
 
 
 class FleetHost(TypedDict):

@@ -9,10 +9,12 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Annotated, Literal, TypedDict
 
-from . import agents, ip, tunnels
-from .entry import UNMEASURED, HostEntry, Measured
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_address
-from .measured import Traffic
+from .. import ip
+from ..agent import agents
+from ..entry import UNMEASURED, HostEntry, Measured
+from ..hosts import Entry, Facts, Fleet, Host, Lists, about, host_of, is_address
+from ..overlay import tunnels
+from .observed_traffic import Traffic
 from .packet_filter import Packet, Verdict, is_open, sender_class, source_networks, verdict_of
 
 

@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from typing import Annotated, Any, TypedDict
 
-from ....module_utils._host.facts.links import Growth as LinkGrowth
-from . import ip
-from .entry import UNMEASURED, HostEntry, Measured, PairEntry
-from .hosts import TERMINAL_LINKS, Entry, Facts, Fleet, Host, Lists, about, host_of, lower, most_common
-from .measured import Traffic
+from .....module_utils._host.facts.links import Growth as LinkGrowth
+from .. import ip
+from ..entry import UNMEASURED, HostEntry, Measured, PairEntry
+from ..hosts import TERMINAL_LINKS, Entry, Facts, Fleet, Host, Lists, about, host_of, lower, most_common
+from .observed_traffic import Traffic
 from .routing import RouteTable
 
 

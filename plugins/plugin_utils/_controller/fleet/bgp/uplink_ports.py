@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts.topology import RouterPort
-from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about
+from .....module_utils._host.facts.topology import RouterPort
+from ..entry import HostEntry
+from ..hosts import Entry, Fleet, Host, Lists, about
 
 
 class UplinkPort(HostEntry):

@@ -12,15 +12,16 @@ import ipaddress
 from collections.abc import Iterable
 from typing import Annotated, Any, Literal, TypedDict
 
-from ....module_utils._host.facts.bgp import Configured, ConfiguredNeighbour, Peer, RouterLink, Routes, Session, SessionState
-from ....module_utils._host.facts.bgp import Router as Daemon
-from ....module_utils._host.facts.topology import Router
-from ....module_utils._host.parsers._parsed import blank
-from ....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
-from ..model import duration
-from . import ip, session_ends
-from .entry import HostEntry, PairEntry
-from .hosts import TERMINAL_LINKS, TERMINALS, Entry, Fleet, Host, Lists, about, lower
+from .....module_utils._host.facts.bgp import Configured, ConfiguredNeighbour, Peer, RouterLink, Routes, Session, SessionState
+from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.facts.topology import Router
+from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
+from ...model import duration
+from .. import ip
+from ..entry import HostEntry, PairEntry
+from ..hosts import TERMINAL_LINKS, TERMINALS, Entry, Fleet, Host, Lists, about, lower
+from . import session_ends
 
 
 class Gateway(HostEntry):

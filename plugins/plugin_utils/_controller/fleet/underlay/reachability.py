@@ -8,13 +8,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Annotated, Any, TypedDict
 
-from ....module_utils._host.facts.probes import PING_HEADERS
-from ....module_utils._host.facts.server_pings import ServerPing
-from . import ip, servers
-from .entry import PairEntry
+from .....module_utils._host.facts.probes import PING_HEADERS
+from .....module_utils._host.facts.server_pings import ServerPing
+from .. import ip
+from ..entry import PairEntry
+from ..hosts import NO_SECOND_ROUND, Entry, Fleet, Host, Lists, about, host_of
+from ..nsdb import servers
 from .firewall import way_out
-from .hosts import NO_SECOND_ROUND, Entry, Fleet, Host, Lists, about, host_of
-from .measured import Traffic
+from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
 from .routing import Networks
 

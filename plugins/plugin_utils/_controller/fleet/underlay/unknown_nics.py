@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from .hosts import Fleet, is_everywhere, is_shared
+from ..hosts import Fleet, is_everywhere, is_shared
 
 
 def unknown_cards(fleet: Fleet) -> dict[str, str]:

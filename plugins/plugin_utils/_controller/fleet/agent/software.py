@@ -7,9 +7,9 @@ from __future__ import annotations
 import re
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.parsers.rest_traces import Trace
-from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about, most_common
+from .....module_utils._host.parsers.rest_traces import Trace
+from ..entry import HostEntry
+from ..hosts import Entry, Fleet, Host, Lists, about, most_common
 
 
 class AgentVersion(HostEntry):

@@ -11,11 +11,11 @@ from collections.abc import Iterable, Iterator
 from sys import intern
 from typing import Annotated, Any, TypedDict
 
-from ....module_utils._host.facts.clock import Clock, is_own_clock
-from . import ip
-from .entry import HostEntry, PairEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
-from .unknown_cards import unknown_cards
+from .....module_utils._host.facts.clock import Clock, is_own_clock
+from .. import ip
+from ..entry import HostEntry, PairEntry
+from ..hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
+from .unknown_nics import unknown_cards
 
 
 class Refusals(HostEntry):

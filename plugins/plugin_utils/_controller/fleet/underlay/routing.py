@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import lru_cache
 
-from . import ip
-from .hosts import Facts, Host
+from .. import ip
+from ..hosts import Facts, Host
 
 
 class RouteTable:

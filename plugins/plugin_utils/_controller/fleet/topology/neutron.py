@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Any, TypedDict
 
-from ....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
-from .hosts import Fleet, Lists, about
+from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
+from ..hosts import Fleet, Lists, about
 
 
 class NeutronDifference(TypedDict):

@@ -9,9 +9,9 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
-from . import ip
-from .entry import HostEntry
-from .hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
+from .. import ip
+from ..entry import HostEntry
+from ..hosts import Entry, Facts, Fleet, Host, Lists, about, most_common
 
 
 class Card(HostEntry):

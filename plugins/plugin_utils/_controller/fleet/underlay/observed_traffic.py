@@ -17,9 +17,10 @@ from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 from sys import intern
 
-from . import agents, tunnels
-from .entry import UNMEASURED, Measured
-from .hosts import Entry, Facts, Fleet, Host, Lists, host_of
+from ..agent import agents
+from ..entry import UNMEASURED, Measured
+from ..hosts import Entry, Facts, Fleet, Host, Lists, host_of
+from ..overlay import tunnels
 
 # How an attempt fails when a packet filter is to blame.
 _FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}

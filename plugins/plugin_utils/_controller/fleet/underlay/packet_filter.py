@@ -15,8 +15,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
-from . import ip
-from .hosts import Facts, Host
+from .. import ip
+from ..hosts import Facts, Host
 
 # Of the packets of one kind; some are above a limit.
 Stopped = Literal["none", "some", "all"]
