@@ -18,6 +18,7 @@ commands:
     describes: The user features of the kernel datapaths, which decide where upcalls go. Needs Python 2.7 or 3 on the host.
     groups: [compute, gateway]
     command: run_python "$c_datapath_features_py"
+    timeout: 10
     cap: 16384
 
   - id: overlay.path

@@ -13,14 +13,16 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import spool
+from real_records import real_records
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 KERNEL = Path("/usr/bin/linux.uml")
 TOOLS = ROOT / ".cache" / "kernel-tools"
 
-# The guest plays this host. The demo's healthy record answers for all others.
+# The guest plays this host. A record of a real cloud answers for the others.
 HOST = "compute1"
+RECORD = "healthy-trace-bridged"
 
 
 @dataclass(frozen=True)
@@ -54,9 +56,9 @@ class Guest:
         return KernelState(**json.loads(self.run("python3 -S /run/inside/observe.py")))
 
     def play(self, playbook: str, work: Path, **variables: str) -> subprocess.CompletedProcess[str]:
-        """Run a playbook on the demo fleet from this machine. Records go into `work`."""
-        inventory = work / "guest.json"
-        inventory.write_text(json.dumps(_inventory()))
+        """Run a playbook from this machine. Records go into `work`."""
+        inventory = work / "inventory.json"
+        inventory.write_text(json.dumps(_inventory(real_records()[RECORD].unpack(work))))
         environment = {
             "HOME": str(work),
             "PATH": os.environ["PATH"],
@@ -66,24 +68,26 @@ class Guest:
             "GUEST_SPOOL": str(self.directory),
         }
         program = Path(sys.executable).with_name("ansible-playbook")
-        command = [program, playbook, "-i", ROOT / "inventories/demo/hosts.yml", "-i", inventory, "-e", json.dumps(variables)]
+        command = [program, playbook, "-i", inventory, "-e", json.dumps(variables)]
         return subprocess.run(
             command, cwd=work, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1200, check=False
         )
 
 
-def _inventory() -> dict[str, object]:
-    """Overrides for the demo inventory."""
+def _inventory(record: Path) -> dict[str, object]:
+    """The guest, and two hosts that are replayed from the record."""
     guest = {
         "ansible_connection": "ssh",
         "ansible_ssh_executable": str(HERE / "spool.py"),
         "ansible_python_interpreter": "/usr/bin/python3",
-        "midonet_replay": "",
         "midonet_host_deadline": 300,
     }
-    replayed = {"midonet_replay": str(ROOT / "inventories/demo-healthy")}
-    groups = dict.fromkeys(("compute", "gateway", "zookeeper", "cassandra", "api"))
-    return {"replayed": {"children": groups, "vars": replayed}, "compute": {"hosts": {HOST: guest}}}
+    replayed = {"ansible_connection": "local", "midonet_replay": str(record)}
+    return {
+        "compute": {"hosts": {HOST: guest, "compute2": replayed}},
+        "zookeeper": {"hosts": {"nsdb1": replayed}},
+        "api": {"hosts": {"nsdb1": replayed}},
+    }
 
 
 @contextmanager

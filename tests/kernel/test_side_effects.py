@@ -30,29 +30,26 @@ pytestmark = [
 
 READS = [command for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"]
 MODULES = ["midonet_facts", *sorted(path.stem for path in ROOT.glob("plugins/modules/*_info.py"))]
-MODULE_ARGUMENTS = {"ping_info": {"peers": ["172.16.1.42"]}}
+MODULE_ARGUMENTS = {"midonet_facts": {"gather_subset": ["datapath", "upcalls", "sockets"]}, "ping_info": {"peers": ["192.0.2.12"]}}
 CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "merge", "plan"}
 NO_MODULE = "the openvswitch kernel module is not loaded"
 
-# Two VMs of the demo fleet.
-GUEST_TAP = "tap0151559b-dd"
-OTHER_TAP = "tap5acf856b-22"
 # Nothing answers at this address, so the commands go on to arping and tracepath.
-SILENT_PEER = "172.16.1.99"
+SILENT_PEER = "192.0.2.99"
 PARAMETERS = {
     "bgp_prefix": ["0.0.0.0", "0"],
-    "cassandra_servers": "172.16.1.21:9042",
+    "cassandra_servers": "192.0.2.10:9042",
     "path_dump": "yes",
-    "path_from": "10.0.0.41",
-    "path_peers": "172.16.1.42",
-    "path_to": "10.0.0.42",
-    "server_addresses": "172.16.1.11",
+    "path_from": "10.0.0.11",
+    "path_peers": "192.0.2.12",
+    "path_to": "10.0.0.12",
+    "server_addresses": "192.0.2.10",
     "server_payload": 1472,
-    "tunnel_address": "172.16.1.41",
+    "tunnel_address": "192.0.2.11",
     "tunnel_payload": 1472,
     "tunnel_peers": SILENT_PEER,
-    "zookeeper_peers": "172.16.1.11:3888",
-    "zookeeper_servers": "172.16.1.11:2181",
+    "zookeeper_peers": "192.0.2.10:3888",
+    "zookeeper_servers": "192.0.2.10:2181",
 }
 
 
@@ -172,18 +169,21 @@ def test_every_module_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) ->
 def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) -> None:
     start_agent(guest)
     with kernel_unchanged(guest):
-        first = run_playbook(guest, "troubleshoot", tmp_path)
+        records = {"troubleshoot": run_playbook(guest, "troubleshoot", tmp_path)}
+        # To save time, the other playbooks leave out most commands that troubleshoot has already run.
+        skip = {"midonet_skip_evidence": "underlay.*,agent.*,nsdb.*"}
         variables = {
-            "gather": {},
-            "locate": {"midonet_vm": GUEST_TAP},
-            "recheck": {"midonet_record": str(first.path)},
-            "smoke": {},
-            "trace": {"midonet_from": GUEST_TAP, "midonet_to": OTHER_TAP},
+            "gather": skip,
+            "locate": {**skip, "midonet_vm": "10.0.0.11"},
+            "recheck": {**skip, "midonet_record": str(records["troubleshoot"].path)},
+            "smoke": skip,
+            "trace": {"midonet_from": "10.0.0.11", "midonet_to": "10.0.0.12", "midonet_capture": "true", "midonet_probe": "true"},
         }
         for name, given in variables.items():
-            run_playbook(guest, name, tmp_path, **given)
+            records[name] = run_playbook(guest, name, tmp_path, **given)
+    assert ("vm.capture", 3) in records["trace"].outputs(HOST)
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
-    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS == {"troubleshoot", *variables}
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS == set(records)
 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
@@ -191,8 +191,8 @@ def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
     tools = {
         "iptables -V": "nfnetlink",
         "iptables-save": "nf_tables",
-        "ss -uln": "udp_diag",
         "ping -c 1 127.0.0.1": "ipv6",
+        "ss -uln": "udp_diag",
         "brctl show": "bridge",
         "mm-dpctl datapath --show midonet || true": "nf_conntrack",
     }

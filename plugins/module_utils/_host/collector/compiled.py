@@ -52,7 +52,7 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304},
     {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072},
     {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'java': True},
-    {'id': 'overlay.upcalls', 'timeout_s': 5, 'cap_bytes': 16384},
+    {'id': 'overlay.upcalls', 'timeout_s': 10, 'cap_bytes': 16384},
     {'id': 'overlay.hosts', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.tunnel_zones', 'timeout_s': 15, 'cap_bytes': 4194304},
     {'id': 'overlay.bindings', 'timeout_s': 15, 'cap_bytes': 8388608},
@@ -666,10 +666,10 @@ SCRIPT: str = (
     '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
     '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
-    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 500 16385\nc_run 36 500 16385\nc_run 37 500 1048577\nc_r'
-    'un 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 524289\nc_run 47 5'
-    '00 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 5'
-    '00 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 59 500 16385\n}\n'
+    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 36 500 16385\nc_run 37 500 1048577\nc_'
+    'run 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 524289\nc_run 47 '
+    '500 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 '
+    '500 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 59 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
     '0 35 && c_run 35 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
     'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
