@@ -126,6 +126,8 @@ def test_a_healthy_host_is_fully_judged(walk: Walk, host: str) -> None:
     unknown = {name: one["reason"] for name, one in about.items() if one["state"] in ("unknown", "partial") and name not in NOT_HERE}
     if host in ("bare", "zookeeper1", "cassandra1"):  # where no agent is
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
+    if host == "bare":
+        assert "Python is not installed" in unknown.pop("upcalls")
     if host == "cassandra1":  # whose nodetool knows status alone
         unknown.pop("cassandra", None)
     if host == "api1":  # to whose API nobody can log in
