@@ -57,7 +57,7 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 	@.venv/bin/python tools/real_records.py $(RECORD)
 
 test: setup-test ## run all linters and tests, including the live tests if you are root
-	@$(MAKE) -j2 -k $(sync) lint sanity artefact
+	@$(MAKE) -j2 -k $(sync) lint sanity artefact molecule-replay
 	@$(MAKE) live
 	@$(MAKE) kernel
 	@$(MAKE) units
@@ -150,7 +150,7 @@ bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reduce
 bench-linear: .venv/.lint ## check that every parser takes linear time and memory (PARSERS="nft mn_conf" selects some)
 	.venv/bin/python benchmarks/linear.py
 
-live: .venv/.lint ## run the quick tests that need root and network namespaces
+live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces
 	@tools/live.sh .venv
 
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
@@ -227,7 +227,7 @@ clean: ## remove all build output and caches, but keep records
 
 # --- environments -----------------------------------------------------------------------------------------------------
 
-setup-test: .venv/.lint .venv-oldest
+setup-test: .venv/.lint .venv-oldest .venv-molecule/.made
 
 farm: FORCE
 	@tools/link_farm.sh

@@ -17,10 +17,8 @@ tags:
   - troubleshooting
   - diagnostics
 dependencies: {}
-repository: https://github.com/midonet/midonet-diagnostics
-documentation: https://github.com/midonet/midonet-diagnostics/tree/main/docs
-homepage: https://github.com/midonet/midonet-diagnostics
-issues: https://github.com/midonet/midonet-diagnostics/issues
+# ansible-galaxy demands a repository. The collection has no public one; see CONTRIBUTING.md.
+repository: https://example.org/midonet-diagnostics
 build_ignore:
   - .*
   - "*.tar.gz"

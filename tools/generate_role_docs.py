@@ -115,7 +115,7 @@ def argument_specs(role: Role) -> str:
     main = {
         "short_description": role.describes.rstrip("."),
         "description": described,
-        "author": ["the MidoNet diagnostics authors (@midonet)"],
+        "author": ["the MidoNet diagnostics authors"],
         "version_added": "1.0.0",
         "options": options,
     }

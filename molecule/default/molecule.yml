@@ -1,6 +1,7 @@
 ---
-# The lab, healthy: its services are verified by their own clients, then troubleshoot walks it over real SSH and must find nothing
-# at fail. Linux and root are needed. LAB_UP holds more words for `lab.py up`, such as "--generation legacy".
+# The lab, healthy: troubleshoot walks it over real SSH and must find nothing at fail. Then its services are verified by their own
+# clients, and the playbooks by what they leave on the hosts. Linux and root are needed. LAB_UP holds more words for `lab.py up`, such as
+# "--generation legacy".
 driver:
   name: default
   options:
@@ -18,7 +19,7 @@ ansible:
     converge: converge.yml
     destroy: destroy.yml
 scenario:
-  test_sequence: [destroy, create, verify, converge, destroy]
+  test_sequence: [destroy, create, converge, verify, destroy]
 verifier:
   name: testinfra
   options:

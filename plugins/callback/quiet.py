@@ -10,7 +10,7 @@ type: stdout
 short_description: Progress in a few lines, then the diagnosis
 version_added: 1.0.0
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 description:
   - Intended for this collection's playbooks. Prints one line per round, layer and error, followed by the diagnosis. There are no task
     banners and no recap.

@@ -10,7 +10,7 @@ type: aggregate
 short_description: Shows the diagnosis again after the recap
 version_added: 1.0.0
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 description:
   - The recap of a large fleet pushes the diagnosis off the screen. This callback prints it once more at the very end of a run of
     C(midonet.diagnostics.troubleshoot), C(midonet.diagnostics.smoke) or C(midonet.diagnostics.analyse), with any stdout callback.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: bgp_info
 short_description: The BGP routers and sessions of a MidoNet gateway
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Queries Quagga or FRR in the agent's BGP namespaces and returns their sessions, addresses, interfaces and key routes.

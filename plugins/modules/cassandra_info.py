@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: cassandra_info
 short_description: A Cassandra server and its view of the ring
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the server's status, configuration, ring, heap, thread pools, dropped messages and schema versions.

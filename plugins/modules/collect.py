@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: collect
 short_description: Collect one round of evidence from a host
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Runs all of the host's commands in one call and writes their output to the record, with secrets replaced by pseudonyms.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: compare
 short_description: Show what changed between two records
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Checks both records and prints the new, remaining and fixed causes, the values that changed, and the hosts that answered

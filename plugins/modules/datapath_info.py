@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: datapath_info
 short_description: The kernel datapath of a MidoNet host
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Runs C(mm-dpctl), a Java program, and returns the datapath with its ports and counters.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: diagnose
 short_description: Find the root causes and write the reports
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Evaluates any remaining checks, separates causes from symptoms and prints the result. Writes C(diagnosis.json), C(report.html),

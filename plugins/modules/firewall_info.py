@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: firewall_info
 short_description: The firewall of a host
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the iptables and nftables rules in a common format.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: flows_info
 short_description: Summarise or search the flows of a datapath
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Dumps the kernel datapath's flows on the host and returns a small summary, even for a million flows. It has totals by input port,

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: host_bindings_info
 short_description: The port bindings of a host
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns this host's bindings in NSDB, and whether each interface exists and is in the datapath. On a host without

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: judge
 short_description: Evaluate one role's checks for all hosts in a record
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Evaluates one role's checks for all hosts, saves the findings in the record and prints one line.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: midonet_facts
 short_description: Gather facts about a MidoNet host
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the host's state as the fact C(midonet), with typed values and the same structure for every MidoNet release.

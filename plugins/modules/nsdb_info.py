@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: nsdb_info
 short_description: A host's connectivity to NSDB
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the host's ZooKeeper connections, and whether it can connect to each configured ZooKeeper and Cassandra server.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: path
 short_description: Locate VMs and find where packets between them are lost
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - The VMs are given by the variables C(midonet_vm), or C(midonet_from) and C(midonet_to).

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: ping_info
 short_description: Ping peers with small and full-size packets
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Sends each peer twenty small pings (five per second) and two full-size pings that may not be fragmented. This distinguishes

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: record
 short_description: Open, merge, plan or close the record of a run
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - A record is the directory that holds one run's evidence and results.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: topology_info
 short_description: The virtual topology from the MidoNet API
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the hosts in NSDB, tunnel zones and their members, bindings, and the virtual routers with their ports.

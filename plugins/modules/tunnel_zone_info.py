@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: tunnel_zone_info
 short_description: The tunnel zones and their members
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the tunnel zones and their members, the members' addresses, and whether their agents are alive.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: verdict
 short_description: Set the exit code of a run
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Fails if the record has findings at or above C(midonet_fail_on), which makes C(ansible-playbook) exit with 2.

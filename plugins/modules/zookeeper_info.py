@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: zookeeper_info
 short_description: A ZooKeeper server
 author:
-  - the MidoNet diagnostics authors (@midonet)
+  - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
   - Returns the server's status, its role in the ensemble, and its configuration, clients and limits.

@@ -8,4 +8,8 @@ dependencies:
   ansible_runner: {package_pip: ansible-runner}
   system: [openssh-clients, sshpass]
   galaxy:
-    collections: [{name: midonet.diagnostics}]
+    collections: [{name: midonet-diagnostics-1.0.0.tar.gz, type: file}]
+additional_build_files:
+  - {src: midonet-diagnostics-1.0.0.tar.gz, dest: files}
+additional_build_steps:
+  prepend_galaxy: [COPY _build/files/midonet-diagnostics-1.0.0.tar.gz /build/]

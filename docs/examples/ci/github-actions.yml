@@ -12,7 +12,7 @@ jobs:
       - run: |
           python3 -m venv .venv
           .venv/bin/pip install ansible-core
-          .venv/bin/ansible-galaxy collection install midonet.diagnostics
+          .venv/bin/ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
       - run: .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
       - if: always()
         run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"

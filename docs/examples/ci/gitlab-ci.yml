@@ -5,7 +5,7 @@ midonet:
   variables: {ANSIBLE_STDOUT_CALLBACK: midonet.diagnostics.quiet, ANSIBLE_FORKS: "50"}
   before_script:
     - pip install ansible-core
-    - ansible-galaxy collection install midonet.diagnostics
+    - ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
     - chmod 600 "$SSH_KEY"
     - install -D -m 600 "$SSH_KNOWN_HOSTS" ~/.ssh/known_hosts
   script:

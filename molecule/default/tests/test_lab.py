@@ -1,4 +1,4 @@
-"""The lab's own health, before anything is diagnosed in it: each service is asked by its own client, on the hosts themselves."""
+"""The lab's own health: each service is asked by its own client, on the hosts themselves."""
 
 import functools
 import itertools

@@ -8,7 +8,7 @@ argument_specs:
       - Collects from each host in two read-only calls, then checks all hosts together.
       - Sets the fact C(overlay_findings) to the findings that neither passed nor were skipped.
     author:
-      - the MidoNet diagnostics authors (@midonet)
+      - the MidoNet diagnostics authors
     version_added: 1.0.0
     options:
       overlay_fail_on:

@@ -6,7 +6,7 @@ argument_specs:
     description:
       - Finds the root causes of the other roles' findings and writes the reports.
     author:
-      - the MidoNet diagnostics authors (@midonet)
+      - the MidoNet diagnostics authors
     version_added: 1.0.0
     options:
       report_record:

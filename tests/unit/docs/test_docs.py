@@ -2,9 +2,11 @@
 
 import configparser
 import re
+from fnmatch import fnmatch
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible import constants
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.options import OPTIONS
 
@@ -32,6 +34,19 @@ def test_quotations_are_found_at_all() -> None:
 def test_links_lead_somewhere(page: Path) -> None:
     missing = [target for target, _anchor in LINK.findall(FENCE.sub("", page.read_text())) if not (page.parent / target).exists()]
     assert not missing
+
+
+def is_in_the_tarball(path: Path) -> bool:
+    ignored = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
+    relative = path.resolve().relative_to(ROOT)
+    return not any(fnmatch(str(part), pattern) for part in (relative, *relative.parents[:-1]) for pattern in ignored)
+
+
+def test_the_tarball_links_to_nothing_that_it_lacks() -> None:
+    shipped = filter(is_in_the_tarball, PAGES)
+    targets = [page.parent / target for page in shipped for target, _anchor in LINK.findall(FENCE.sub("", page.read_text()))]
+    assert targets
+    assert [target for target in targets if not is_in_the_tarball(target)] == []
 
 
 def test_the_table_of_options_is_complete() -> None:
