@@ -94,12 +94,16 @@ importer: .venv/.lint ## check the tarball with Galaxy's importer
 generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_items.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
+	.venv/bin/python tools/generate_guide.py --check
+	.venv/bin/python tools/generate_layer_plays.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
 
 generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
 	.venv/bin/python tools/generate_items.py
 	.venv/bin/python tools/generate_role_docs.py
+	.venv/bin/python tools/generate_guide.py
+	.venv/bin/python tools/generate_layer_plays.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
 

@@ -1,76 +1,96 @@
 ---
-# Check layer by layer, bottom to top.
+# Check layer by layer, bottom to top. `make generate` copies these plays from troubleshoot.yml.
 
 - name: "Underlay: links, addresses, routes, clocks, disks and the paths between hosts"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_zookeeper_group | default('zookeeper') }}:{{ midonet_cassandra_group | default('cassandra') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
   tags: [underlay]
-  vars:
-    midonet_run_layer: underlay
-    midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
-      {{ midonet_zookeeper_group | default('zookeeper') }}:{{ midonet_cassandra_group | default('cassandra') }}:\
-      {{ midonet_api_group | default('api') }}"
+  tasks:
+    - name: Run the role underlay
+      ansible.builtin.import_role: {name: midonet.diagnostics.underlay, tasks_from: check, rolespec_validate: false}
 
 - name: "ZooKeeper: the ensemble that holds the network state"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_zookeeper_group | default('zookeeper') }}"
+  gather_facts: false
+  strategy: linear
   tags: [zookeeper]
-  vars:
-    midonet_run_layer: zookeeper
-    midonet_run_hosts: "{{ midonet_zookeeper_group | default('zookeeper') }}"
+  tasks:
+    - name: Run the role zookeeper
+      ansible.builtin.import_role: {name: midonet.diagnostics.zookeeper, tasks_from: check, rolespec_validate: false}
 
 - name: "Cassandra: the ring that holds flow state"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_cassandra_group | default('cassandra') }}"
+  gather_facts: false
+  strategy: linear
   tags: [cassandra]
-  vars:
-    midonet_run_layer: cassandra
-    midonet_run_hosts: "{{ midonet_cassandra_group | default('cassandra') }}"
+  tasks:
+    - name: Run the role cassandra
+      ansible.builtin.import_role: {name: midonet.diagnostics.cassandra, tasks_from: check, rolespec_validate: false}
 
 - name: "NSDB: how its clients reach it"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
   tags: [nsdb]
-  vars:
-    midonet_run_layer: nsdb
-    midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
-      {{ midonet_api_group | default('api') }}"
+  tasks:
+    - name: Run the role nsdb
+      ansible.builtin.import_role: {name: midonet.diagnostics.nsdb, tasks_from: check, rolespec_validate: false}
 
 - name: "Overlay: datapaths, tunnel zones and tunnels"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
   tags: [overlay]
-  vars:
-    midonet_run_layer: overlay
-    midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
-      {{ midonet_api_group | default('api') }}"
+  tasks:
+    - name: Run the role overlay
+      ansible.builtin.import_role: {name: midonet.diagnostics.overlay, tasks_from: check, rolespec_validate: false}
 
 - name: "Agents: the processes that simulate the network"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
+  gather_facts: false
+  strategy: linear
   tags: [agent]
-  vars:
-    midonet_run_layer: agent
-    midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
+  tasks:
+    - name: Run the role agent
+      ansible.builtin.import_role: {name: midonet.diagnostics.agent, tasks_from: check, rolespec_validate: false}
 
 - name: "BGP: sessions between gateways and their upstream routers"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_gateway_group | default('gateway') }}"
+  gather_facts: false
+  strategy: linear
   tags: [bgp]
-  vars:
-    midonet_run_layer: bgp
-    midonet_run_hosts: "{{ midonet_gateway_group | default('gateway') }}"
+  tasks:
+    - name: Run the role bgp
+      ansible.builtin.import_role: {name: midonet.diagnostics.bgp, tasks_from: check, rolespec_validate: false}
 
 - name: "API: the service that operators and clouds talk to"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
   tags: [api]
-  vars:
-    midonet_run_layer: api
-    midonet_run_hosts: "{{ midonet_api_group | default('api') }}"
+  tasks:
+    - name: Run the role api
+      ansible.builtin.import_role: {name: midonet.diagnostics.api, tasks_from: check, rolespec_validate: false}
 
 - name: "Topology: virtual routers and their ports"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
   tags: [topology]
-  vars:
-    midonet_run_layer: topology
-    midonet_run_hosts: "{{ midonet_api_group | default('api') }}"
+  tasks:
+    - name: Run the role topology
+      ansible.builtin.import_role: {name: midonet.diagnostics.topology, tasks_from: check, rolespec_validate: false}
 
 - name: "VMs: interfaces and their bindings"
-  ansible.builtin.import_playbook: _check_layer.yml
+  hosts: "{{ midonet_compute_group | default('compute') }}"
+  gather_facts: false
+  strategy: linear
   tags: [vm]
-  vars:
-    midonet_run_layer: vm
-    midonet_run_hosts: "{{ midonet_compute_group | default('compute') }}"
+  tasks:
+    - name: Run the role vm
+      ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}

@@ -24,5 +24,5 @@
       delegate_to: localhost
       when: midonet_run_kind is defined
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play

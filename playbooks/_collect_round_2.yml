@@ -18,7 +18,7 @@
       register: midonet_planned
       ignore_errors: true
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_planned is success or midonet_planned.record | mandatory('round 2 could not be planned, for the reason above')
 

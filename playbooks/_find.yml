@@ -22,7 +22,7 @@
       delegate_facts: true
       when: midonet_record is not defined
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
 
 - name: Ask the API
@@ -49,7 +49,7 @@
       ignore_errors: true
       when: midonet_record is not defined
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_found is success or midonet_found.record | mandatory('the machines were not found, for the reason above')
 

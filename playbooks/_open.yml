@@ -24,6 +24,6 @@
       register: midonet_opened
       ignore_errors: true
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_opened is success or midonet_opened.record | mandatory('the record could not be opened, for the reason above')

@@ -28,5 +28,5 @@
         diagnosed: "{{ midonet_shown | default({}) }}"
       delegate_to: localhost
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play

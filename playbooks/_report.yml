@@ -19,7 +19,7 @@
       # If Ansible itself fails here, the verdict task finds no diagnosis and exits with a code other than 2.
       ignore_errors: true
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
 
 - name: Set the exit code
@@ -35,5 +35,5 @@
         diagnosed: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['diagnosed'] | default({}) }}"
       delegate_to: localhost
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play

@@ -24,6 +24,6 @@
         msg: "{{ midonet_compared.summary }}"
       when: midonet_compared is success and midonet_compared.exceeded
 
-    - name: Once is enough
+    - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_compared is success or midonet_compared.comparison | mandatory('nothing could be compared, for the reason above')

@@ -3,7 +3,8 @@
 #
 #   ansible-playbook midonet.diagnostics.troubleshoot -i INVENTORY
 #
-# Each host runs two tasks, one per round of commands; nothing is changed on it.
+# Each host runs two tasks, one per round of commands; nothing is changed on it. Then each layer's role reports on its groups. The
+# first role evaluates the checks of all, because they share the facts, which take most of the time to build.
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml
@@ -15,8 +16,99 @@
 - name: Collect, round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
 
-- name: Check all layers
-  ansible.builtin.import_playbook: _check_layers.yml
+- name: "Underlay: links, addresses, routes, clocks, disks and the paths between hosts"
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_zookeeper_group | default('zookeeper') }}:{{ midonet_cassandra_group | default('cassandra') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [underlay]
+  tasks:
+    - name: Run the role underlay
+      ansible.builtin.import_role: {name: midonet.diagnostics.underlay, tasks_from: check, rolespec_validate: false}
+
+- name: "ZooKeeper: the ensemble that holds the network state"
+  hosts: "{{ midonet_zookeeper_group | default('zookeeper') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [zookeeper]
+  tasks:
+    - name: Run the role zookeeper
+      ansible.builtin.import_role: {name: midonet.diagnostics.zookeeper, tasks_from: check, rolespec_validate: false}
+
+- name: "Cassandra: the ring that holds flow state"
+  hosts: "{{ midonet_cassandra_group | default('cassandra') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [cassandra]
+  tasks:
+    - name: Run the role cassandra
+      ansible.builtin.import_role: {name: midonet.diagnostics.cassandra, tasks_from: check, rolespec_validate: false}
+
+- name: "NSDB: how its clients reach it"
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [nsdb]
+  tasks:
+    - name: Run the role nsdb
+      ansible.builtin.import_role: {name: midonet.diagnostics.nsdb, tasks_from: check, rolespec_validate: false}
+
+- name: "Overlay: datapaths, tunnel zones and tunnels"
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
+    {{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [overlay]
+  tasks:
+    - name: Run the role overlay
+      ansible.builtin.import_role: {name: midonet.diagnostics.overlay, tasks_from: check, rolespec_validate: false}
+
+- name: "Agents: the processes that simulate the network"
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [agent]
+  tasks:
+    - name: Run the role agent
+      ansible.builtin.import_role: {name: midonet.diagnostics.agent, tasks_from: check, rolespec_validate: false}
+
+- name: "BGP: sessions between gateways and their upstream routers"
+  hosts: "{{ midonet_gateway_group | default('gateway') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [bgp]
+  tasks:
+    - name: Run the role bgp
+      ansible.builtin.import_role: {name: midonet.diagnostics.bgp, tasks_from: check, rolespec_validate: false}
+
+- name: "API: the service that operators and clouds talk to"
+  hosts: "{{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [api]
+  tasks:
+    - name: Run the role api
+      ansible.builtin.import_role: {name: midonet.diagnostics.api, tasks_from: check, rolespec_validate: false}
+
+- name: "Topology: virtual routers and their ports"
+  hosts: "{{ midonet_api_group | default('api') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [topology]
+  tasks:
+    - name: Run the role topology
+      ansible.builtin.import_role: {name: midonet.diagnostics.topology, tasks_from: check, rolespec_validate: false}
+
+- name: "VMs: interfaces and their bindings"
+  hosts: "{{ midonet_compute_group | default('compute') }}"
+  gather_facts: false
+  strategy: linear
+  tags: [vm]
+  tasks:
+    - name: Run the role vm
+      ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

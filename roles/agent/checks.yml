@@ -1,7 +1,9 @@
 ---
 # The MidoNet agent of compute and gateway hosts.
+proof: {module: midonet_facts -a gather_subset=agent}
 checks:
   - id: agent.process.midolman
+    label: agents stopped
     asserts: Exactly one agent is running.
     layer: simulation
     effect: true
@@ -40,8 +42,10 @@ checks:
           text: Unless it was stopped on purpose, run `service midolman start` on {host}.
         - Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
       warn: Check again in 30 seconds. If both are still running, stop the older one.
+    proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
 
   - id: agent.process.wdog
+    label: missing watchdogs
     asserts: A watchdog restarts the agent if it exits.
     layer: simulation
     guide: [G55]
@@ -56,8 +60,10 @@ checks:
       Run `service midolman restart` on {host} at a quiet time: it interrupts VM traffic. If the watchdog is still missing, reinstall midolman. To
       disable it on purpose, set WATCHDOG_DISABLE in /etc/midolman/midolman-env.sh.
     unknown_reason: the process list or midolman-env.sh was not read
+    proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
 
   - id: agent.process.uptime
+    label: agents restarting
     asserts: The agent is not in a restart loop.
     layer: simulation
     effect: true
@@ -80,8 +86,10 @@ checks:
       Read /var/log/midolman/midolman.log on {host} just before a restart. Exit codes: 1 missing configuration, 2 lost host ID or kernel interface,
       113 unhandled error, 114 dead packet thread, 115 host service. Signals: 6 or 11 JVM crash, 9 the watchdog or lack of memory.
     unknown_reason: the watchdog's log was not read
+    proof: {run: '', output: agent.watchdog_log, line: died}
 
   - id: agent.jvm.memory
+    label: agents out of memory
     asserts: The agent has not run out of memory.
     layer: simulation
     effect: true
@@ -103,8 +111,10 @@ checks:
     remedy: >-
       Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent. A heap dump in /var/log/midolman shows what filled the
       heap.
+    proof: {output: agent.log, line: OutOfMemoryError}
 
   - id: agent.host_id.unique
+    label: duplicate host IDs
     asserts: The agent's host ID is unique.
     layer: simulation
     subjects: fleet.agents
@@ -116,8 +126,10 @@ checks:
       On the clone only (port bindings follow the ID), stop the agent and move /etc/midonet_host_id.properties or /etc/midolman/host_uuid.properties
       aside. Start the agent and add the new ID to the tunnel zone.
     unknown_reason: the host ID file was not read
+    proof: {output: agent.host_id, line: '{key}'}
 
   - id: agent.config.zk_hosts
+    label: wrong ZooKeeper lists
     asserts: The agent uses the same ZooKeeper servers as the others.
     layer: simulation
     subjects: fleet.agents
@@ -142,8 +154,10 @@ checks:
         text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}, and restart the agent.
       - "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
+    proof: {output: agent.config, line: ^\s*(zookeeper_hosts|root_key)}
 
   - id: agent.config.files
+    label: missing agent files
     asserts: The agent's configuration files exist.
     layer: simulation
     guide: [G54]
@@ -158,8 +172,10 @@ checks:
     message: /etc/midolman/{name} is missing
     remedy: Restore {name} on {host} from a backup, a working host or the midolman package, then restart the agent.
     unknown_reason: a configuration directory is not readable
+    proof: {run: ls -l /etc/midolman, output: agent.files}
 
   - id: agent.version.fleet
+    label: version mismatches
     asserts: All agents run the same version, and none is newer than the API servers.
     layer: simulation
     subjects: fleet.agent_versions
@@ -176,8 +192,10 @@ checks:
           text: "{host} has MidoNet {version}, but most agents have {common_version}"
         - "{host} has MidoNet {version}, but the API server on {server} has the older {server_version}"
     remedy: "Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the agent."
+    proof: {output: agent.packages, line: midolman}
 
   - id: agent.bindings.unique
+    label: ports bound twice
     asserts: The virtual port is bound to one interface, and the interface to one port.
     layer: simulation
     guide: [G19]
@@ -197,8 +215,10 @@ checks:
     remedy: >-
       Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
       midonet-cli if that host is gone.
+    proof: {module: host_bindings_info, group: api, output: overlay.bindings, line: '{key}'}
 
   - id: agent.bindings.agree
+    label: bindings missing from hosts
     asserts: The virtual port and its host agree on the binding.
     layer: simulation
     guide: [G19]
@@ -214,8 +234,10 @@ checks:
     remedy:
       fail: Run `mm-ctl --bind-port {key} {interface}` on {host}.
       warn: If {stale_on} no longer has the interface, remove the old binding with midonet-cli (host ID binding delete).
+    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
 
   - id: agent.bindings.port_active
+    label: inactive ports
     asserts: Bound ports are active when their interface is up.
     layer: simulation
     effect: true
@@ -231,8 +253,10 @@ checks:
     remedy: >-
       Search /var/log/midolman/midolman.log on {host} for {interface}, then bind it again: `mm-ctl --bind-port {key} {interface}`. If that doesn't
       help, restart the agent.
+    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
 
   - id: agent.log.level
+    label: debug logging
     asserts: MidoNet logs at INFO or above.
     layer: simulation
     guide: [G28, G30]
@@ -246,8 +270,10 @@ checks:
     remedy: >-
       When you have finished debugging, set the level on {host} back to INFO: agent.loggers.root or cluster.loggers.root in mn-conf, or <root> in
       logback.xml.
+    proof: {output: agent.settings, line: '{level}'}
 
   - id: agent.log.files
+    label: stale agent logs
     asserts: The agent writes its log.
     layer: simulation
     guide: [G54]
@@ -268,6 +294,7 @@ checks:
     unknown_reason: the age of the log or the agent's uptime is unknown
 
   - id: agent.trace.left_on
+    label: traces left on
     asserts: No packet trace was left on.
     layer: simulation
     guide: [G52]
@@ -277,8 +304,10 @@ checks:
     warns_when: enabled and age_s > limit('agent_trace_forgotten_s')
     message: trace {name} ({device_kind} {device}) has been enabled for {age_s:.0f} s, and agents log all traffic that matches it
     remedy: "If it is no longer needed, disable it: `midonet-cli -e trace {key} set enabled false`."
+    proof: {module: topology_info, group: api}
 
   - id: agent.log.errors
+    label: agent log errors
     asserts: The agent has logged no errors recently.
     layer: simulation
     effect: true
@@ -293,3 +322,4 @@ checks:
     message: the agent on {host} logged an error {log.last_error_age_s:duration} ago ({log.errors_last_hour} in the last hour)
     remedy: Read the errors in the record (agent.log of {host}), starting with the newest.
     unknown_reason: the agent's log was not read
+    proof: {output: agent.log, line: \bERROR\b}

@@ -1,7 +1,9 @@
 ---
 # The API server: midonet-api in Tomcat, or midonet-cluster.
+proof: {module: midonet_facts -a gather_subset=api}
 checks:
   - id: api.process
+    label: API stopped
     asserts: The API server is running.
     layer: simulation
     effect: true
@@ -13,8 +15,10 @@ checks:
     log: api
     message: the API server (midonet-cluster or Tomcat) is not running on {host}
     remedy: Read the server's log on {host}, then run `service midonet-cluster start` (before 5.0, start Tomcat).
+    proof: {output: agent.processes}
 
   - id: api.config.files
+    label: missing API files
     asserts: The API server's configuration file exists.
     layer: simulation
     guide: [G54]
@@ -31,6 +35,7 @@ checks:
     unknown_reason: a configuration directory is not readable
 
   - id: api.http
+    label: API errors
     asserts: The API answers requests.
     layer: simulation
     effect: true
@@ -46,8 +51,10 @@ checks:
     log: api
     message: the API on {host} {trouble}
     remedy: Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). If ZooKeeper is down, start it first, then restart the API.
+    proof: {output: api.http, line: '^HTTP/\S+ [45]|^curl:'}
 
   - id: api.auth
+    label: API login problems
     asserts: The API requires a login and accepts the configured client.
     layer: simulation
     guide: [G50]
@@ -99,6 +106,7 @@ checks:
         valid credentials.
 
   - id: api.log.errors
+    label: API log errors
     asserts: The API server has logged no known problems recently.
     layer: simulation
     effect: true
@@ -116,3 +124,4 @@ checks:
       Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} around that time. Expired sessions point to ZooKeeper, VTEP errors to the hardware
       gateway, and Neutron errors to its database.
     unknown_reason: the log was not read
+    proof: {output: api.log, line: '{message}'}

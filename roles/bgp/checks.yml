@@ -1,8 +1,10 @@
 ---
 # BGP of the gateways, each session in the namespace that the agent made for it. Where by_agent is false, the host has no agent and speaks BGP
 # with its own FRR or Quagga: nothing is compared with NSDB then, and "namespace" is a VRF.
+proof: {module: bgp_info, group: gateway, output: bgp.summary}
 checks:
   - id: bgp.uplink.plugged
+    label: inactive uplinks
     asserts: The gateway's uplink is bound to an edge router port, and the port is active.
     layer: topology
     guide: [G41]
@@ -28,8 +30,10 @@ checks:
           text: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
         - Bind the uplink on {host} again with mm-ctl --bind-port PORT INTERFACE, where PORT is the port with address {free_ports}.
     unknown_reason: the gateway's port bindings are unknown
+    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
 
   - id: bgp.namespace
+    label: BGP namespace mismatches
     asserts: The gateway has a namespace for each of its BGP uplinks.
     layer: topology
     effect: true
@@ -45,8 +49,10 @@ checks:
     remedy:
       fail: Search the agent log on {host} for RoutingHandler. The agent creates the namespace once the uplink is up and active.
       warn: A leftover namespace is harmless. The next restart of the agent on {host} removes it.
+    proof: {output: bgp.namespaces}
 
   - id: bgp.process
+    label: BGP daemon problems
     asserts: One BGP daemon is running in the namespace.
     layer: topology
     effect: true
@@ -71,8 +77,10 @@ checks:
           Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. Check first that another gateway
           can take the traffic.
       - Check that /etc/frr/daemons on {host} has bgpd=yes, then run `systemctl restart frr` (or restart Quagga).
+    proof: {output: bgp.namespaces}
 
   - id: bgp.listen
+    label: BGP not listening
     asserts: The BGP daemon listens for its peers.
     layer: topology
     effect: true
@@ -92,6 +100,7 @@ checks:
     unknown_reason: the namespace's listening ports were not read
 
   - id: bgp.ns.link
+    label: BGP links down
     asserts: The agent's interfaces in the namespace are up and have addresses.
     layer: topology
     guide: [G34]
@@ -111,8 +120,10 @@ checks:
       - when: len(links_down) == 1
         text: Run `ip netns exec {namespace} ip link set {links_down} up` on {host}, or restart the agent to recreate the interface.
       - Restart the agent on {host} to recreate the interfaces in {namespace}. Check first that another gateway can take the traffic.
+    proof: {output: bgp.links, line: '^\d+: {links_down}'}
 
   - id: bgp.neigh
+    label: BGP peers not answering ARP
     asserts: The BGP peer answers ARP.
     layer: topology
     effect: true
@@ -131,8 +142,10 @@ checks:
         text: "Check the uplink from {host} to router {address}: cable, VLAN and port binding."
       - "Check the uplink from {host} to router {address}: cable and VLAN."
     unknown_reason: the neighbour table of the namespace was not read
+    proof: {output: bgp.neighbours, line: '^{name}'}
 
   - id: bgp.config
+    label: BGP misconfigured
     asserts: The BGP daemon's AS numbers and neighbours match its configuration and NSDB.
     layer: topology
     guide: [G37]
@@ -164,8 +177,10 @@ checks:
         text: Correct the AS number of the router or its peer in the API. The agent on {host} configures the daemon from there.
       - Correct the AS number on {host} (router bgp, neighbor … remote-as) or on its peer.
     unknown_reason: no virtual router has a port with an address in this namespace
+    proof: {line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'}
 
   - id: bgp.session
+    label: BGP sessions down
     asserts: The BGP session is established.
     layer: topology
     effect: true
@@ -210,8 +225,10 @@ checks:
             port 179.
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
       warn: Check again in two minutes.
+    proof: {line: '^{name}'}
 
   - id: bgp.session.stable
+    label: flapping BGP sessions
     asserts: The BGP session is stable.
     layer: topology
     effect: true
@@ -234,8 +251,10 @@ checks:
       fail: Read the daemon's log ({namespace} on {host}). Expired hold timers point to a lossy uplink; resets by the peer point to router {address}.
       warn: Read the daemon's log ({namespace} on {host}) and check again in ten minutes.
     unknown_reason: the daemon did not report how often the session was lost
+    proof: {line: '^{name}'}
 
   - id: bgp.prefixes
+    label: unexpected prefix counts
     asserts: The peer sends prefixes, and stays below the agent's limit.
     layer: topology
     effect: true
@@ -261,8 +280,10 @@ checks:
         - when: policy_blocked
           text: Give neighbour {address} (AS {remote_as}) inbound and outbound route maps on {host}, or set no bgp ebgp-requires-policy.
         - Check what router {address} (AS {remote_as}) announces to {host}.
+    proof: {line: '^{name}'}
 
   - id: bgp.routes.advertised
+    label: networks not announced
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.
     layer: topology
     effect: true
@@ -291,8 +312,10 @@ checks:
           agent rewrites that configuration.
       - Check that a route to the network exists (show ip route), and review 'show running-config' for {namespace} on {host}.
     unknown_reason: the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced
+    proof: {output: bgp.routes}
 
   - id: bgp.routes.default
+    label: default routes not learned
     asserts: The daemon has learned a default route.
     layer: topology
     effect: true
@@ -307,8 +330,10 @@ checks:
     message: "the daemon in {namespace} has no default route (established sessions: {established})"
     remedy: Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
     unknown_reason: the BGP table was not read
+    proof: {output: bgp.routes}
 
   - id: bgp.redundancy
+    label: gateways without BGP
     asserts: Every gateway has an established BGP session.
     layer: topology
     guide: [G42]

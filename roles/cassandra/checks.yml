@@ -1,7 +1,9 @@
 ---
 # Cassandra servers, where the cloud has them (MidoNet keeps flow state there up to 5.2).
+proof: {module: cassandra_info, group: cassandra}
 checks:
   - id: cassandra.process
+    label: Cassandra stopped
     asserts: Cassandra is running.
     layer: simulation
     effect: true
@@ -21,8 +23,10 @@ checks:
           Raise MAX_HEAP_SIZE in cassandra-env.sh on {host}, move the *.hprof file out of /var/lib/cassandra or /var/log/cassandra, then run
           `service cassandra start`.
       - Check free disk space and the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
+    proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
 
   - id: cassandra.config.files
+    label: missing Cassandra files
     asserts: Cassandra's configuration file exists.
     layer: simulation
     guide: [G54]
@@ -39,6 +43,7 @@ checks:
     unknown_reason: a configuration directory is not readable
 
   - id: cassandra.native_port
+    label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
     layer: simulation
     effect: true
@@ -58,8 +63,10 @@ checks:
     remedy: >-
       Check in system.log on {host} whether it is still starting. If not, run `nodetool enablebinary` and set start_native_transport to true in
       cassandra.yaml.
+    proof: {output: cassandra.config, line: '^start_native_transport: *false'}
 
   - id: cassandra.ring
+    label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
     layer: simulation
     effect: true
@@ -84,8 +91,10 @@ checks:
       - when: missing_views > 0 and down_views < 1
         text: List the same seeds in cassandra.yaml on all nodes, then restart {address}.
       - Start or repair {address}. If only some nodes see it as down, check port 7000 between them.
+    proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}
 
   - id: cassandra.log.errors
+    label: Cassandra log errors
     asserts: Cassandra has logged no recent errors.
     layer: simulation
     effect: true
@@ -103,8 +112,10 @@ checks:
       Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to other
       nodes.
     unknown_reason: the log was not read
+    proof: {output: cassandra.log, line: '{message}'}
 
   - id: cassandra.config.cluster
+    label: Cassandra misconfigured
     asserts: The node has the same cluster name as the others and listens on a reachable address.
     layer: simulation
     subjects: fleet.cassandra_configs
@@ -127,8 +138,10 @@ checks:
         address. Then restart Cassandra.
       warn: Give {host} the same seeds as the other nodes, then restart Cassandra.
     unknown_reason: cluster_name and seeds were not found in cassandra.yaml
+    proof: {output: cassandra.config, line: ^(cluster_name|listen_address|rpc_address)}
 
   - id: cassandra.disk
+    label: Cassandra disk full
     asserts: Cassandra has room for its data and for compaction.
     layer: simulation
     subjects: fleet.used_filesystems
@@ -142,3 +155,4 @@ checks:
         text: Cassandra's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
       - Cassandra's data disk {mount} is {used_ratio:.0%} full
     remedy: Extend {mount} on {host}, or remove snapshots with nodetool clearsnapshot. They may be your backups, so check `nodetool listsnapshots` first.
+    proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}

@@ -1,7 +1,9 @@
 ---
 # The network state database as its clients see it.
+proof: {module: nsdb_info, output: nsdb.sessions}
 checks:
   - id: nsdb.zookeeper.connect
+    label: ZooKeeper unreachable
     asserts: The ZooKeeper server accepts a connection from the client.
     layer: simulation
     effect: true
@@ -27,8 +29,10 @@ checks:
       - when: result == 'unresolved'
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.
+    proof: {output: nsdb.zookeeper_connect, line: '{result}'}
 
   - id: nsdb.zookeeper.session
+    label: NSDB sessions lost
     asserts: The agent or API server is connected to ZooKeeper.
     layer: simulation
     effect: true
@@ -48,6 +52,7 @@ checks:
     remedy: If the process is running and the servers accept connections, search its log for session errors and check the quorum.
 
   - id: nsdb.events.expired
+    label: unstable NSDB sessions
     asserts: The ZooKeeper session is stable.
     layer: simulation
     effect: true
@@ -70,6 +75,7 @@ checks:
     unknown_reason: the event log was not read
 
   - id: nsdb.cassandra.connect
+    label: Cassandra unreachable
     asserts: The Cassandra server accepts a connection from the agent host.
     layer: simulation
     effect: true
@@ -82,3 +88,4 @@ checks:
     unknown_reason: no connection to this server was tried, or the host has no tool to test it
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: *unconnected
+    proof: {output: nsdb.cassandra_connect, line: '{result}'}

@@ -1,7 +1,9 @@
 ---
 # Tunnel zones, the liveness of agents, the datapath and the ports that carry tunnels.
+proof: {module: datapath_info, output: overlay.datapath}
 checks:
   - id: overlay.zone.exists
+    label: no tunnel zone
     asserts: There is a tunnel zone for the overlay.
     layer: overlay
     guide: [G13]
@@ -14,8 +16,10 @@ checks:
         text: there is no tunnel zone
       - there is no GRE or VXLAN tunnel zone
     remedy: Create a tunnel zone of type vxlan and add every agent host to it with its tunnel address.
+    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
 
   - id: overlay.zone.member
+    label: zone membership problems
     asserts: Every agent host is a member of an overlay zone.
     layer: overlay
     guide: [G14]
@@ -31,8 +35,10 @@ checks:
       fail: Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
       warn: Keep {host} only in the zone that its peers use.
     unknown_reason: the host's ID in NSDB is unknown
+    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
 
   - id: overlay.zone.shared
+    label: split tunnel zones
     asserts: Hosts that share a virtual network also share a tunnel zone, with each other and with the gateways.
     layer: overlay
     guide: [G14]
@@ -47,8 +53,10 @@ checks:
         text: "{host} (in {zones}) shares virtual networks but no tunnel zone with {apart} and others"
       - "{host} (in {zones}) shares virtual networks but no tunnel zone with {apart}"
     remedy: Add {host} to the zone of {apart} (midonet-cli> tunnel-zone … add member host … address …). Remove it from {zones} if it is the only member.
+    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
 
   - id: overlay.zone.address
+    label: wrong zone addresses
     asserts: The host's tunnel zone address is its own, and is in the same subnet as other members.
     layer: overlay
     guide: [G14]
@@ -65,8 +73,10 @@ checks:
         - zone {zone_name} lists {address} for {same_address} members, including {host}
       warn: "{address} on {host} is in a subnet of its own; most members of zone {zone_name} are in {common_subnet}"
     remedy: Correct the address of {host} in tunnel zone {zone_name}.
+    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api, line: '{name}'}
 
   - id: overlay.mtu.dhcp
+    label: VM MTU too large
     asserts: The MTU that DHCP gives VMs fits into their host's tunnels.
     layer: overlay
     guide: [G21]
@@ -79,8 +89,10 @@ checks:
       Set the subnet's MTU (or agent.midolman.dhcp_mtu) to {room} or less, or raise the MTU of {link} on {host} and its switch. VMs pick up the change
       when they renew their lease.
     unknown_reason: the DHCP MTU or the MTU of the tunnel interface is unknown
+    proof: {output: underlay.ip_link, run: 'ip -s link show {name}', line: '^\d+: {name}[:@]'}
 
   - id: overlay.host.alive
+    label: agents dead in NSDB
     asserts: NSDB shows the agent as alive.
     layer: overlay
     effect: true
@@ -100,8 +112,10 @@ checks:
           to the tunnel zone.
       - Run `service midolman start` on {host}. If the agent is already running, check its connection to ZooKeeper.
     unknown_reason: the host's ID in NSDB is unknown
+    proof: {module: host_bindings_info, output: overlay.hosts, group: api, line: '{key}'}
 
   - id: overlay.datapath.exists
+    label: missing datapaths
     asserts: The datapath exists.
     layer: overlay
     effect: true
@@ -121,6 +135,7 @@ checks:
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
 
   - id: overlay.datapath.base_ports
+    label: missing tunnel ports
     asserts: The datapath has the port that carries the zone's tunnels.
     layer: overlay
     effect: true
@@ -133,6 +148,7 @@ checks:
     remedy: Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
 
   - id: overlay.datapath.upcalls
+    label: per-CPU upcalls
     asserts: The datapath sends packets without a flow to the agent's sockets.
     layer: overlay
     guide: [G17]
@@ -144,8 +160,10 @@ checks:
     remedy: >-
       Run `service midolman restart` on {host} to recreate the datapath; this briefly interrupts VM traffic. If agent.midolman.reclaim_datapath
       is on, turn it off first. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
+    proof: {output: overlay.upcalls, line: '^datapath midonet '}
 
   - id: overlay.datapath.lost
+    label: lost upcalls
     asserts: Packets without a flow reach the agent.
     layer: overlay
     effect: true
@@ -161,6 +179,7 @@ checks:
     remedy: The agent on {host} is overloaded. Check its CPU usage and look for a VM that opens a large number of connections.
 
   - id: overlay.datapath.flows
+    label: full flow tables
     asserts: The number of flows is below the agent's limit.
     layer: overlay
     guide: [G17]
@@ -173,6 +192,7 @@ checks:
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
 
   - id: overlay.datapath.bound_ports
+    label: ports not in the datapath
     asserts: Interfaces bound to virtual ports are in the datapath.
     layer: overlay
     effect: true
@@ -187,6 +207,7 @@ checks:
     remedy: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
 
   - id: overlay.tunnel.udp_port
+    label: wrong tunnel ports
     asserts: All agents use the same UDP port for tunnels, and a different one for hardware VTEPs.
     layer: overlay
     guide: [G16]
@@ -199,8 +220,10 @@ checks:
         text: the agent uses UDP port {overlay_udp_port} for both tunnels and hardware VTEPs; most agents use {common_overlay_udp_port} for tunnels
       - the agent uses UDP port {overlay_udp_port} for tunnels, but most others use {common_overlay_udp_port}
     remedy: Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf), then restart its agent.
+    proof: {module: midonet_facts -a gather_subset=agent, output: agent.settings, line: vxlan_overlay_udp_port}
 
   - id: overlay.tunnel.errors
+    label: tunnel errors
     asserts: The tunnel port has no errors.
     layer: overlay
     effect: true
@@ -213,8 +236,10 @@ checks:
     fails_when: delta.rx_errors + delta.tx_errors > 0
     message: "{name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
+    proof: {line: '{name}'}
 
   - id: overlay.tunnel.dropped
+    label: tunnel drops
     asserts: The tunnel port drops no packets.
     layer: overlay
     effect: true
@@ -231,8 +256,10 @@ checks:
       {name} dropped {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out)
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
+    proof: {line: '{name}'}
 
   - id: overlay.tunnel.traffic
+    label: one-way tunnels
     asserts: A host that sends tunnel traffic also receives some.
     layer: overlay
     effect: true
@@ -250,6 +277,7 @@ checks:
       that only send are not a fault.
 
   - id: overlay.tunnel.delivery
+    label: broken tunnels
     asserts: Tunnel packets arrive at the host they are sent to.
     layer: overlay
     effect: true
@@ -267,6 +295,7 @@ checks:
       switch or firewall in between drops tunnel packets, even if pings pass.
 
   - id: overlay.tunnel.large
+    label: large tunnel packets lost
     asserts: Large tunnel packets arrive as well as small ones.
     layer: overlay
     effect: true
@@ -284,6 +313,7 @@ checks:
     remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them.
 
   - id: overlay.tunnel.destination
+    label: tunnels to the wrong host
     asserts: Tunnel packets are sent to the host that has the virtual port.
     layer: overlay
     guide: [G16]
@@ -302,6 +332,7 @@ checks:
       {to_address}, restart its agent.
 
   - id: overlay.tunnel.tested
+    label: untested tunnels
     asserts: Every pair of hosts exchanged tunnel traffic during the run, so every tunnel was tested.
     layer: overlay
     guide: [G16]
@@ -316,6 +347,7 @@ checks:
     remedy: To test a pair (for example {example}), start a ping between VMs on the two hosts and run again.
 
   - id: overlay.flow.output_port
+    label: flows to missing ports
     asserts: Flows output only to ports that exist.
     layer: overlay
     guide: [G18]
@@ -329,6 +361,7 @@ checks:
     remedy: Restart the agent on {host} to clear its flows. This briefly interrupts VM traffic.
 
   - id: overlay.flow.drops
+    label: dropped traffic
     asserts: The agent drops little traffic from local ports.
     layer: overlay
     guide: [G18]

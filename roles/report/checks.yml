@@ -2,6 +2,7 @@
 # Checks about the run itself. docs/architecture.md tells the language; check-file.schema.json tells the form.
 checks:
   - id: meta.host.answered
+    label: incomplete answers
     asserts: The host answered, and its evidence is complete.
     layer: underlay
     subjects: fleet.hosts
@@ -17,8 +18,10 @@ checks:
       fail: Check on the console whether {host} is up, then fix SSH access for the inventory's account. Nothing was checked on {host}.
       warn: See the record for why these commands failed on {host}. Checks that depend on them were not run.
     unknown_reason: the run did not record how the host answered
+    proof: {run: uptime}
 
   - id: meta.evidence.age
+    label: stale evidence
     asserts: The host was queried at about the same time as the others.
     layer: underlay
     subjects: fleet.evidence_times
@@ -33,6 +36,7 @@ checks:
     unknown_reason: the time of the host's answer is unknown
 
   - id: meta.inventory.agent
+    label: hosts without an agent
     asserts: Compute and gateway hosts have a MidoNet agent.
     layer: simulation
     essential: true
@@ -48,6 +52,7 @@ checks:
       unknown: Install the agent on {host}, or remove the host from the {group} group.
 
   - id: meta.inventory.matches
+    label: agents outside the inventory
     asserts: Every live agent in NSDB is in the inventory.
     layer: simulation
     essential: true

@@ -1,7 +1,9 @@
 ---
 # The virtual topology, as far as hosts show whether it is right.
+proof: {module: topology_info, group: api}
 checks:
   - id: topology.router.state
+    label: disabled routers
     asserts: An edge router is up and has an AS number.
     layer: topology
     guide: [G40]
@@ -16,8 +18,10 @@ checks:
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
       fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set admin-state-up true` on an API host.
+    proof: {output: topology.routers, line: 'router {key} name'}
 
   - id: topology.router.routes
+    label: routes not installed
     asserts: The default route that a router's gateways have learned is in NSDB.
     layer: topology
     subjects: fleet.virtual_routers
@@ -33,6 +37,7 @@ checks:
       session. As a workaround, add a static default route to router {key}.
 
   - id: topology.port.admin
+    label: disabled ports
     asserts: A router port that is bound to a host is up.
     layer: topology
     guide: [G41]
@@ -43,8 +48,10 @@ checks:
     fails_when: not admin_up
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down
     remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
+    proof: {output: topology.routers, line: 'port {key}'}
 
   - id: topology.port.vm_admin
+    label: VMs on disabled ports
     asserts: The port of a running VM is administratively up.
     layer: topology
     guide: [G19]
@@ -60,8 +67,10 @@ checks:
       - when: in_neutron
         text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
       - Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
+    proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.port.bound
+    label: wrong VM bindings
     asserts: Each VM's port is bound to the host that the VM runs on.
     layer: topology
     guide: [G19]
@@ -78,8 +87,10 @@ checks:
     remedy: >-
       Check first where Nova expects the VM (openstack server show). If on {host}, run `mm-ctl --bind-port {key} {interface}` there. Otherwise stop
       the leftover VM.
+    proof: {module: host_bindings_info, output: overlay.bindings, line: '{key}'}
 
   - id: topology.sg.chains
+    label: missing chains
     asserts: All rule chains that virtual ports refer to exist.
     layer: topology
     guide: [G27]
@@ -93,6 +104,7 @@ checks:
     remedy: Have Neutron recreate the chains by reapplying each port's groups (openstack port set --security-group GROUP PORT).
 
   - id: topology.sync
+    label: differences from Neutron
     asserts: Neutron and MidoNet agree on networks, ports, bindings, floating addresses and security groups.
     layer: topology
     guide: [G26]
@@ -104,3 +116,4 @@ checks:
     remedy: >-
       Search Neutron's log for {key} to see which call to MidoNet failed. Then update or recreate the object in Neutron, so that it is sent again;
       if only MidoNet has it, delete it under /neutron in the MidoNet API.
+    proof: {output: topology.neutron}

@@ -2,6 +2,7 @@
 # The network below the overlay: interfaces, MTU, addresses, routes, firewall, kernel, clock, disks.
 checks:
   - id: underlay.link.carrier
+    label: no carrier
     asserts: Interfaces in use have a carrier.
     layer: underlay
     guide: [G01]
@@ -13,8 +14,10 @@ checks:
     fails_when: not carrier
     message: "{name} has no carrier; it is used for {used_for:words}"
     remedy: Check the cable, transceiver and switch port of {name} on {host}.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.link.admin_up
+    label: disabled links
     asserts: Interfaces in use are administratively up.
     layer: underlay
     guide: [G02]
@@ -23,8 +26,10 @@ checks:
     fails_when: not admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
     remedy: Run `ip link set {name} up` on {host}, then make it permanent in the network configuration.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.link.oper_up
+    label: links down
     asserts: Interfaces in use are operational.
     layer: underlay
     essential: true
@@ -35,8 +40,10 @@ checks:
     fails_when: oper_state in ['down', 'lowerlayerdown', 'dormant', 'notpresent', 'testing']
     message: "{name} is in state {oper_state}; it is used for {used_for:words}"
     remedy: Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.link.errors
+    label: link errors
     asserts: The error counters of interfaces in use are not rising.
     layer: underlay
     effect: true
@@ -51,8 +58,10 @@ checks:
       {name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
+    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
 
   - id: underlay.link.drops
+    label: interface drops
     asserts: Interfaces in use drop no packets for lack of buffer space.
     layer: underlay
     effect: true
@@ -70,8 +79,10 @@ checks:
     remedy: >-
       Find the rising counter with `ethtool -S {name}` on {host}. Then enlarge the ring buffers (ethtool -G; this may reset the link) and spread the
       NIC's interrupts across CPUs.
+    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
 
   - id: underlay.link.speed
+    label: slow links
     asserts: Network cards in use run at full duplex and at the speed of their peers.
     layer: underlay
     guide: [G01]
@@ -89,8 +100,10 @@ checks:
       - "{name} runs at {speed_mbps} Mb/s, but most of its peers run at {common_speed_mbps} Mb/s; it is used for {used_for:words}"
     remedy: >-
       Give {name} on {host} and its switch port the same settings (`ethtool -s {name} autoneg on`). If it stays slow, replace the cable or transceiver.
+    proof: {run: 'ethtool {name}'}
 
   - id: underlay.link.flaps
+    label: flapping links
     asserts: Network cards in use are not flapping.
     layer: underlay
     guide: [G01]
@@ -103,8 +116,10 @@ checks:
       {name} is flapping: {carrier_changes} carrier changes during this run, {logged_losses} link losses in the last hour; it is used for
       {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port.
+    proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
 
   - id: underlay.link.bond
+    label: degraded bonds
     asserts: All members of a bond have a link.
     layer: underlay
     guide: [G01]
@@ -116,8 +131,10 @@ checks:
     warns_when: len(down_members) > 0
     message: "{name} is degraded: no link on {down_members}"
     remedy: Check the cable, transceiver and switch port of {down_members} on {host}.
+    proof: {run: 'cat /proc/net/bonding/{name}'}
 
   - id: underlay.link.aggregation
+    label: mismatched bonds
     asserts: A bond and its switch agree on how links are bundled.
     layer: underlay
     guide: [G01]
@@ -137,8 +154,10 @@ checks:
         - "{name} is in {mode} mode, which needs a static port channel on the switch"
     remedy: >-
       Put the switch ports of {name} on {host} into one port channel that matches the bond's mode, or change the mode (`cat /proc/net/bonding/{name}`).
+    proof: {run: 'cat /proc/net/bonding/{name}'}
 
   - id: underlay.link.qdisc
+    label: throttled links
     asserts: No queueing discipline impairs or throttles an interface in use.
     layer: underlay
     subjects: fleet.used_links
@@ -148,8 +167,10 @@ checks:
     info_when: qdisc in ['netem', 'tbf']
     message: "{name} has the queueing discipline {qdisc}, which delays or drops packets; it is used for {used_for:words}"
     remedy: "Look at `tc -s qdisc show dev {name}` on {host}. If it is not intended: `tc qdisc del dev {name} root`."
+    proof: {run: 'tc -s qdisc show dev {name}'}
 
   - id: underlay.link.lro_off
+    label: uplinks with LRO
     asserts: LRO is off on uplinks (it breaks forwarded traffic).
     layer: underlay
     subjects: fleet.uplinks
@@ -161,8 +182,10 @@ checks:
       - when: len(merging_links) == 1
         text: Run `ethtool -K {merging_links} lro off` on {host}, then make it permanent in the network configuration.
       - Turn LRO off (ethtool -K) for {merging_links} on {host}, then make it permanent in the network configuration.
+    proof: {run: 'ethtool -k {name}'}
 
   - id: underlay.mtu.headroom
+    label: MTU too small
     asserts: The tunnel interface has room for a full-size VM packet plus the tunnel overhead.
     layer: underlay
     guide: [G20]
@@ -174,8 +197,10 @@ checks:
     remedy: >-
       Check that the switch port allows it, then run `ip link set {link} mtu {max(limit('underlay_vm_mtu') + overhead, common_mtu)}` on {host} and
       make it permanent. Or lower the MTU of the VMs.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.consistent
+    label: MTU mismatches
     asserts: The tunnel interface has the same MTU as most others in its zone.
     layer: underlay
     guide: [G20]
@@ -195,8 +220,10 @@ checks:
         text: "{link} has MTU {mtu}, but the other interface in {common_subnet} has {common_mtu}"
       - "{link} has MTU {mtu}, but most of the {members} interfaces in {common_subnet} have {common_mtu}"
     remedy: Run `ip link set {link} mtu {common_mtu}` on {host}, then make it permanent in the network configuration.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.uplink
+    label: low uplink MTU
     asserts: Gateway uplinks have room for a full-size VM packet.
     layer: underlay
     subjects: fleet.uplinks
@@ -211,8 +238,10 @@ checks:
     remedy: >-
       Check that the upstream router allows it, then run `ip link set {name} mtu {max(common_mtu, limit('underlay_vm_mtu'))}` on {host} and make it
       permanent.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.path
+    label: full-size packets lost
     asserts: Full-size packets pass unfragmented between tunnel addresses wherever small ones do.
     layer: underlay
     effect: true
@@ -235,8 +264,14 @@ checks:
     remedy: >-
       Compare the MTU of the tunnel interfaces on {host} and {peer}. If both allow {full_size_bytes} bytes, raise it on the switches and routers
       between them.
+    proof:
+      run: ping -n -c 3 -M do -s {payload} -I {from_address} {to_address}
+      output: underlay.ping_full_size
+      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+      section: '{name}'
 
   - id: underlay.addr.tunnel_ip
+    label: missing tunnel addresses
     asserts: The host's tunnel zone address is configured on an interface that is up.
     layer: underlay
     guide: [G14]
@@ -249,8 +284,10 @@ checks:
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address
       - zone {zone_name} sends tunnel traffic for {host} to {address}, which is on an interface that is down
     remedy: Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
+    proof: {run: ip addr show, output: overlay.tunnel_zones, line: '{name}'}
 
   - id: underlay.addr.unique
+    label: duplicate addresses
     asserts: No two hosts share an IP address, or a MAC address on the same network.
     layer: underlay
     subjects: fleet.addresses
@@ -262,8 +299,10 @@ checks:
     remedy:
       - "Change the address on either {host} or {card}, then clear the neighbour caches: `ip neigh flush to {address}`."
       - "Change the address on either {host} or {others}, then clear the neighbour caches: `ip neigh flush to {address}`."
+    proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
 
   - id: underlay.addr.mask
+    label: wrong netmasks
     asserts: Hosts in the same network use the same netmask.
     layer: underlay
     subjects: fleet.netmasks
@@ -273,8 +312,10 @@ checks:
     info_when: prefix_length != common_prefix_length
     message: "{link} has {address}/{prefix_length}, but the other hosts in its network use the netmask /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
+    proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
 
   - id: underlay.route.default
+    label: broken default routes
     asserts: The host has one usable default route.
     layer: underlay
     guide: [G03]
@@ -294,8 +335,10 @@ checks:
           text: Bring up {default_down} on {host}, or remove that default route.
         - Remove the unwanted default route on {host}. Check first that your own SSH session does not depend on it.
       warn: Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
+    proof: {run: ip route show default, output: underlay.ip_route, line: ^default}
 
   - id: underlay.route.peers
+    label: broken routes
     asserts: Routes to tunnel peers and servers use the intended interface.
     layer: underlay
     guide: [G03]
@@ -315,8 +358,10 @@ checks:
         - the route to {address} ({purpose:words}) is of type {type}
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
     remedy: Correct the route to {address} on {host}.
+    proof: {run: 'ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
 
   - id: underlay.route.unusual
+    label: unusual routes
     asserts: The host has the same routes to the fleet's networks as other hosts.
     layer: underlay
     subjects: fleet.netmasks
@@ -328,6 +373,7 @@ checks:
     remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
 
   - id: underlay.route.rp_filter
+    label: reverse path drops
     asserts: The reverse path filter drops no traffic.
     layer: underlay
     subjects: facts.stack
@@ -346,8 +392,10 @@ checks:
     remedy: >-
       Find the senders on {host} (`sysctl -w net.ipv4.conf.all.log_martians=1`, then `dmesg`) and correct the route to them. If the asymmetric
       routing is intended: `sysctl -w net.ipv4.conf.all.rp_filter=2`.
+    proof: {run: nstat -asz TcpExtIPReversePathFilter}
 
   - id: underlay.neigh.peers
+    label: ARP failures
     asserts: Next hops on the local link resolve.
     layer: underlay
     effect: true
@@ -360,8 +408,10 @@ checks:
     fails_when: state in ['failed', 'incomplete']
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
     remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
+    proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
 
   - id: underlay.neigh.static
+    label: outdated ARP entries
     asserts: Permanent ARP entries for next hops are up to date.
     layer: underlay
     subjects: fleet.neighbours
@@ -373,8 +423,10 @@ checks:
     info_when: known(actual_mac)
     message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
     remedy: Run `ip neigh del {address} dev {link}` on {host}, and remove it from whatever set it.
+    proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
 
   - id: underlay.ping.peer
+    label: pings lost
     asserts: Tunnel peers answer pings.
     layer: underlay
     effect: true
@@ -389,8 +441,14 @@ checks:
     warns_when: loss_ratio >= limit('underlay_ping_loss_warn_ratio')
     message: "{received} of {sent} pings from {from_address} to {to_address} were answered"
     remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
+    proof:
+      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+      output: underlay.ping
+      section: '{name}'
+      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
 
   - id: underlay.ping.quality
+    label: slow or lossy paths
     asserts: Pings between tunnel peers show no unusual loss or delay.
     layer: underlay
     effect: true
@@ -409,8 +467,14 @@ checks:
     remedy: >-
       Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the
       same symptoms.
+    proof:
+      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+      output: underlay.ping
+      section: '{name}'
+      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
 
   - id: underlay.ping.server
+    label: lossy paths to servers
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
     layer: underlay
     effect: true
@@ -428,8 +492,14 @@ checks:
       fail: "{lost} of {sent} pings to {address} were lost"
       warn: pings to {address} take {rtt_avg_ms:g} ms
     remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
+    proof:
+      run: ping -n -c 20 -i 0.2 {name}
+      output: underlay.ping_servers
+      section: '{name}'
+      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
 
   - id: underlay.mtu.server
+    label: low MTU to servers
     asserts: Full-size packets reach ZooKeeper, Cassandra and API servers wherever small ones do.
     layer: underlay
     effect: true
@@ -442,8 +512,14 @@ checks:
     fails_when: full_size_received == 0
     message: "{address} answered {received} of {sent} small pings, but none of {full_size_bytes} bytes"
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
+    proof:
+      run: ping -n -c 3 -M do -s {payload} {name}
+      output: underlay.ping_servers
+      line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+      section: '{name}'
 
   - id: underlay.firewall.ports
+    label: blocked ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.
     layer: underlay
     guide: [G05]
@@ -464,8 +540,10 @@ checks:
           Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j
           ACCEPT` (add -s for your tunnel network). With nftables, allow it in the chain that blocks it. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
+    proof: {module: firewall_info, output: underlay.firewall, line: '{rule}'}
 
   - id: underlay.access.selinux
+    label: SELinux denials
     asserts: SELinux has logged no recent denials for the cloud's services.
     layer: underlay
     guide: [G07]
@@ -480,8 +558,10 @@ checks:
     remedy: >-
       Review the denials with `ausearch -m AVC -ts recent` on {host} and allow what the program needs (audit2allow, or restorecon for a mislabelled
       file). Don't disable SELinux.
+    proof: {module: midonet_facts -a gather_subset=security, output: underlay.security, line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'}
 
   - id: underlay.access.apparmor
+    label: AppArmor denials
     asserts: AppArmor has logged no recent denials for the cloud's services.
     layer: underlay
     guide: [G07]
@@ -496,8 +576,10 @@ checks:
     remedy: >-
       Allow what the program needs in its profile on {host} (/etc/apparmor.d, then apparmor_parser -r). A VM's tap must be listed in its libvirt
       profile. Don't disable AppArmor.
+    proof: {module: midonet_facts -a gather_subset=security, output: underlay.kernel_log, line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'}
 
   - id: underlay.kernel.ovs_loaded
+    label: module not loaded
     asserts: The kernel has the Open vSwitch datapath.
     layer: underlay
     guide: [G10]
@@ -507,8 +589,10 @@ checks:
     fails_when: not ovs_loaded and not ovs_built_in
     message: the openvswitch module is not loaded
     remedy: Run `modprobe openvswitch` on {host} and list the module in /etc/modules-load.d. If it won't load, see underlay.kernel.ovs_matches.
+    proof: {run: grep openvswitch /proc/modules, output: underlay.kernel_modules}
 
   - id: underlay.kernel.ovs_matches
+    label: wrong kernel module
     asserts: The Open vSwitch module on disk matches the running kernel.
     layer: underlay
     guide: [G09]
@@ -521,8 +605,10 @@ checks:
       - the openvswitch module {ovs_file} was not built for the running kernel {facts.host.kernel}
       - there is no openvswitch module for the running kernel {facts.host.kernel}
     remedy: Install the module for the running kernel on {host} (the kernel's modules package, or DKMS with headers), or boot the kernel it was built for.
+    proof: {run: uname -r; modinfo -F vermagic openvswitch, output: underlay.kernel_modules, line: ^vermagic|not found}
 
   - id: underlay.port.conflict
+    label: UDP port conflicts
     asserts: No other program uses the UDP ports of the agent's tunnels.
     layer: underlay
     subjects: fleet.agent_settings
@@ -532,8 +618,10 @@ checks:
     message: UDP port {taken_udp_ports} is in use, so the kernel cannot open it for tunnels
     remedy: Stop that program on {host} or move it to another port, then restart the agent.
     unknown_reason: the owners of the host's UDP ports are unknown
+    proof: {run: ss -lunp, output: underlay.sockets}
 
   - id: underlay.conflict.ovs_vswitchd
+    label: interfaces in other bridges
     asserts: Interfaces bound to virtual ports are not attached to another bridge.
     layer: underlay
     guide: [G10]
@@ -547,8 +635,10 @@ checks:
     remedy: >-
       Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by}:
       `ip link set {interface} nomaster`, or ovs-vsctl del-port.
+    proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.kernel.messages
+    label: kernel errors
     asserts: The kernel log shows no recent out-of-memory kills or other problems.
     layer: underlay
     guide: [G01]
@@ -570,8 +660,10 @@ checks:
       fail: Find what uses the memory on {host} with `ps aux --sort=-rss`. Shrink VMs, heaps or caches, then restart what was killed.
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
+    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error}
 
   - id: underlay.kernel.conntrack
+    label: full conntrack tables
     asserts: The connection tracking table has room.
     layer: underlay
     subjects: facts.conntrack
@@ -585,8 +677,10 @@ checks:
     remedy: >-
       Run `sysctl -w net.netfilter.nf_conntrack_max={limit * 2}` on {host}, and make it permanent. Then see what fills the table (`conntrack -L`); tunnel
       packets need no tracking.
+    proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
 
   - id: underlay.kernel.reassembly
+    label: reassembly failures
     asserts: Fragmented packets are reassembled.
     layer: underlay
     effect: true
@@ -603,8 +697,10 @@ checks:
     remedy: >-
       Find the source of fragments on {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
       net.ipv4.ipfrag_high_thresh.
+    proof: {run: nstat -asz IpReasmFails}
 
   - id: underlay.identity.unique
+    label: shared identities
     asserts: No two hosts share a name, an ID, an address or a server number.
     layer: underlay
     subjects: fleet.identities
@@ -618,8 +714,10 @@ checks:
       - when: what == 'host name'
         text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute.
       - Change the {what} on either {host} or {others}.
+    proof: {run: hostname}
 
   - id: underlay.name.resolves
+    label: unresolved names
     asserts: The host's own name and the names of its configured servers resolve.
     layer: underlay
     effect: true
@@ -632,8 +730,10 @@ checks:
         text: the host's own name, {name}, does not resolve
       - "{name}, a server in the agent or API configuration, does not resolve"
     remedy: Add {name} to DNS or to /etc/hosts on {host}. If other names fail too, check /etc/resolv.conf.
+    proof: {run: 'getent hosts {name}', output: underlay.names}
 
   - id: underlay.time.sources
+    label: time sources unreachable
     asserts: A time source answers, and the selected one answers regularly.
     layer: underlay
     guide: [G11]
@@ -660,8 +760,10 @@ checks:
         - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
       warn: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
     unknown_reason: no time daemon reported its sources
+    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: '^\^\?|\.INIT\.'}
 
   - id: underlay.time.synced
+    label: clocks not synchronised
     asserts: A time source is selected.
     layer: underlay
     guide: [G11]
@@ -687,8 +789,10 @@ checks:
           least three.
       - Check the time servers configured on {host}, and that it can reach them on UDP port 123.
     unknown_reason: no time daemon reported whether the clock is synchronised
+    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: 'Not synchronised|synchronized: no|^\^?x'}
 
   - id: underlay.time.offset
+    label: clock offsets
     asserts: The clock is close to its time source.
     layer: underlay
     guide: [G11]
@@ -701,8 +805,10 @@ checks:
     message: "the clock is {offset_s:.3f} s off its source {source}"
     remedy: Step the clock on {host} with `chronyc makestep`, or restart ntpd. A large step can expire ZooKeeper sessions, so do one host at a time.
     unknown_reason: no time daemon reported the offset
+    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: ^System time|^\*}
 
   - id: underlay.time.fleet
+    label: clock skew
     asserts: The clock agrees with the rest of the fleet.
     layer: underlay
     guide: [G11]
@@ -716,8 +822,10 @@ checks:
       - the clock is {apart_s:.2f} s behind the fleet's median (±{error_s:.2f} s)
     remedy: Give {host} the same time sources as the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one host at a time.
     unknown_reason: there is no other clock to compare with
+    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon}
 
   - id: underlay.time.timezone
+    label: time zone mismatches
     asserts: The time zone matches the rest of the fleet.
     layer: underlay
     guide: [G12]
@@ -727,8 +835,10 @@ checks:
     warns_when: utc_offset_s != common_utc_offset_s
     message: the time zone is {timezone} (UTC{utc_offset_s / 3600:+g}), but most hosts use UTC{common_utc_offset_s / 3600:+g}
     remedy: Set {host} to the same time zone as the others (timedatectl set-timezone), so that log timestamps can be compared.
+    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.clock, run: date, line: '{timezone}'}
 
   - id: underlay.resource.disk
+    label: full disks
     asserts: File systems that services write to have free space and inodes.
     layer: underlay
     subjects: fleet.used_filesystems
@@ -742,8 +852,10 @@ checks:
         text: "{mount} has used {inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
       - "{mount} is {used_ratio:.0%} full; it holds {used_for:words}"
     remedy: Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
+    proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
 
   - id: underlay.resource.memory
+    label: hosts short of memory
     asserts: The host has free memory, and its services are not swapped out.
     layer: underlay
     subjects: facts.memory
@@ -758,8 +870,10 @@ checks:
         text: MidoNet's services have {services_swapped_bytes / 1048576:.0f} MB in swap, and {available_ratio:.0%} of the memory is available
       - only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) is available
     remedy: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
+    proof: {run: vmstat 1 3}
 
   - id: underlay.resource.cpu
+    label: hosts short of CPU
     asserts: The host gets enough CPU time, and no CPU is saturated by packet processing.
     layer: underlay
     subjects: facts.processors
@@ -776,8 +890,10 @@ checks:
       - when: delta.busiest_softirq_ratio >= 0.7
         text: Spread the queues and interrupts of the network cards on {host} over more CPUs (ethtool -L, irqbalance).
       - Reserve CPUs for {host}, or move it to a less busy hypervisor.
+    proof: {run: vmstat 1 3}
 
   - id: underlay.resource.iowait
+    label: busy disks
     asserts: I/O wait is low.
     layer: underlay
     subjects: facts.processors
@@ -788,8 +904,10 @@ checks:
     info_when: delta.iowait_ratio >= limit('underlay_cpu_wait_ratio')
     message: "the CPUs spend {delta.iowait_ratio:.0%} of their time in I/O wait"
     remedy: Find the busy disk on {host} (`iostat -x 1`) and the program that uses it (`iotop`). ZooKeeper's transaction log needs a disk of its own.
+    proof: {run: vmstat 1 3}
 
   - id: underlay.resource.load
+    label: busy hosts
     asserts: The host has CPU time to spare.
     layer: underlay
     subjects: facts.processors
@@ -800,3 +918,4 @@ checks:
     info_when: count > 4 and delta.user_ratio + delta.system_ratio >= 0.95
     message: "all {count} CPUs are busy ({delta.user_ratio + delta.system_ratio:.0%})"
     remedy: Find the busy programs on {host} (`top`). Move them away, or reserve CPUs for MidoNet's services.
+    proof: {run: vmstat 1 3}

@@ -1,7 +1,9 @@
 ---
 # ZooKeeper servers, each for itself and as an ensemble.
+proof: {module: zookeeper_info, group: zookeeper, output: zookeeper.srvr}
 checks:
   - id: zookeeper.process
+    label: ZooKeeper stopped
     asserts: ZooKeeper is running.
     layer: simulation
     effect: true
@@ -13,8 +15,10 @@ checks:
     log: zookeeper
     message: ZooKeeper is not running on {host}
     remedy: Check free disk space and the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
+    proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
 
   - id: zookeeper.config.files
+    label: missing ZooKeeper files
     asserts: ZooKeeper's configuration files exist.
     layer: simulation
     guide: [G54]
@@ -29,8 +33,10 @@ checks:
     message: "{host} has no {name} in /etc/zookeeper/conf, /etc/zookeeper or /opt/zookeeper/conf"
     remedy: Restore {name} on {host} from another server, check the myid file in its dataDir, then start ZooKeeper.
     unknown_reason: a configuration directory is not readable
+    proof: {output: zookeeper.config}
 
   - id: zookeeper.ruok
+    label: ZooKeeper unresponsive
     asserts: ZooKeeper answers ruok with imok.
     layer: simulation
     effect: true
@@ -51,8 +57,10 @@ checks:
     log: zookeeper
     remedy:
       fail: Read the ZooKeeper log on {host}, then run `service zookeeper restart`.
+    proof: {output: zookeeper.ruok}
 
   - id: zookeeper.mode
+    label: ZooKeeper not serving
     asserts: ZooKeeper is serving requests as a member of its ensemble.
     layer: simulation
     effect: true
@@ -71,8 +79,10 @@ checks:
         - ZooKeeper is not serving requests
       warn: ZooKeeper on {host} is read-only
     remedy: If other servers are serving, compare zoo.cfg and myid on {host} with theirs and check ports 2888 and 3888. If none is, restore the quorum first.
+    proof: {line: not currently serving|^Mode}
 
   - id: zookeeper.separate
+    label: separate ZooKeeper databases
     asserts: The ZooKeeper servers form one ensemble.
     layer: simulation
     guide: [G44]
@@ -83,8 +93,10 @@ checks:
     remedy: >-
       Back up every dataDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone} and set each myid.
       Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first.
+    proof: {line: '^Mode: standalone'}
 
   - id: zookeeper.sessions
+    label: sessions refused
     asserts: Agents that connect to ZooKeeper get a session.
     layer: simulation
     guide: [G23, G44]
@@ -102,6 +114,7 @@ checks:
       - Find out from the ZooKeeper logs why the sessions are closed, then restart the agents.
 
   - id: zookeeper.quorum
+    label: quorum lost or at risk
     asserts: All voters are serving, with exactly one leader.
     layer: simulation
     effect: true
@@ -129,6 +142,7 @@ checks:
       warn: Bring {down} back before another server fails.
 
   - id: zookeeper.config.ensemble
+    label: ensemble misconfigured
     asserts: The server list and myid are consistent across the ensemble.
     layer: simulation
     subjects: fleet.ensemble_servers
@@ -151,8 +165,10 @@ checks:
         Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
         reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
       warn: Add or remove one voting server.
+    proof: {output: zookeeper.config, line: ^server\.|^\d+$}
 
   - id: zookeeper.peer_ports
+    label: election ports unreachable
     asserts: The other voters can reach the server's election port.
     layer: simulation
     effect: true
@@ -171,6 +187,7 @@ checks:
       zoo.cfg and restart ZooKeeper on {host}.
 
   - id: zookeeper.followers
+    label: followers out of sync
     asserts: All followers are in sync with the leader.
     layer: simulation
     effect: true
@@ -184,8 +201,10 @@ checks:
     message: the leader {leaders} has only {followers_synced} of {voters - 1} followers in sync
     remedy: Check the voters that are not serving. If all are, compare their zxid (srvr) and check the disk and network of the one that lags.
     unknown_reason: the leader did not report its followers (mntr)
+    proof: {output: zookeeper.mntr, line: synced_followers}
 
   - id: zookeeper.outstanding
+    label: ZooKeeper backlog
     asserts: ZooKeeper has few outstanding requests.
     layer: simulation
     effect: true
@@ -200,8 +219,10 @@ checks:
     warns_when: outstanding >= limit('zookeeper_outstanding_warn') and outstanding_again >= limit('zookeeper_outstanding_warn')
     message: ZooKeeper on {host} had {outstanding} requests outstanding, and {outstanding_again} at the second sample
     remedy: Check the transaction log disk and garbage collection on {host}, then look for a busy client in the output of cons.
+    proof: {line: ^Outstanding}
 
   - id: zookeeper.clients_present
+    label: agents not connected
     asserts: The agent is a client of the ensemble.
     layer: simulation
     guide: [G44]
@@ -218,6 +239,7 @@ checks:
     unknown_reason: the servers' clients or the host's addresses are unknown
 
   - id: zookeeper.latency
+    label: ZooKeeper slow
     asserts: ZooKeeper responds quickly.
     layer: simulation
     effect: true
@@ -231,8 +253,10 @@ checks:
     warns_when: latency_ms.avg >= limit('zookeeper_latency_warn_ms')
     message: "requests take {latency_ms.avg:g} ms on average"
     remedy: Check the transaction log disk (fsync warnings in the ZooKeeper log) and garbage collection on {host}.
+    proof: {line: ^Latency}
 
   - id: zookeeper.connections
+    label: clients at the connection limit
     asserts: No client is close to ZooKeeper's connection limit per address.
     layer: simulation
     guide: [G44]
@@ -258,8 +282,10 @@ checks:
         Find the program that opens them on {client} (`ss -tnp`) and stop it. If they are needed, raise maxClientCnxns in zoo.cfg and restart the
         servers one at a time.
       - Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.
+    proof: {output: zookeeper.cons, line: '/{client}:'}
 
   - id: zookeeper.open_files
+    label: exhausted file descriptors
     asserts: ZooKeeper has file descriptors to spare.
     layer: simulation
     groups: [zookeeper]
@@ -270,8 +296,10 @@ checks:
     warns_when: open_files >= 0.95 * max_open_files
     message: ZooKeeper has {open_files} open files, and its limit is {max_open_files} file descriptors
     remedy: Look for a client that leaks connections to {host} (`ss -tn sport = :2181`), or raise the service's limit (LimitNOFILE) and restart it.
+    proof: {output: zookeeper.mntr, line: file_descriptor}
 
   - id: zookeeper.config.timeout
+    label: short session timeouts
     asserts: The server grants the session timeout that agents ask for.
     layer: simulation
     groups: [zookeeper]
@@ -287,8 +315,10 @@ checks:
     remedy: >-
       Set maxSessionTimeout={limit('zookeeper_session_timeout_ms')} in zoo.cfg on {host} (the default is 20 times tickTime), and restart one server at a
       time.
+    proof: {output: zookeeper.config}
 
   - id: zookeeper.log.errors
+    label: ZooKeeper log errors
     asserts: ZooKeeper has logged no recent problems.
     layer: simulation
     effect: true
@@ -308,8 +338,10 @@ checks:
       Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to dataDir or
       dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
+    proof: {output: zookeeper.log, line: '{message}'}
 
   - id: zookeeper.disk
+    label: ZooKeeper disk full
     asserts: ZooKeeper has room for its data and transaction log.
     layer: simulation
     subjects: fleet.used_filesystems
@@ -323,3 +355,4 @@ checks:
         text: ZooKeeper's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
       - ZooKeeper's data disk {mount} is {used_ratio:.0%} full
     remedy: Purge old snapshots on {host} with `zkCleanup.sh -n 3` (never delete the newest by hand), then start ZooKeeper if it has stopped.
+    proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}

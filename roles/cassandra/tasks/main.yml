@@ -1,3 +1,10 @@
 ---
-- name: Collect and check this layer for the hosts of the play
-  ansible.builtin.import_tasks: ../../report/tasks/layer.yml
+# Cassandra nodes and their ring.
+#
+# README.md lists the commands and the checks. The fleet playbooks collect for all roles at once, and then only run check.yml.
+
+- name: Run the commands of commands.yml on each host, in two rounds
+  ansible.builtin.import_tasks: ../../report/tasks/layer/collect.yml
+
+- name: Evaluate checks.yml, set cassandra_findings, and fail hosts as cassandra_fail_on says
+  ansible.builtin.import_tasks: ../../report/tasks/layer/evaluate.yml

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The layers in the order they are checked, and their host groups.
 
-Data only. playbooks/_check_layers.yml has the same in its `hosts`; a test compares the two.
+Data only. playbooks/troubleshoot.yml has the same in its `hosts`; a test compares the two.
 """
 
 from __future__ import annotations

@@ -8,18 +8,16 @@ import json
 import re
 import shlex
 from collections.abc import Mapping
-from functools import cache
-from pathlib import Path
 from typing import Any
 
-import yaml
-
 from ....module_utils._host.facts.probes import PING_HEADERS
+from .check_details import proof_of
 
 _MOST = 3  # commands per cause
 # These values come from hosts and will be pasted into a shell.
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
+_TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -36,42 +34,49 @@ ANSIBLE_OPTIONS = {
 }
 
 
-@cache
-def _proofs() -> dict[str, dict[str, str]]:
-    return dict(yaml.load(Path(__file__).with_name("proofs.yml").read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
-
-
-def proof_of(check: str) -> dict[str, str]:
-    """The fields that proofs.yml has for a check."""
-    found, words = {"module": "midonet_facts", "group": "compute"}, check.split(".")
-    for length in range(len(words)):
-        found |= _proofs().get(".".join(words[: length + 1]), {})
-    return found
-
-
 def as_given(given: Mapping[str, Any]) -> tuple[str, str]:
     """The run's command line, shell-quoted: (connection options, playbook options).
 
     Records are untrusted, so only known options are used, and values that contain templates are dropped.
     """
-    given = {name: value for name, value in given.items() if not re.search(r"\{[{%#]|#jinja2", str(value))}
-    words: dict[bool, list[str]] = {False: [], True: []}
+    safe = {name: value for name, value in given.items() if not _TEMPLATE.search(str(value))}
+    login: list[str] = []
     for name, option in ANSIBLE_OPTIONS.items():
-        value = given.get(name)
-        for one in value if isinstance(value, list) else [value]:
-            if one:
-                words[name == "subset"] += [option] if one is True else [option, str(one)]
-    for name, value in given.items():
+        if name != "subset":
+            login += _option_words(option, safe.get(name))
+    options = _option_words(ANSIBLE_OPTIONS["subset"], safe.get("subset"))
+    for name, value in safe.items():
         if re.fullmatch(r"midonet_\w+", name):
-            simple = isinstance(value, str | int) and not isinstance(value, bool) and _PLAIN_VALUE.fullmatch(str(value))
-            words[True] += ["-e", f"{name}={value}" if simple else json.dumps({name: value})]
-    return shlex.join(words[False]) or "-i INVENTORY", shlex.join(words[True])
+            options += ["-e", _extra_variable(name, value)]
+    return shlex.join(login) or "-i INVENTORY", shlex.join(options)
+
+
+def _option_words(option: str, given: object) -> list[str]:
+    """A flag for True, and the option with each other value that is set."""
+    values = given if isinstance(given, list) else [given]
+    words = []
+    for value in filter(None, values):
+        words.append(option)
+        if value is not True:
+            words.append(str(value))
+    return words
+
+
+def _extra_variable(name: str, value: object) -> str:
+    """NAME=VALUE where Ansible reads that back unchanged, else JSON."""
+    is_scalar = isinstance(value, str | int) and not isinstance(value, bool)
+    if is_scalar and _PLAIN_VALUE.fullmatch(str(value)):
+        return f"{name}={value}"
+    return json.dumps({name: value})
 
 
 def rerun(login: str, options: str, record: str) -> str:
     """The recheck command, or a full run if the record has no name."""
-    playbook, more = ("recheck", f"-e midonet_record={shlex.quote(record)}") if record else ("troubleshoot", "")
-    return " ".join(word for word in (f"ansible-playbook midonet.diagnostics.{playbook}", login, options, more) if word)
+    if record:
+        words = ["midonet.diagnostics.recheck", login, options, f"-e midonet_record={shlex.quote(record)}"]
+    else:
+        words = ["midonet.diagnostics.troubleshoot", login, options]
+    return " ".join(["ansible-playbook", *filter(None, words)])
 
 
 def trace(login: str) -> str:
@@ -89,18 +94,18 @@ def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str]) -> l
     first: dict[str, Mapping[str, Any]] = {}
     for finding in cause["findings"]:
         first.setdefault(finding["check"], finding)
-    return list(dict.fromkeys(command for one in first.values() if (command := _proof(one, login, members))))[:_MOST]
+    commands = dict.fromkeys(_proof(finding, login, members) for finding in first.values())
+    return list(filter(None, commands))[:_MOST]
 
 
 def _proof(finding: Mapping[str, Any], login: str, members: Mapping[str, str]) -> str:
     proof, host = proof_of(finding["check"]), finding["subject"]["host"]
-    command = _command(proof.get("run", ""), {**finding["values"], "name": finding["subject"]["name"]})
+    command = _command(proof.run, {**finding["values"], "name": finding["subject"]["name"]})
     if command and host:
         return on_host(command, host, login)
-    module, group = proof["module"], proof["group"]
-    if group == "api" or not host:
-        host = members.get(group, "")
-    return f"ansible {host} {login} -m midonet.diagnostics.{module}" if _HOST.fullmatch(host) else ""
+    if proof.group == "api" or not host:
+        host = members.get(proof.group, "")
+    return f"ansible {host} {login} -m midonet.diagnostics.{proof.module}" if _HOST.fullmatch(host) else ""
 
 
 def _command(command: str, values: dict[str, Any]) -> str:

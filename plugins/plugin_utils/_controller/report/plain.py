@@ -13,7 +13,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from ..texts import catalogue, t, term
+from ..texts import t, term
+from .check_details import label_of
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -146,7 +147,7 @@ def _follows(before: str, after: str) -> bool:
 
 def label(check: str) -> str:
     """A short name for the failures of `check`."""
-    return plain(catalogue()["labels"].get(check, check))
+    return plain(label_of(check))
 
 
 def perhaps_from(suspect: Mapping[str, Any]) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from itertools import islice
 from typing import Any
 
-from .confirm import proof_of
+from .check_details import Proof, proof_of
 from .plain import plain, shorten
 
 # (host, command) → (file in the record, output); both empty if there is no output
@@ -23,63 +23,93 @@ _SEARCHED = 1000  # characters of each line
 
 
 def quotes_of(finding: Mapping[str, Any], quote: Quote) -> list[dict[str, Any]]:
-    """The output that shows a finding, as proofs.yml describes it: {"host", "item", "file", "lines"}.
+    """The output that shows a finding, as its check's proof describes it: at most one {"host", "item", "file", "lines"}.
 
     Each line is {"text", "marked"}. No line is marked on a guess: without a pattern, the start of the output is quoted.
     """
-    proof, host = proof_of(finding["check"]), finding["subject"]["host"]
     values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
-    places = [(one["host"], one["item"]) for one in finding["evidence"]]
-    if values.get("log"):  # the service's own log gave the reason
-        proof, places = {"line": "{log}"}, [one for one in reversed(places) if one[1].endswith("log")]
-    elif "item" in proof:
-        places = [(host, proof["item"]), *(one for one in places if one[1] == proof["item"] and one[0] != host)]
-    line, section = (_pattern(proof[field], values) if field in proof else None for field in ("line", "section"))
-    found = []
-    for source, item in places[:_PLACES]:
-        file, output = quote(source, item)
-        lines = _excerpt(output, line, section)
-        if lines:
-            found.append({"host": source, "item": item, "file": file, "lines": lines})
-            if line is None or any(one["marked"] for one in lines):
-                return found[-1:]
-    return found[:1]
+    proof, sources = _where_to_look(finding)
+    line_pattern = _pattern(proof.line, values)
+    section_pattern = _pattern(proof.section, values)
+    unmarked = []
+    for host, command_id in sources[:_PLACES]:
+        file, output = quote(host, command_id)
+        lines = _excerpt(_sections(output, section_pattern), line_pattern)
+        if not lines:
+            continue
+        quotation = {"host": host, "item": command_id, "file": file, "lines": lines}
+        if line_pattern is None or any(line["marked"] for line in lines):
+            return [quotation]
+        unmarked.append(quotation)
+    return unmarked[:1]
+
+
+def _where_to_look(finding: Mapping[str, Any]) -> tuple[Proof, list[tuple[str, str]]]:
+    """A finding's proof, and the outputs (host, command ID) that may show it, the most likely first."""
+    sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
+    if finding["values"].get("log"):  # the service's own log gave the reason
+        return Proof(line="{log}"), [(host, command_id) for host, command_id in reversed(sources) if command_id.endswith("log")]
+    proof = proof_of(finding["check"])
+    if not proof.output:
+        return proof, sources
+    own = (finding["subject"]["host"], proof.output)
+    elsewhere = [(host, command_id) for host, command_id in sources if command_id == proof.output]
+    return proof, [own, *(source for source in elsewhere if source != own)]
 
 
 def key_lines(cause: Mapping[str, Any], quote: Quote) -> tuple[str, list[str]] | None:
     """(host, lines) that prove a cause; None if the fault is not visible in any line."""
-    for one in (one for finding in cause["findings"][:3] for one in quotes_of(finding, quote)):
-        marked = [line["text"].strip() for line in one["lines"] if line["marked"]]
-        if marked:
-            return one["host"], marked[-_KEY_LINES:]
+    for finding in cause["findings"][:3]:
+        for quotation in quotes_of(finding, quote):
+            marked = [line["text"].strip() for line in quotation["lines"] if line["marked"]]
+            if marked:
+                return quotation["host"], marked[-_KEY_LINES:]
     return None
 
 
-def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str]:
-    """A value matches as a whole word, a list by any of its entries, and a missing value never."""
+def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None:
+    """A value matches as a whole word, a list by any of its entries, and a missing value never. None for an empty template."""
 
     def filled(field: re.Match[str]) -> str:
         value = values.get(field[1])
-        words = [re.escape(str(one)) for one in (value if isinstance(value, list) else [value]) if one]
-        return rf"(?<![\w.])(?:{'|'.join(words)})(?!\w)" if words else "(?!)"
+        entries = value if isinstance(value, list) else [value]
+        words = [re.escape(str(entry)) for entry in entries if entry]
+        if not words:
+            return "(?!)"
+        return rf"(?<![\w.])(?:{'|'.join(words)})(?!\w)"
 
+    if not template:
+        return None
     return re.compile(re.sub(r"{([a-z_]+)}", filled, template))
 
 
-def _excerpt(output: str, wanted: re.Pattern[str] | None, section: re.Pattern[str] | None) -> list[dict[str, Any]]:
-    """The wanted lines with their neighbours; "…" stands for lines left out."""
-    if section:
-        parts = re.split(r"(?m)^(?=### )", output)
-        output = "".join(part for part in parts if section.search(part.partition("\n")[0]))
+def _sections(output: str, heading: re.Pattern[str] | None) -> str:
+    """The "### sections" with a matching heading; without a pattern, everything."""
+    if heading is None:
+        return output
+    sections = re.split(r"(?m)^(?=### )", output)
+    return "".join(section for section in sections if heading.search(section.partition("\n")[0]))
+
+
+def _excerpt(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]]:
+    """The wanted lines with their neighbours, else the first lines; "…" stands for lines left out."""
     lines = output.rstrip().splitlines()
-    marked = list(islice((number for number, line in enumerate(lines) if wanted.search(line, 0, _SEARCHED)), _MARKED)) if wanted else []
-    shown = {near for number in marked for near in (number - 1, number, number + 1)} or {*range(2 * _MARKED)}
+    marked = _matching_lines(lines, wanted)
+    neighbours = {number + offset for number in marked for offset in (-1, 0, 1)}
+    shown = neighbours or set(range(2 * _MARKED))
     quoted = []
-    for number in sorted(near for near in shown if 0 <= near < len(lines)):
+    for number in sorted(shown.intersection(range(len(lines)))):
         quoted.append({"text": shorten(_verbatim(lines[number][:_SEARCHED]), _LONGEST_LINE), "marked": number in marked})
         if number + 1 not in shown and number + 1 < len(lines):
             quoted.append({"text": "…", "marked": False})
     return quoted
+
+
+def _matching_lines(lines: list[str], wanted: re.Pattern[str] | None) -> list[int]:
+    if wanted is None:
+        return []
+    numbers = (number for number, line in enumerate(lines) if wanted.search(line, 0, _SEARCHED))
+    return list(islice(numbers, _MARKED))
 
 
 def _verbatim(line: str) -> str:

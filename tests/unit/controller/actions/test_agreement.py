@@ -17,12 +17,13 @@ def groups_in(hosts):
     return tuple(group for group in layers.GROUPS if f"midonet_{group}_group | default('{group}')" in hosts)
 
 
-def test_layers_are_checked_in_order():
-    plays = PLAYBOOKS["_check_layers"]
+@pytest.mark.parametrize("name", ["troubleshoot", "_check_layers"])
+def test_each_layer_is_a_role_on_its_groups_in_order(name):
+    plays = [play for play in PLAYBOOKS[name] if "hosts" in play]
     assert [play["tags"] for play in plays] == [[role] for role in layers.LAYERS]
     for play in plays:
-        role, hosts = play["vars"]["midonet_run_layer"], play["vars"]["midonet_run_hosts"]
-        assert play["tags"] == [role]
+        (role,), (task,), hosts = play["tags"], play["tasks"], play["hosts"]
+        assert task["ansible.builtin.import_role"]["name"] == f"midonet.diagnostics.{role}"
         assert groups_in(hosts) == tuple(group for group in layers.GROUPS if group in layers.ROLES[role])
 
 

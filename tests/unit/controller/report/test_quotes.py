@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.confirm import proof_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import proof_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.quotes import quotes_of
 from report_cases import finding
@@ -43,6 +43,6 @@ def test_proofs_name_commands_and_modules_that_exist() -> None:
     commands = "".join(path.read_text() for path in COLLECTION.glob("roles/*/commands.yml"))
     for check in pipeline.collection_checks():
         proof = proof_of(check.id)
-        assert "item" not in proof or f"id: {proof['item']}\n" in commands, check.id
-        assert (COLLECTION / "plugins" / "modules" / f"{proof['module'].split()[0]}.py").exists(), check.id
+        assert not proof.output or f"id: {proof.output}\n" in commands, check.id
+        assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id
         assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _item: ("", "")) == []
