@@ -16,12 +16,12 @@ from ....module_utils._host.facts import HostFacts
 from ..packed import PackedList
 from . import coverage, last_errors, plan, times
 from .agent import agents, bindings, software
-from .bgp import gateways, uplink_ports
+from .bgp import gateways, routers, sessions, uplink_ports
 from .entry import About
 from .hosts import Entry, Fleet, Host, Lists, about, index, read_host
-from .nsdb import servers, services
+from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, zones
-from .topology import neutron, taps
+from .topology import chains, neutron, taps, virtual_routers
 from .underlay import common, firewall, links, nics, observed_traffic, reachability
 
 __all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host"]
@@ -31,6 +31,9 @@ class FleetFacts(
     agents.AgentFacts,
     bindings.BindingFacts,
     nics.CardFacts,
+    cassandra.CassandraFacts,
+    chains.ChainFacts,
+    clients.ClientFacts,
     common.CommonFacts,
     coverage.CoverageFacts,
     dhcp.DhcpFacts,
@@ -40,15 +43,20 @@ class FleetFacts(
     links.LinkFacts,
     neutron.NeutronFacts,
     reachability.ServerPathFacts,
-    servers.ServerFacts,
-    services.ServiceFacts,
+    routers.RouterFacts,
+    server_logs.ServerLogFacts,
+    sessions.SessionFacts,
     software.SoftwareFacts,
     taps.TapFacts,
     times.TimeFacts,
     tunnel_traffic.TunnelTrafficFacts,
     tunnels.TunnelFacts,
     uplink_ports.UplinkPortFacts,
+    virtual_routers.VirtualRouterFacts,
     zones.ZoneFacts,
+    zookeeper.ZookeeperFacts,
+    zookeeper_config.ZookeeperConfigFacts,
+    zookeeper_sessions.SessionFacts,
 ):
     about: Annotated[dict[str, About], "Where each list came from."]
     round_two: Annotated[dict[str, plan.RoundTwo], "By host, the parameters of the second round."]
@@ -85,11 +93,14 @@ def lists(hosts: Iterable[Host]) -> Iterator[tuple[str, Any, Entry]]:
 
 
 def _themes(fleet: Fleet) -> Iterator[Lists]:
-    for builder in (last_errors, taps, neutron, zones, bindings, software, common, times, coverage, servers):
+    for builder in (last_errors, taps, neutron, zones, bindings, software, common, times, coverage):
         yield builder.build(fleet)
-    bound = agents.router_bindings(fleet)
+    for builder in (zookeeper, zookeeper_config, zookeeper_sessions, cassandra, server_logs, routers, sessions, chains):
+        yield builder.build(fleet)
+    bound = bindings.router_bindings(fleet)
     yield gateways.build(fleet, bound)
     yield uplink_ports.build(fleet, bound)
+    yield virtual_routers.build(fleet, bound)
     endpoints: list[Any] = tunnels.endpoints_of(fleet)
     yield dhcp.build(fleet, endpoints)
     asked = plan.build(fleet, endpoints)
@@ -97,7 +108,7 @@ def _themes(fleet: Fleet) -> Iterator[Lists]:
     yield {"round_two": (asked, about())}
     del asked
     peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
-    probed |= tunnel_traffic.build(fleet, endpoints, peers) | services.build(fleet)
+    probed |= tunnel_traffic.build(fleet, endpoints, peers) | clients.build(fleet)
     ends = tunnels.build(fleet, endpoints, peers)
     pairs, about_pairs = ends.pop("tunnel_pairs")
     yield ends

@@ -44,3 +44,8 @@ def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
         return ipaddress.ip_network(text, strict=False)
     except ValueError:
         return None
+
+
+def is_loopback(text: str) -> bool:
+    """Whether an address or name, as configurations and Java write them, means the local host."""
+    return text.startswith("127.") or text in ("localhost", "::1", "0:0:0:0:0:0:0:1")

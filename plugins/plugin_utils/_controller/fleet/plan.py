@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from typing import Annotated, Any, TypedDict
 
 from ....module_utils._host.collector.command import is_word
-from .hosts import Entry, Fleet, Host, host_of, is_everywhere, most_common
-from .nsdb import servers
+from .hosts import Fleet, Host, host_of, is_everywhere, most_common
+from .nsdb import zookeeper
 from .overlay import tunnels
 from .underlay import reachability
 from .underlay.firewall import way_out
@@ -28,16 +28,16 @@ class RoundTwo(TypedDict, total=False):
     server_payload: Annotated[str, "Bytes of an echo request that fills a packet."]
 
 
-def build(fleet: Fleet, endpoints: list[Entry], sliced: bool = False) -> dict[str, dict[str, Any]]:
+def build(fleet: Fleet, endpoints: list[tunnels.Endpoint], sliced: bool = False) -> dict[str, dict[str, Any]]:
     """The RoundTwo of each host.
 
     sliced  the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
     """
-    ends: dict[str, Entry] = {entry["host"]: entry for entry in endpoints if entry["address"]}
+    ends = {entry["host"]: entry for entry in endpoints if entry["address"]}
     if sliced:
         peers = tunnels.plan_fleet_probes(fleet)
     else:
-        peers = {host: [ends[name]["address"] for name in names] for host, names in tunnels.plan_probes(ends).items()}
+        peers = {host: [str(ends[name]["address"]) for name in names] for host, names in tunnels.plan_probes(ends).items()}
     fallback = {
         "zookeeper": _usual(fleet, "zookeeper") or _own_addresses(fleet, "zookeeper"),
         "cassandra": _usual(fleet, "cassandra") or _own_addresses(fleet, "cassandra"),
@@ -61,7 +61,7 @@ def _usable(params: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in lists.items() if value and (isinstance(value, list) or is_word(value))}
 
 
-def _probes(own: Entry | None, peers: list[str]) -> dict[str, Any]:
+def _probes(own: tunnels.Endpoint | None, peers: list[str]) -> dict[str, Any]:
     # ping cannot use a source address that the host does not have.
     if own is None or own["address_on_host"] is False or not peers:
         return {}
@@ -108,5 +108,5 @@ def _servers_of(host: Host, fallback: Mapping[str, list[str]]) -> dict[str, Any]
 
 def _voters(fleet: Fleet, host: Host) -> dict[str, Any]:
     """The election addresses of the other voters in a server's list."""
-    lines = servers.others(fleet, host)
-    return {"zookeeper_peers": [servers.election_address(line) for line in lines]} if lines else {}
+    lines = zookeeper.other_voters(fleet, host)
+    return {"zookeeper_peers": [zookeeper.election_address(line) for line in lines]} if lines else {}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Port bindings across the cloud: duplicates, and which ports NSDB shows as active."""
+"""Bindings of virtual ports to interfaces: the state of each interface, duplicates, and which ports NSDB shows as active."""
 
 from __future__ import annotations
 
@@ -8,26 +8,34 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
+from .....module_utils._host.facts.links import Link
+from .. import listed
 from ..entry import HostEntry
 from ..hosts import Fleet, Host, Lists, about
+from ..overlay.tunnels import is_in_datapath
 
 
-class PortChains(TypedDict):
-    ports: Annotated[int | None, "Bound ports with chains (count)."]
-    dangling: Annotated[list[str] | None, "The first of those that refer to a chain that does not exist: port and chain."]
-    dangling_count: Annotated[int | None, "How many they are (count)."]
-    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+class Binding(HostEntry):
+    interface: Annotated[str, "Name of the interface."]
+    key: Annotated[str, "Id of the virtual port."]
+    is_tap: Annotated[bool, "Whether the interface belongs to a VM."]
+    expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
+    link_exists: Annotated[bool | None, "Whether the host has the interface."]
+    admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
+    carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
+    in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."]
+    taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."]
 
 
 class BoundPort(HostEntry):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
     also_on: Annotated[list[str] | None, "Other hosts to which NSDB has the same virtual port bound, and that are not known to be dead."]
-    also_on_dead: Annotated[list[str] | None, "Other hosts to which it is bound and that NSDB has for dead."]
+    also_on_dead: Annotated[list[str] | None, "Other hosts to which it is bound and that NSDB shows as dead."]
     more_ports: Annotated[list[str] | None, "Other virtual ports that are bound to the same interface of the same host."]
     is_shared_device: Annotated[bool, "Whether the interface is one that the agent's own services share."]
     interface_up: Annotated[bool | None, "Whether the host has the interface, switched on and with a carrier."]
-    active: Annotated[bool | None, "Whether NSDB has the port for plugged by its agent."]
+    active: Annotated[bool | None, "Whether NSDB shows the port as plugged in by its agent."]
     told_to_host: Annotated[
         bool | None,
         "Whether the host has the binding in its own list, which its agent goes by up to 2015.06; true from 5.0 on.",
@@ -37,128 +45,275 @@ class BoundPort(HostEntry):
 
 
 class BindingFacts(TypedDict):
-    port_chains: Annotated[
-        PortChains | None,
-        "Whether the chains of rules that bound virtual ports refer to exist; null when the API returned nothing.",
+    bindings: Annotated[
+        list[Binding] | None,
+        "Virtual ports bound to interfaces of hosts of the inventory; null when the API returned nothing.",
     ]
     bound_ports: Annotated[
         list[BoundPort] | None,
-        "Bindings of virtual ports to interfaces of hosts of the inventory, beside those of the whole cloud; null when the API "
-        "told nothing.",
+        "The same bindings, compared with those of the whole cloud; null when the API returned nothing.",
     ]
 
 
 # An ID that lost a digit when it was copied is not a second port.
-_ID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+_UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 # Devices that the agent's own services share.
-_SHARED = re.compile(r".*_MN_dp|veth.*")
-_BINDINGS = ("overlay.bindings", "topology.rest", "topology.rest_details")
-_HOST_BINDINGS = ("topology.host_bindings", *_BINDINGS)
+_SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
+_BINDING_COMMAND_IDS = ("overlay.bindings", "topology.rest", "topology.rest_details")
+_DATAPATH = "midonet"
 
 
 def build(fleet: Fleet) -> Lists:
-    state = "known" if fleet.topology["bindings"] is not None else "unknown"
-    shared = [one for item in ("overlay.bindings", "overlay.hosts", "topology.rest") for one in fleet.shared(item)]
-    entries = _bound_ports(fleet) if state == "known" else None
-    return {"bound_ports": (entries, about(state, fleet.topology_reason, ("underlay.ip_link",), shared))}
+    if fleet.topology["bindings"] is None:
+        state = "unknown"
+        bindings = None
+        bound_ports = None
+    else:
+        state = "known"
+        bindings = _bindings(fleet)
+        bound_ports = _bound_ports(fleet)
+    listing = fleet.shared("overlay.bindings")
+    all_listings = [*listing, *fleet.shared("overlay.hosts"), *fleet.shared("topology.rest")]
+    return {
+        "bindings": (bindings, about(state, fleet.topology_reason, ("underlay.ip_link", "overlay.datapath"), listing)),
+        "bound_ports": (bound_ports, about(state, fleet.topology_reason, ("underlay.ip_link",), all_listings)),
+    }
+
+
+def tap_name(port_id: str) -> str:
+    """The name that Nova gives a port's tap."""
+    return "tap" + port_id[:11]
+
+
+def lists_all_links(host: Host) -> bool:
+    """Whether an interface that the host did not list really is missing. A truncated list proves nothing."""
+    return host.links is not None and host.is_complete("links")
+
+
+# --- each binding against its host
+
+
+def _bindings(fleet: Fleet) -> Iterator[Binding]:
+    for name, interface, port_id, _host_id in fleet.bindings:
+        if name:
+            yield _binding(fleet.by_name[name], interface, port_id)
+
+
+def router_bindings(fleet: Fleet) -> list[Binding]:
+    """The bindings that can be uplinks: those of router ports, and of interfaces other than taps."""
+    router_ports = {port["id"] for port in listed.router_ports(fleet)}
+    bindings = []
+    for name, interface, port_id, _host_id in fleet.bindings:
+        may_be_uplink = port_id in router_ports or not interface.startswith("tap")
+        if name and may_be_uplink:
+            bindings.append(_binding(fleet.by_name[name], interface, port_id))
+    return bindings
+
+
+def _binding(host: Host, interface: str, port_id: str) -> Binding:
+    link = host.link(interface)
+    in_datapath = is_in_datapath(host, interface)
+    binding: Binding = {
+        "host": host.name,
+        "interface": interface,
+        "key": port_id,
+        "is_tap": interface.startswith("tap"),
+        "expected_tap": tap_name(port_id),
+        "link_exists": None,
+        "admin_up": None,
+        "carrier": None,
+        "in_datapath": in_datapath,
+        "taken_by": None,
+        "reason": host.why("datapath") if in_datapath is None else None,
+    }
+    if link is not None:
+        binding["link_exists"] = True
+        binding["admin_up"] = link["admin_up"]
+        binding["carrier"] = link["carrier"]
+        binding["taken_by"] = _foreign_bridge(link, in_datapath)
+    elif lists_all_links(host):
+        binding["link_exists"] = False
+    else:
+        binding["reason"] = host.why("links")
+    return binding
+
+
+def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
+    """The non-MidoNet bridge or datapath that an interface belongs to; empty if there is none."""
+    if in_datapath is None:
+        return None
+    if in_datapath or link["master"] in (None, _DATAPATH):
+        return ""
+    return link["master"]
+
+
+# --- each binding against all others
 
 
 def _bound_ports(fleet: Fleet) -> Iterator[BoundPort]:
-    holders = _repeated((port, identity) for _host, _interface, port, identity in fleet.bindings)
-    holders = {port: hosts for port, hosts in holders.items() if _ID.fullmatch(port)}
-    devices = _repeated((f"{identity} {interface}", port) for _host, interface, port, identity in fleet.bindings if _ID.fullmatch(port))
-    hosts = {row["id"]: row["name"] for row in fleet.topology["hosts"] or ()}
-    dead = {row["id"] for row in fleet.topology["hosts"] or () if row["alive"] is False}
-    active, tells = _active(fleet)
-    whole = fleet.is_complete(*_BINDINGS)
-    sides, two = _by_host_side(fleet), _has_two_sides(fleet)
-    every_host = not two if sides is None else fleet.is_complete(*_HOST_BINDINGS)
-    listed = set(fleet.topology["listed_hosts"] or ())
+    cloud = _CloudBindings(fleet)
+    for name, interface, port_id, host_id in fleet.bindings:
+        if name:
+            yield cloud.compare(fleet.by_name[name], interface, port_id, host_id)
 
-    def name_of(identity: str) -> str:
-        return fleet.member(identity) or hosts.get(identity) or identity
 
-    for name, interface, port, identity in fleet.bindings:
-        host = fleet.by_name.get(name)
-        if host is None:
-            continue
-        others, more = holders.get(port, {identity}) - {identity}, devices.get(f"{identity} {interface}", set()) - {port}
-        told = True if active.get(port) is not None else False if tells is False or not _ID.fullmatch(port) else None
-        up = _is_up(host, interface)
-        told_to = (set() if two else {identity}) if sides is None else sides.get(port, set())
-        # Only the first thousand lists are read. If the agent has plugged the port in, it must have the binding.
-        unread = sides is not None and identity not in listed
-        plugged = unread and interface in (host.port_names or ())
-        yield {
+class _HostLists:
+    """Up to 2015.06, NSDB also stores each binding in a list of its host, and the agent goes by that list."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        bindings = fleet.topology["host_bindings"]
+        api_host = fleet.by_name.get(fleet.topology_host)
+        self._is_legacy = api_host is not None and api_host.info["generation"] == "legacy"
+        self._were_collected = bindings is not None
+        self._read_host_ids = set(fleet.topology["listed_hosts"] or ())
+        self._host_ids_by_port: dict[str | None, set[str]] = {}
+        for binding in bindings or ():
+            self._host_ids_by_port.setdefault(binding["port"], set()).add(binding["host_id"])
+        if self._were_collected:
+            self.are_complete = fleet.is_complete("topology.host_bindings", *_BINDING_COMMAND_IDS)
+        else:
+            self.are_complete = not self._is_legacy
+
+    def hosts_with(self, port_id: str, bound_host_id: str) -> set[str]:
+        """The IDs of the hosts that have the port in their lists. Since 5.0, that is the host it is bound to."""
+        if self._were_collected or self._is_legacy:
+            return self._host_ids_by_port.get(port_id, set())
+        return {bound_host_id}
+
+    def was_skipped(self, host_id: str) -> bool:
+        """Only the first thousand lists are read."""
+        return self._were_collected and host_id not in self._read_host_ids
+
+
+class _CloudBindings:
+    """Indexes of all bindings in NSDB, including those of hosts outside the inventory."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+        self._is_complete = fleet.is_complete(*_BINDING_COMMAND_IDS)
+        self._hosts_by_port = _ports_on_several_hosts(fleet)
+        self._ports_by_interface = _interfaces_with_several_ports(fleet)
+        self._host_lists = _HostLists(fleet)
+        self._active = _active_states(fleet)
+        self._api_omits_states = _api_omits_active_states(fleet)
+        nsdb_hosts = listed.hosts(fleet)
+        self._nsdb_names = {host["id"]: host["name"] for host in nsdb_hosts}
+        self._dead_host_ids = {host["id"] for host in nsdb_hosts if host["alive"] is False}
+
+    def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
+        other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
+        listing_hosts = self._host_lists.hosts_with(port_id, host_id)
+        entry: BoundPort = {
             "host": host.name,
             "interface": interface,
-            "key": port,
-            "also_on": _found(whole, map(name_of, others - dead)),
-            "also_on_dead": _found(whole, map(name_of, others & dead)),
-            "more_ports": _found(whole, more if more and _ID.fullmatch(port) else ()),
-            "is_shared_device": _SHARED.fullmatch(interface) is not None,
-            "interface_up": up,
-            "active": active.get(port),
-            "active_told": told,
-            "told_to_host": identity in told_to or plugged or (False if every_host and not unread else None),
-            "stale_on": _found(every_host, map(name_of, told_to - {identity})),
-            "reason": _reason(fleet, host, up, told, whole, every_host and not unread),
+            "key": port_id,
+            "also_on": self._host_names(other_hosts - self._dead_host_ids, self._is_complete),
+            "also_on_dead": self._host_names(other_hosts & self._dead_host_ids, self._is_complete),
+            "more_ports": self._other_ports(host_id, interface, port_id),
+            "is_shared_device": _SHARED_DEVICE.fullmatch(interface) is not None,
+            "interface_up": _is_up(host, interface),
+            "active": self._active.get(port_id),
+            "active_told": self._reports_active_state(port_id),
+            "told_to_host": host_id in listing_hosts or self._has_unlisted_binding(host, host_id, interface),
+            "stale_on": self._host_names(listing_hosts - {host_id}, self._host_lists.are_complete),
+            "reason": None,
         }
+        entry["reason"] = self._why_unknown(host, host_id, entry)
+        return entry
 
+    def _host_names(self, host_ids: set[str], is_complete: bool) -> list[str] | None:
+        """The sorted names; None if there are none and the list was truncated."""
+        if host_ids:
+            return sorted(map(self._host_name, host_ids))
+        return [] if is_complete else None
 
-def _repeated(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
-    """The values of the keys that have more than one."""
-    first: dict[str, str] = {}
-    found: dict[str, set[str]] = {}
-    for key, value in pairs:
-        if first.setdefault(key, value) != value:
-            found.setdefault(key, {first[key]}).add(value)
-    return found
+    def _host_name(self, host_id: str) -> str:
+        return self._fleet.member(host_id) or self._nsdb_names.get(host_id) or host_id
 
+    def _other_ports(self, host_id: str, interface: str, port_id: str) -> list[str] | None:
+        """The other ports that are bound to the same interface; None if there are none and the list was truncated."""
+        ports = self._ports_by_interface.get(f"{host_id} {interface}", ())
+        if port_id in ports:
+            return sorted(other for other in ports if other != port_id)
+        return [] if self._is_complete else None
 
-def _by_host_side(fleet: Fleet) -> dict[str, set[str]] | None:
-    """By port, the hosts that list it among their bindings (up to 2015.06); None if not collected."""
-    listed = fleet.topology["host_bindings"]
-    if listed is None:
+    def _reports_active_state(self, port_id: str) -> bool | None:
+        if port_id in self._active:
+            return True
+        if self._api_omits_states or not _UUID.fullmatch(port_id):
+            return False
         return None
-    found: dict[str, set[str]] = {}
-    for row in listed:
-        found.setdefault(str(row["port"]), set()).add(row["host_id"])
-    return found
+
+    def _has_unlisted_binding(self, host: Host, host_id: str, interface: str) -> bool | None:
+        """Whether a host has a binding although it was not seen in the host's list; None if unknown."""
+        if not self._host_lists.was_skipped(host_id):
+            return False if self._host_lists.are_complete else None
+        # If the agent has plugged the port in, it must have the binding.
+        return is_in_datapath(host, interface) or None
+
+    def _why_unknown(self, host: Host, host_id: str, entry: BoundPort) -> str | None:
+        if entry["interface_up"] is None:
+            return host.why("links")
+        if entry["active_told"] is None:
+            return self._fleet.topology_reason or "the API does not list this port"
+        if not self._is_complete:
+            return "the list of bindings was truncated"
+        if not self._host_lists.are_complete or self._host_lists.was_skipped(host_id):
+            return "the API did not list the bindings of every host"
+        return None
 
 
-def _has_two_sides(fleet: Fleet) -> bool:
-    api = fleet.by_name.get(fleet.topology_host)
-    return api is not None and api.info["generation"] == "legacy"
+def _ports_on_several_hosts(fleet: Fleet) -> dict[str, set[str]]:
+    """Host IDs by port ID."""
+    repeated = _keys_with_several_values((port_id, host_id) for _host, _interface, port_id, host_id in fleet.bindings)
+    return {port_id: host_ids for port_id, host_ids in repeated.items() if _UUID.fullmatch(port_id)}
 
 
-def _found(whole: bool, names: Iterable[str]) -> list[str] | None:
-    """The matches, or None if there are none and the list was truncated."""
-    return sorted(names) or ([] if whole else None)
+def _interfaces_with_several_ports(fleet: Fleet) -> dict[str, set[str]]:
+    """Port IDs by "host ID interface"."""
+    return _keys_with_several_values(
+        (f"{host_id} {interface}", port_id) for _host, interface, port_id, host_id in fleet.bindings if _UUID.fullmatch(port_id)
+    )
+
+
+def _keys_with_several_values(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
+    first_values: dict[str, str] = {}
+    repeated: dict[str, set[str]] = {}
+    for key, value in pairs:
+        first = first_values.setdefault(key, value)
+        if value != first:
+            repeated.setdefault(key, {first}).add(value)
+    return repeated
+
+
+def _active_states(fleet: Fleet) -> dict[str, bool]:
+    """By port ID, whether the port is active, for the ports whose state the API reported."""
+    states = {}
+    for router_port in listed.router_ports(fleet):
+        if router_port["plugged"] is not None:
+            states[router_port["id"]] = router_port["plugged"]
+    for port in listed.all_ports(fleet):
+        if port["active"] is not None:
+            states[port["id"]] = port["active"]
+    return states
+
+
+def _api_omits_active_states(fleet: Fleet) -> bool:
+    """Whether this API version lists ports without their active state."""
+    ports = fleet.topology["all_ports"]
+    if not ports:
+        return False
+    return all(port["active"] is None for port in ports)
 
 
 def _is_up(host: Host, interface: str) -> bool | None:
     """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
     link = host.link(interface)
     if link is None:
-        return False if host.links is not None and host.is_complete("links") else None
+        return False if lists_all_links(host) else None
     states = (link["admin_up"], link["carrier"])
-    return False if False in states else None if None in states else True
-
-
-def _active(fleet: Fleet) -> tuple[dict[str, bool], bool | None]:
-    """Return each port's active state, and whether this API version reports it for every port (None if not queried)."""
-    every = fleet.topology["all_ports"]
-    found = {row["id"]: row["plugged"] for row in fleet.topology["ports"] or () if row["plugged"] is not None}
-    found |= {row["id"]: row["active"] for row in every or () if row["active"] is not None}
-    return found, None if not every else any(row["active"] is not None for row in every)
-
-
-def _reason(fleet: Fleet, host: Host, up: bool | None, told: bool | None, whole: bool, every_host: bool) -> str | None:
-    if up is None:
-        return host.why("links")
-    if told is None:
-        return fleet.topology_reason or "the API does not list this port"
-    if not whole:
-        return "the list of bindings was truncated"
-    return None if every_host else "the API did not list the bindings of every host"
+    if False in states:
+        return False
+    if None in states:
+        return None
+    return True

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, TypedDict
+from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.parsers.rest_traces import Trace
 from ..entry import HostEntry
-from ..hosts import Entry, Fleet, Host, Lists, about, most_common
+from ..hosts import Fleet, Host, Lists, about, most_common
 
 
 class AgentVersion(HostEntry):
@@ -52,161 +52,224 @@ class SoftwareFacts(TypedDict):
 
 # 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
 _VERSION = re.compile(r"(?:\d+:)?(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?(?!\d)")
-_AGENT = ("midolman",)
-_SERVER = ("midonet-cluster", "midonet-api")
-_SETTINGS = "agent.settings"
-_TALKATIVE = ("DEBUG", "TRACE", "ALL")
-
-Version = tuple[int, int, int]
+_AGENT_PACKAGE = "midolman"
+_API_PACKAGES = ("midonet-cluster", "midonet-api")
+_VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
 
 
 def build(fleet: Fleet) -> Lists:
     return {
-        "agent_versions": (_versions(fleet), about("known", "", ("agent.packages",))),
-        "traces": (_traces(fleet), _about_traces(fleet)),
-        "log_levels": (_levels(fleet), about("known", "", ("agent.settings", "agent.config", "api.config"))),
+        "agent_versions": (_agent_versions(fleet), about("known", "", ("agent.packages",))),
+        **_build_traces(fleet),
+        "log_levels": (_log_levels(fleet), about("known", "", ("agent.settings", "agent.config", "api.config"))),
     }
 
 
-# --- releases
+def _api_hosts(fleet: Fleet) -> list[Host]:
+    return [host for host in fleet.hosts if host.is_in("api")]
 
 
-def _versions(fleet: Fleet) -> list[AgentVersion]:
-    found = {host.name: _version(host, _AGENT) for host in fleet.agents}
-    common = most_common(version for version in found.values() if version is not None)
-    servers = {version: host.name for host in fleet.hosts if host.is_in("api") and (version := _version(host, _SERVER)) is not None}
-    oldest = min(servers, key=_order, default=None)
-    return [
-        {
-            "host": host.name,
-            "installed": found[host.name] is not None or _is_installed(host),
-            "version": _text(found[host.name]),
-            "common_version": _text(common),
-            "server_version": _text(oldest),
-            "server": servers.get(oldest, "") if oldest else "",
-            "same_release": _same(found[host.name], common, 2),
-            "same_version": _same(found[host.name], common, 3),
-            "newer_than_server": _is_newer(found[host.name], oldest),
-            "reason": _why(host, found[host.name]),
-        }
-        for host in fleet.agents
-    ]
-
-
-def _version(host: Host, names: tuple[str, ...]) -> Version | None:
-    packages = host.agent["packages"] or ()
-    text = next((one["version"] or "" for name in names for one in packages if one["name"] == name), "")
-    match = _VERSION.match(text)
-    return (int(match.group(1)), int(match.group(2)), int(match.group(3) or 0)) if match else None
-
-
-def _order(version: Version) -> tuple[int, Version]:
-    """Sort key. Releases were numbered 1.x, then by year, then 5.x."""
-    return (1 if version[0] > 2000 else 2 if version[0] >= 5 else 0, version)
-
-
-def _is_newer(version: Version | None, other: Version | None) -> bool | None:
-    return None if version is None or other is None else _order(version) > _order(other)
-
-
-def _is_installed(host: Host) -> bool | None:
-    packages = host.agent["packages"]
-    if packages is None:
-        return None
-    found = any(one["name"] in _AGENT for one in packages)
-    return found if found or host.is_complete("agent", "agent.packages") else None
-
-
-def _text(version: Version | None) -> str | None:
-    # 2015.06, and not 2015.6.
-    return None if version is None else f"{version[0]}.{version[1]:0{2 if version[0] > 2000 else 1}d}.{version[2]}"
-
-
-def _same(version: Version | None, common: Version | None, parts: int) -> bool | None:
-    return None if version is None or common is None else version[:parts] == common[:parts]
-
-
-def _why(host: Host, version: Version | None) -> str | None:
-    if version is not None:
-        return None
-    return _told(host, "agent.packages") or "the version of the agent's package was not understood"
-
-
-def _told(host: Host, item: str) -> str:
+def _why_missing(host: Host, command_id: str) -> str:
     """Why a command's data is missing from the agent's facts, or ""."""
     if host.state("agent") not in ("known", "partial"):
         return host.why("agent")
-    return "; ".join(reason for reason in host.reason("agent").split("; ") if reason.startswith(item))
+    reasons = host.reason("agent").split("; ")
+    return "; ".join(reason for reason in reasons if reason.startswith(command_id))
 
 
-# --- what is logged
+# --- versions
 
 
-def _levels(fleet: Fleet) -> list[LogLevel]:
-    """One entry for each program that logs: the agent, and the server of the API."""
-    servers = (host for host in fleet.hosts if host.is_in("api"))
-    return [*map(_of_agent, fleet.agents), *map(_of_server, servers)]
+class _Version(NamedTuple):
+    major: int
+    minor: int
+    patch: int
+
+    @property
+    def is_numbered_by_year(self) -> bool:
+        return self.major > 2000
+
+    @property
+    def release(self) -> tuple[int, int]:
+        return self.major, self.minor
+
+    def chronological_key(self) -> tuple[int, _Version]:
+        """Releases were numbered 1.x, then by year, then 5.x."""
+        if self.is_numbered_by_year:
+            return 1, self
+        if self.major >= 5:
+            return 2, self
+        return 0, self
 
 
-def _of_agent(host: Host) -> LogLevel:
-    settings, file = host.facts["agent_settings"], host.facts["agent_config"]
-    return _level(host, "agent", settings and settings["log_level"], file and file["log_level"], settings or file)
+def _format_version(version: _Version | None) -> str | None:
+    if version is None:
+        return None
+    if version.is_numbered_by_year:
+        # 2015.06, and not 2015.6.
+        return f"{version.major}.{version.minor:02d}.{version.patch}"
+    return f"{version.major}.{version.minor}.{version.patch}"
 
 
-def _of_server(host: Host) -> LogLevel:
-    settings, api = host.facts["agent_settings"], host.facts["api"]
-    file = api and api["config"]
+def _agent_versions(fleet: Fleet) -> list[AgentVersion]:
+    versions = {host.name: _package_version(host, _AGENT_PACKAGE) for host in fleet.agents}
+    common = most_common(filter(None, versions.values()))
+    api_host, api_version = _oldest_api_server(fleet)
+    entries = []
+    for host in fleet.agents:
+        version = versions[host.name]
+        entry: AgentVersion = {
+            "host": host.name,
+            "installed": _is_agent_installed(host),
+            "version": _format_version(version),
+            "common_version": _format_version(common),
+            "server_version": _format_version(api_version),
+            "server": api_host,
+            "same_release": None,
+            "same_version": None,
+            "newer_than_server": None,
+            "reason": None,
+        }
+        if version is None:
+            entry["reason"] = _why_missing(host, "agent.packages") or "the version of the agent's package was not understood"
+        if version and common:
+            entry["same_release"] = version.release == common.release
+            entry["same_version"] = version == common
+        if version and api_version:
+            entry["newer_than_server"] = version.chronological_key() > api_version.chronological_key()
+        entries.append(entry)
+    return entries
+
+
+def _oldest_api_server(fleet: Fleet) -> tuple[str, _Version | None]:
+    """The API host with the oldest version, and that version; "" and None if no version is known."""
+    host_by_version = {}
+    for host in _api_hosts(fleet):
+        version = _package_version(host, *_API_PACKAGES)
+        if version:
+            host_by_version[version] = host.name
+    if not host_by_version:
+        return "", None
+    oldest = min(host_by_version, key=_Version.chronological_key)
+    return host_by_version[oldest], oldest
+
+
+def _package_version(host: Host, *names: str) -> _Version | None:
+    """The version of the first of these packages that is installed."""
+    packages = host.agent["packages"] or ()
+    for name in names:
+        for package in packages:
+            if package["name"] == name:
+                return _parse_version(package["version"] or "")
+    return None
+
+
+def _parse_version(text: str) -> _Version | None:
+    match = _VERSION.match(text)
+    if match is None:
+        return None
+    major, minor, patch = match.groups(default="0")
+    return _Version(int(major), int(minor), int(patch))
+
+
+def _is_agent_installed(host: Host) -> bool | None:
+    packages = host.agent["packages"]
+    if packages is None:
+        return None
+    if any(package["name"] == _AGENT_PACKAGE for package in packages):
+        return True
+    return False if host.is_complete("agent", "agent.packages") else None
+
+
+# --- log levels
+
+
+class _ConfiguredLevels(NamedTuple):
+    """A program's log level in the two places that can set it. mn-conf overrides the file."""
+
+    in_mn_conf: str | None
+    in_file: str | None
+    was_read: bool  # at least one of the two
+    uses_mn_conf: bool = True
+
+
+def _log_levels(fleet: Fleet) -> list[LogLevel]:
+    """One entry for each agent and each API server."""
+    agents = [_log_level(host, "agent", _agent_levels(host)) for host in fleet.agents]
+    api_servers = [_log_level(host, "API server", _api_levels(host)) for host in _api_hosts(fleet)]
+    return agents + api_servers
+
+
+def _agent_levels(host: Host) -> _ConfiguredLevels:
+    settings = host.facts["agent_settings"]
+    return _ConfiguredLevels(
+        in_mn_conf=settings["log_level"] if settings else None,
+        in_file=host.agent_config["log_level"],
+        was_read=bool(settings or host.facts["agent_config"]),
+    )
+
+
+def _api_levels(host: Host) -> _ConfiguredLevels:
+    settings = host.facts["agent_settings"]
+    in_mn_conf = settings["cluster_log_level"] if settings else None
+    api = host.facts["api"]
+    if api is None or api["config"] is None:
+        return _ConfiguredLevels(in_mn_conf, in_file=None, was_read=bool(settings))
     # The API of the old generation is configured by its files alone.
-    alone = file is not None and any(path.endswith("web.xml") for path in file["files"])
-    in_force = settings and settings["cluster_log_level"]
-    return _level(host, "API server", in_force, file and file["log_level"], settings or file, alone)
+    is_legacy = any(path.endswith("web.xml") for path in api["config"]["files"])
+    return _ConfiguredLevels(in_mn_conf, api["config"]["log_level"], was_read=True, uses_mn_conf=not is_legacy)
 
 
-def _level(host: Host, program: str, in_force: str | None, written: str | None, read: object, alone: bool = False) -> LogLevel:
-    """mn-conf overrides the file. If mn-conf is in use but was not read, only a verbose level in the file is conclusive."""
-    silent = "" if in_force or alone else _told(host, _SETTINGS)
-    level = in_force or (written if not silent or written in _TALKATIVE else None)
-    return {
+def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
+    entry: LogLevel = {
         "host": host.name,
         "program": program,
-        "level": level,
-        "source": "mn-conf" if in_force else "logback.xml",
-        "told": True if level else None if silent or not read else False,
-        "reason": None if level else silent or (None if read else host.why("agent")),
+        "level": levels.in_file,
+        "source": "logback.xml",
+        "told": True,
+        "reason": None,
     }
+    if levels.in_mn_conf:
+        return {**entry, "level": levels.in_mn_conf, "source": "mn-conf"}
+    mn_conf_error = _why_missing(host, "agent.settings") if levels.uses_mn_conf else ""
+    # If mn-conf is in use but was not read, only a verbose level in the file is conclusive.
+    if mn_conf_error and levels.in_file not in _VERBOSE_LEVELS:
+        return {**entry, "level": None, "told": None, "reason": mn_conf_error}
+    if not levels.was_read:
+        return {**entry, "told": None, "reason": host.why("agent")}
+    return {**entry, "told": bool(levels.in_file)}
 
 
-# --- tracers that somebody left
+# --- traces that were left on
 
 
-def _about_traces(fleet: Fleet) -> Entry:
-    if _has_no_traces(fleet):
-        return about("not_applicable", "this API version does not support traces")
-    state = "known" if fleet.topology["traces"] is not None else "unknown"
-    return about(state, fleet.topology_reason or "the API was not asked for traces", (), fleet.shared("topology.rest"))
+def _build_traces(fleet: Fleet) -> Lists:
+    traces = fleet.topology["traces"]
+    reason = fleet.topology_reason or "the API was not asked for traces"
+    shared = fleet.shared("topology.rest")
+    if traces is not None:
+        now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
+        tracers = [_tracer(trace, now) for trace in traces]
+        return {"traces": (tracers, about("known", reason, (), shared))}
+    # Traces are requested together with the ports, so an API that returned only the ports has no traces.
+    if fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest"):
+        return {"traces": (None, about("not_applicable", "this API version does not support traces"))}
+    return {"traces": (None, about("unknown", reason, (), shared))}
 
 
-def _has_no_traces(fleet: Fleet) -> bool:
-    """Whether the API lacks a trace list: it returned the ports, which are requested together with traces."""
-    return fleet.topology["traces"] is None and fleet.topology["all_ports"] is not None and fleet.is_complete("topology.rest")
-
-
-def _traces(fleet: Fleet) -> list[Tracer] | None:
-    rows = fleet.topology["traces"]
-    if rows is None:
-        return None
-    now = fleet.by_name[fleet.topology_host].clock["epoch_s"]
-    return [_trace(row, None if now is None or row["created_s"] is None else max(0.0, now - row["created_s"])) for row in rows]
-
-
-def _trace(row: Trace, age_s: float | None) -> Tracer:
-    return {
+def _tracer(trace: Trace, now: float | None) -> Tracer:
+    tracer: Tracer = {
         "host": "",
-        "name": row["name"] or row["id"],
-        "key": row["id"],
-        "enabled": row["enabled"],
-        "age_s": age_s,
-        "device_kind": row["device_kind"] or "device",
-        "device": row["device"] or "",
-        "reason": "the trace's creation time or the API host's clock is unknown" if age_s is None else None,
+        "name": trace["name"] or trace["id"],
+        "key": trace["id"],
+        "enabled": trace["enabled"],
+        "age_s": None,
+        "device_kind": trace["device_kind"] or "device",
+        "device": trace["device"] or "",
+        "reason": None,
     }
+    if now is None or trace["created_s"] is None:
+        tracer["reason"] = "the trace's creation time or the API host's clock is unknown"
+    else:
+        tracer["age_s"] = max(0.0, now - trace["created_s"])
+    return tracer

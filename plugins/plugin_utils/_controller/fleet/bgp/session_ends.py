@@ -5,32 +5,38 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterator
 from typing import NamedTuple
 
-from .....module_utils._host.facts._log import Log
+from .....module_utils._host.facts._log import Log, Message, Signature
+from .....module_utils._host.facts.bgp import Peer
+from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.facts.kernel_log import KernelLog
+from ..hosts import Host
+from .daemons import WORKING_STATES, session_details
 
 
 class End(NamedTuple):
     """A reason, matched by text and by direction: "received" if the peer closed the session, "sent" if this host did, "" for either."""
 
-    by: str
-    words: str
+    direction: str
+    pattern: str
     reason: str
     remedy: str
 
 
 BAD_AS = "Bad Peer AS"
-TOO_MANY = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
-_ASK = "Ask the peer's operator"
-_LOSSY = "Check for packet loss on the uplink and high load at both ends"
+_TOO_MANY_PREFIXES = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
+_ASK_OPERATOR = "Ask the peer's operator"
+_CHECK_LOSS = "Check for packet loss on the uplink and high load at both ends"
 
 # The first match wins, so deliberate actions come before their consequences. The patterns are RFC 4271 and RFC 4486 terms as FRR and Quagga
 # print them.
 _ENDS = (
-    End("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK} when it will be back"),
-    End("received", "Peer (?:De-|Un)configured", "the peer no longer has this host as a neighbor", f"{_ASK} to configure it again"),
+    End("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK_OPERATOR} when it will be back"),
+    End(
+        "received", "Peer (?:De-|Un)configured", "the peer no longer has this host as a neighbor", f"{_ASK_OPERATOR} to configure it again"
+    ),
     End(
         "received",
         "Maximum Number of Prefixes",
@@ -55,12 +61,17 @@ _ENDS = (
         "the peer connects and is refused: its AS number or router ID is not the expected one",
         "Compare AS numbers and router IDs of both ends",
     ),
-    End("received", "Connection Rejected", "the peer rejects connections from this host", f"{_ASK} why"),
-    End("received", "Out of Resource", "the peer ran out of resources", _ASK),
-    End("received", "Administrative(?:ly)? Reset", "the peer's operator reset it", f"Check again in two minutes; then {_ASK.lower()}"),
-    End("", "BFD [Dd]own", "BFD lost the peer", _LOSSY),
-    End("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _LOSSY),
-    End("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_LOSSY}; make sure the peer is up"),
+    End("received", "Connection Rejected", "the peer rejects connections from this host", f"{_ASK_OPERATOR} why"),
+    End("received", "Out of Resource", "the peer ran out of resources", _ASK_OPERATOR),
+    End(
+        "received",
+        "Administrative(?:ly)? Reset",
+        "the peer's operator reset it",
+        f"Check again in two minutes; then {_ASK_OPERATOR.lower()}",
+    ),
+    End("", "BFD [Dd]own", "BFD lost the peer", _CHECK_LOSS),
+    End("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _CHECK_LOSS),
+    End("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_CHECK_LOSS}; make sure the peer is up"),
     End(
         "",
         "No path to specified Neighbor|Waiting for NHT",
@@ -69,48 +80,91 @@ _ENDS = (
     ),
     End("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
 )
-_MESSAGE = re.compile(r'"(.+)"')
+_QUOTED_MESSAGE = re.compile(r'"(.+)"')
 _NOTIFICATION = re.compile(r"(?i)notification[^(]{1,100}\(([^()]{1,100})\)")
 _DIRECTION = re.compile(r"\b(received|sen[dt]|sending)\b")
 _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
-def why_down(address: str, down_s: float | None, shown: str | None, log: Log | None, kernel: KernelLog | None = None) -> End | None:
-    """Why the session with a peer is down; None if no reason was reported.
+def of_session(host: Host, daemon: Daemon, peer: Peer) -> End | None:
+    """Why the session with a peer is down; None if it is not, or if no reason was reported."""
+    if peer["state"] in (None, *WORKING_STATES):
+        return None
+    last_reset = session_details(daemon, peer)["last_reset_reason"]
+    if peer["state"] == "idle_max_prefixes":
+        last_reset = _TOO_MANY_PREFIXES
+    bgp = host.facts["bgp"]
+    messages = [
+        last_reset or "",
+        *_daemon_messages(peer, bgp["log"] if bgp else None),
+        *_kernel_messages(peer, host.facts["kernel_log"]),
+    ]
+    return _known_end(messages) or _other_notification(messages)
 
-    down_s  how long it has been down: earlier log entries belong to another session
-    shown   what the daemon shows as the reason of the last reset
-    kernel  its log: packets with a wrong password never reach the daemon
-    """
-    thrown_away = [one for one in (kernel["events"] if kernel else ()) if one["signature"] == "tcp_password" and one["subject"] == address]
-    said = [shown or "", *_logged(address, down_s, log), *(one["message"] for one in thrown_away if _since(one["age_s"], down_s))]
+
+def _known_end(messages: list[str]) -> End | None:
     for end in _ENDS:
-        for text in said:
-            if re.search(end.words, text) and end.by in ("", _direction(text)):
-                message = _MESSAGE.search(text)
-                return end._replace(reason=f'{end.reason} ("{message.group(1)}")') if message else end
-    for text in said:
-        if (by := _direction(text)) and (code := _NOTIFICATION.search(text)):
-            reason = f"the peer ended it with {code[1]}" if by == "received" else f"this host ended it with {code[1]}"
-            return End(by, code[1], reason, "Look up this notification in the BGP logs of both ends, and compare their settings")
+        for message in messages:
+            if re.search(end.pattern, message) and end.direction in ("", _direction(message)):
+                return _with_quoted_message(end, message)
     return None
 
 
-def _since(age: float | None, down_s: float | None) -> bool:
-    return age is None or down_s is None or age <= down_s + _SLACK_S
+def _with_quoted_message(end: End, message: str) -> End:
+    """Add the text that came with the notification, if any, to the reason."""
+    quoted = _QUOTED_MESSAGE.search(message)
+    if quoted is None:
+        return end
+    return end._replace(reason=f'{end.reason} ("{quoted[1]}")')
 
 
-def _direction(text: str) -> str:
-    found = _DIRECTION.search(text.partition("(")[0])
-    return "" if found is None else "received" if found.group(1) == "received" else "sent"
+def _other_notification(messages: list[str]) -> End | None:
+    """The first notification, for those that _ENDS does not know."""
+    for message in messages:
+        direction = _direction(message)
+        notification = _NOTIFICATION.search(message)
+        if direction and notification:
+            sender = "the peer" if direction == "received" else "this host"
+            return End(
+                direction=direction,
+                pattern=notification[1],
+                reason=f"{sender} ended it with {notification[1]}",
+                remedy="Look up this notification in the BGP logs of both ends, and compare their settings",
+            )
+    return None
 
 
-def _logged(address: str, down_s: float | None, log: Log | None) -> Iterable[str]:
+def _direction(message: str) -> str:
+    match = _DIRECTION.search(message.partition("(")[0])
+    if match is None:
+        return ""
+    return "received" if match[1] == "received" else "sent"
+
+
+def _daemon_messages(peer: Peer, log: Log | None) -> Iterator[str]:
     """The daemon's log messages about a peer since its session ended, newest first."""
     if log is None:
         return
-    mentions = re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)")
-    records = [(one["age_s"], one["message"]) for one in (*log["signatures"], *log["newest"])]
-    for age, message in sorted(records, key=lambda one: one[0] or 0):
-        if mentions.search(message) and _since(age, down_s):
-            yield message
+    mention = re.compile(rf"(?<![\w.:]){re.escape(peer['address'])}(?![\w:]|\.\d)")
+    records: list[Signature | Message] = [*log["signatures"], *log["newest"]]
+    for record in sorted(records, key=lambda record: record["age_s"] or 0):
+        if mention.search(record["message"]) and _is_since_session_ended(record["age_s"], peer):
+            yield record["message"]
+
+
+def _kernel_messages(peer: Peer, log: KernelLog | None) -> Iterator[str]:
+    """The kernel's messages about a peer's packets with a wrong password, which never reach the daemon."""
+    if log is None:
+        return
+    for event in log["events"]:
+        is_wrong_password = event["signature"] == "tcp_password" and event["subject"] == peer["address"]
+        if is_wrong_password and _is_since_session_ended(event["age_s"], peer):
+            yield event["message"]
+
+
+def _is_since_session_ended(age_s: float | None, peer: Peer) -> bool:
+    """Earlier log entries belong to another session."""
+    down_s = peer["uptime_s"]
+    if age_s is None or down_s is None:
+        return True
+    return age_s <= down_s + _SLACK_S

@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.topology import RouterPort
+from .....module_utils._host.parsers._parsed import blank
+from .. import listed
+from ..agent.bindings import Binding
 from ..entry import HostEntry
-from ..hosts import Entry, Fleet, Host, Lists, about
+from ..hosts import Fleet, Host, Lists, about
+from .daemons import as_numbers_by_router, midonet_gateways, without_prefix_length
 
 
 class UplinkPort(HostEntry):
@@ -19,7 +24,7 @@ class UplinkPort(HostEntry):
     namespace: Annotated[str | None, "Namespace of the BGP daemon that speaks from this address; null when there is none."]
     bound: Annotated[bool | None, "An interface of the gateway is bound to it."]
     plugged: Annotated[bool | None, "NSDB shows it as plugged into the datapath."]
-    alive: Annotated[bool | None, "NSDB has the gateway's agent for alive."]
+    alive: Annotated[bool | None, "NSDB shows the gateway's agent as alive."]
     free_ports: Annotated[
         list[str] | None,
         "Where no interface is bound: addresses of the ports of edge routers that are bound and linked to nothing.",
@@ -34,119 +39,129 @@ class UplinkPortFacts(TypedDict):
     ]
 
 
-_LISTS = ("topology.routers", "overlay.bindings", "overlay.hosts", "topology.rest", "topology.rest_details")
+_COMMAND_IDS = ("topology.routers", "overlay.bindings", "overlay.hosts", "topology.rest", "topology.rest_details")
+_NO_UPLINK = blank(UplinkPort)
 
 
-def build(fleet: Fleet, bindings: list[Entry] | None) -> Lists:
-    shared = [one for item in ("topology.routers", "overlay.bindings", "overlay.hosts") for one in fleet.shared(item)]
+def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+    shared = [*fleet.shared("topology.routers"), *fleet.shared("overlay.bindings"), *fleet.shared("overlay.hosts")]
     return {"uplink_ports": (_uplink_ports(fleet, bindings), about("known", "", ("bgp.addresses",), shared))}
 
 
-_EMPTY: Entry = dict.fromkeys(("key", "interface", "router", "address", "namespace", "bound", "plugged", "alive", "free_ports", "reason"))
-
-
-def _uplink_ports(fleet: Fleet, bindings: list[Entry] | None) -> list[Entry]:
-    gateways = [host for host in fleet.hosts if host.is_in("gateway")]
-    ports, rows = fleet.topology["ports"], fleet.topology["bindings"]
-    if ports is None or rows is None or fleet.topology["routers"] is None:
-        return [{**_EMPTY, "host": host.name, "reason": fleet.topology_reason} for host in gateways]
-    by_id = {port["id"]: port for port in ports}
-    names = {router["id"]: router["name"] for router in fleet.topology["routers"]}
-    alive = _alive(fleet)
-    bound = {str(row["port"]) for row in rows}
-    free = _free_ports(fleet, bound)
-    entries: list[Entry] = []
+def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
+    gateways = midonet_gateways(fleet)
+    topology = fleet.topology
+    if None in (topology["ports"], topology["bindings"], topology["routers"]):
+        return [_unknown_uplink(host, fleet.topology_reason) for host in gateways]
+    router_ports = _RouterPorts(fleet)
+    uplinks: list[UplinkPort] = []
     for host in gateways:
-        mine = [one for one in bindings or () if one["host"] == host.name and not one["is_tap"]]
-        uplinks = [one for one in mine if one["key"] in by_id]
-        for one in uplinks:
-            port = by_id[one["key"]]
-            entries.append(
-                {
-                    **_of_port(host, port, names),
-                    "interface": one["interface"],
-                    "bound": True,
-                    "plugged": port["plugged"],
-                    "alive": alive.get(host.name),
-                    "free_ports": [],
-                    "reason": None if port["plugged"] is not None else "the listing does not show which ports are active",
-                }
-            )
-        # Either its daemon uses an unbound port's address, or it has no uplink although ports are available.
-        lost = [port for port in free if _namespace(host, port)]
-        known = fleet.is_complete(*_LISTS) and _is_identified(fleet, host)
-        if known and (lost or not mine):
-            entries.append(_unbound(host, lost or free, names, alive.get(host.name)))
-        elif not known and not mine:
-            entries.append({**_EMPTY, "host": host.name, "reason": _why_unknown(fleet, host)})
-    return entries
+        own_bindings = [binding for binding in bindings if binding["host"] == host.name and not binding["is_tap"]]
+        uplinks += router_ports.uplinks_of(host, own_bindings)
+    return uplinks
 
 
-def _unbound(host: Host, ports: list[RouterPort], names: dict[str, str | None], alive: bool | None) -> Entry:
-    """The entry for a gateway with an unbound uplink. `ports` are the candidates."""
-    only = ports[0] if len(ports) == 1 else None
-    return {
-        **(_of_port(host, only, names) if only else {**_EMPTY, "host": host.name, "key": ""}),
-        "bound": False,
-        "plugged": False,
-        "alive": alive,
-        "free_ports": [port["address"] or port["id"] for port in ports],
-        "reason": None,
-    }
+def _unknown_uplink(host: Host, reason: str) -> UplinkPort:
+    return {**_NO_UPLINK, "host": host.name, "reason": reason}
 
 
-def _of_port(host: Host, port: RouterPort, names: dict[str, str | None]) -> Entry:
-    return {
-        **_EMPTY,
-        "host": host.name,
-        "key": port["id"],
-        "router": names.get(port["device"] or ""),
-        "address": port["address"],
-        "namespace": _namespace(host, port),
-    }
+class _RouterPorts:
+    """The ports of virtual routers in NSDB, from which each gateway's uplinks are picked."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+        self._by_id = {port["id"]: port for port in listed.router_ports(fleet)}
+        self._free = _free_ports(fleet)
+        self._router_names = {router["id"]: router["name"] for router in listed.routers(fleet)}
+        self._alive_by_host = {fleet.member(host["id"]): host["alive"] for host in listed.hosts(fleet)}
+
+    def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
+        """One entry for each bound uplink, and one more if an uplink is unbound or may be."""
+        for binding in bindings:
+            if binding["key"] in self._by_id:
+                yield self._bound_uplink(host, self._by_id[binding["key"]], binding["interface"])
+        doubt = _why_bindings_may_be_missing(self._fleet, host)
+        if doubt is not None:
+            if not bindings:
+                yield _unknown_uplink(host, doubt)
+            return
+        used_by_daemon = [port for port in self._free if _daemon_namespace(host, port)]
+        if used_by_daemon:
+            yield self._unbound_uplink(host, used_by_daemon)
+        elif not bindings:
+            yield self._unbound_uplink(host, self._free)
+
+    def _bound_uplink(self, host: Host, port: RouterPort, interface: str) -> UplinkPort:
+        return {
+            **self._describe_port(host, port),
+            "interface": interface,
+            "bound": True,
+            "plugged": port["plugged"],
+            "alive": self._alive_by_host.get(host.name),
+            "free_ports": [],
+            "reason": "the listing does not show which ports are active" if port["plugged"] is None else None,
+        }
+
+    def _unbound_uplink(self, host: Host, candidates: list[RouterPort]) -> UplinkPort:
+        uplink: UplinkPort = {**_NO_UPLINK, "host": host.name, "key": ""}
+        if len(candidates) == 1:
+            uplink = self._describe_port(host, candidates[0])
+        return {
+            **uplink,
+            "bound": False,
+            "plugged": False,
+            "alive": self._alive_by_host.get(host.name),
+            "free_ports": [port["address"] or port["id"] for port in candidates],
+        }
+
+    def _describe_port(self, host: Host, port: RouterPort) -> UplinkPort:
+        return {
+            **_NO_UPLINK,
+            "host": host.name,
+            "key": port["id"],
+            "router": self._router_names.get(port["device"] or ""),
+            "address": port["address"],
+            "namespace": _daemon_namespace(host, port),
+        }
 
 
-def _namespace(host: Host, port: RouterPort) -> str | None:
+def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
+    """None if all bindings of the host are known."""
+    if [host.name] not in fleet.by_id.values():
+        return f"the ID of {host.name} in NSDB is unknown"
+    if not fleet.is_complete(*_COMMAND_IDS):
+        return fleet.topology_reason
+    return None
+
+
+def _daemon_namespace(host: Host, port: RouterPort) -> str | None:
     """The namespace of the BGP daemon that uses a port's address."""
-    address, bgp = (port["address"] or "").split("/", 1)[0], host.facts["bgp"]
-    for daemon in bgp["routers"] if bgp else ():
-        if address and address in {one.split("/", 1)[0] for one in daemon["addresses"] or ()}:
+    address = without_prefix_length(port["address"])
+    bgp = host.facts["bgp"]
+    if not address or bgp is None:
+        return None
+    for daemon in bgp["routers"]:
+        if address in map(without_prefix_length, daemon["addresses"] or ()):
             return daemon["namespace"]
     return None
 
 
-def _free_ports(fleet: Fleet, bound: set[str]) -> list[RouterPort]:
-    """Edge router ports that are enabled but neither bound nor linked.
-
-    An edge router has an AS number, BGP peers, or a port on a gateway.
-    """
-    edges: set[str | None] = {router["id"] for router in fleet.topology["routers"] or () if router["asn"]}
-    edges |= {peer["router"] for peer in fleet.topology["bgp_peers"] or ()}
-    on_gateways = {
-        str(row["port"])
-        for row in fleet.topology["bindings"] or ()
-        if (host := fleet.by_name.get(fleet.member(row["host_id"]))) is not None and host.is_in("gateway")
-    }
-    edges |= {port["device"] for port in fleet.topology["ports"] or () if port["id"] in on_gateways}
-    return [
-        port
-        for port in fleet.topology["ports"] or ()
-        if port["device"] in edges
-        and port["id"] not in bound
-        and not port["peer"]
-        and port["plugged"] is False
-        and port["admin_up"] is not False
-    ]
+def _free_ports(fleet: Fleet) -> list[RouterPort]:
+    """Edge router ports that are enabled but neither bound nor linked."""
+    edge_routers = _edge_routers(fleet)
+    bound_ports = {binding["port"] for binding in listed.bindings(fleet)}
+    free = []
+    for port in listed.router_ports(fleet):
+        is_unused = port["id"] not in bound_ports and not port["peer"] and port["plugged"] is False
+        if is_unused and port["device"] in edge_routers and port["admin_up"] is not False:
+            free.append(port)
+    return free
 
 
-def _is_identified(fleet: Fleet, host: Host) -> bool:
-    return any(holders == [host.name] for holders in fleet.by_id.values())
-
-
-def _why_unknown(fleet: Fleet, host: Host) -> str:
-    return fleet.topology_reason if _is_identified(fleet, host) else f"the ID of {host.name} in NSDB is unknown"
-
-
-def _alive(fleet: Fleet) -> dict[str, bool | None]:
-    """Whether NSDB shows each agent as alive, by inventory name."""
-    return {name: row["alive"] for row in fleet.topology["hosts"] or () if (name := fleet.member(row["id"]))}
+def _edge_routers(fleet: Fleet) -> set[str | None]:
+    """The IDs of the routers that have an AS number, BGP peers, or a port on a gateway."""
+    gateways = {host.name for host in midonet_gateways(fleet)}
+    gateway_ports = {binding["port"] for binding in listed.bindings(fleet) if fleet.member(binding["host_id"]) in gateways}
+    with_peers = {peer["router"] for peer in fleet.topology["bgp_peers"] or ()}
+    on_gateways = {port["device"] for port in listed.router_ports(fleet) if port["id"] in gateway_ports}
+    return set(as_numbers_by_router(fleet)) | with_peers | on_gateways

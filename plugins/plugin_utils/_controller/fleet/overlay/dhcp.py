@@ -29,104 +29,139 @@ class DhcpFacts(TypedDict):
     ]
 
 
-_KEPT_FREE = 50  # bytes, whatever the type of tunnel
-_ASKED = 500  # bridges at most, see topology.subnets
-_ITEM = "topology.subnets"
-_DETAILS = "topology.rest_details"
-_NO_END = blank(Endpoint)
+_RESERVED_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
+_MAX_BRIDGES = 500  # topology.subnets queries no more than these
+_SUBNETS = "topology.subnets"
+_NO_ENDPOINT = blank(Endpoint)
+
+_Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host; None where it is unknown
 
 
 def build(fleet: Fleet, endpoints: list[Endpoint]) -> Lists:
-    shared = [*fleet.shared(_ITEM), *fleet.shared("topology.rest")]
-    return {"announced_mtus": (_announced(fleet, endpoints), about("known", "", ("agent.settings", "underlay.ip_link"), shared))}
+    shared = [*fleet.shared(_SUBNETS), *fleet.shared("topology.rest")]
+    source = about("known", "", ("agent.settings", "underlay.ip_link"), shared)
+    return {"announced_mtus": (_announced_mtus(fleet, endpoints), source)}
 
 
-def _announced(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:
+def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:
     """One entry per compute host."""
-    ends = {entry["host"]: entry for entry in endpoints}
-    bridges = _bridges(fleet)
-    of_subnets = _of_subnets(fleet)
-    return [_of_host(fleet, host, ends.get(host.name) or _NO_END, bridges, of_subnets) for host in fleet.agents if host.is_in("compute")]
+    endpoint_by_host = {endpoint["host"]: endpoint for endpoint in endpoints}
+    bridges_by_host = _bridges_by_host(fleet)
+    mtu_by_bridge = _subnet_mtus(fleet)
+    entries = []
+    for host in fleet.agents:
+        if not host.is_in("compute"):
+            continue
+        endpoint = endpoint_by_host.get(host.name, _NO_ENDPOINT)
+        offers = None
+        if bridges_by_host is not None and mtu_by_bridge is not None:
+            default = _default_mtu(host, endpoint)
+            # A host without bridges is checked with the default MTU.
+            bridges = bridges_by_host.get(host.name, {""})
+            offers = [mtu_by_bridge.get(bridge, default) for bridge in bridges]
+        entries.append(_announced_mtu(fleet, host, endpoint, offers))
+    return entries
 
 
-def _of_host(
-    fleet: Fleet, host: Host, end: Endpoint, bridges: dict[str, set[str]] | None, of_subnets: dict[str, int] | None
-) -> AnnouncedMtu:
-    mtu, overhead = end["mtu"], end["overhead"]
-    room = None if mtu is None or overhead is None else mtu - overhead
-    default = _default(host, end)
-    given: list[int | None] | None = None
-    if bridges is not None and of_subnets is not None:
-        mine = bridges.get(host.name) or {""}
-        given = [of_subnets.get(one, default) for one in sorted(mine)]
+def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> AnnouncedMtu:
     return {
         "host": host.name,
-        "told": _told(host.info["generation"], mtu, room, given, _all_asked(fleet)),
-        "room": room,
-        "link": end["link"],
-        "mtu": mtu,
-        "reason": _why(fleet, host, end, given, default),
+        "told": _largest_vm_mtu(fleet, host, endpoint, offers),
+        "room": _tunnel_room(endpoint),
+        "link": endpoint["link"],
+        "mtu": endpoint["mtu"],
+        "reason": _why_unknown(fleet, host, endpoint, offers),
     }
 
 
-def _told(generation: str | None, mtu: int | None, room: int | None, given: list[int | None] | None, all_asked: bool) -> int | None:
-    """The largest MTU that VMs get. `given` has one value per bridge on the host, None if unknown."""
-    most = max((one for one in given or () if one is not None), default=None)
-    if generation == "v5":
-        own = None if mtu is None else mtu - _KEPT_FREE
-        return own if own is None or most is None else min(own, most)
-    complete = generation == "legacy" and given is not None and all_asked and None not in given
-    # One that is too large is enough.
-    return most if complete or (generation == "legacy" and None not in (most, room) and (most or 0) > (room or 0)) else None
-
-
-def _default(host: Host, end: Endpoint) -> int | None:
-    """The MTU that the agent calculates for a subnet that sets none."""
-    settings = host.facts["agent_settings"]
-    found = (settings["dhcp_mtu_bytes"] if settings and settings["of_host"] else None) or host.agent_config["dhcp_mtu_bytes"]
-    if found is None or end["address_on_host"] is None:
+def _tunnel_room(endpoint: Endpoint) -> int | None:
+    """The largest VM packet that fits into the host's tunnels."""
+    if endpoint["mtu"] is None or endpoint["overhead"] is None:
         return None
-    return found - _KEPT_FREE if end["address_on_host"] else found
+    return endpoint["mtu"] - endpoint["overhead"]
 
 
-def _bridges(fleet: Fleet) -> dict[str, set[str]] | None:
+def _largest_vm_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> int | None:
+    """The largest MTU that the host's VMs get; None if it is unknown."""
+    generation = host.info["generation"]
+    known_offers = [mtu for mtu in offers or () if mtu is not None]
+    if generation == "v5" and endpoint["mtu"] is not None:
+        cap = endpoint["mtu"] - _RESERVED_BYTES
+        return min(cap, max(known_offers, default=cap))
+    if generation != "legacy" or not known_offers:
+        return None
+    largest = max(known_offers)
+    if known_offers == offers and _has_all_subnets(fleet):
+        return largest
+    # One offer that is too large is a fault, whatever the unknown ones are.
+    room = _tunnel_room(endpoint)
+    if room is not None and largest > room:
+        return largest
+    return None
+
+
+def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
+    """The MTU that the agent calculates for a subnet that sets none."""
+    mtu = _configured_mtu(host)
+    if mtu is None or endpoint["address_on_host"] is None:
+        return None
+    if endpoint["address_on_host"]:
+        return mtu - _RESERVED_BYTES
+    return mtu
+
+
+def _configured_mtu(host: Host) -> int | None:
+    """The agent's DHCP MTU from mn-conf, or else from its configuration file."""
+    settings = host.facts["agent_settings"]
+    if settings and settings["of_host"] and settings["dhcp_mtu_bytes"]:
+        return settings["dhcp_mtu_bytes"]
+    return host.agent_config["dhcp_mtu_bytes"]
+
+
+def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:
     """The bridges with ports on each host."""
     ports = fleet.topology["all_ports"]
     if ports is None:
         return None
-    found: dict[str, set[str]] = {}
+    bridges: dict[str, set[str]] = {}
     for port in ports:
-        name = fleet.member(str(port["host_id"] or ""))
+        name = fleet.member(port["host_id"] or "")
         if name and port["kind"] == "bridge":
-            found.setdefault(name, set()).add(str(port["device"]))
-    return found
+            bridges.setdefault(name, set()).add(str(port["device"]))
+    return bridges
 
 
-def _of_subnets(fleet: Fleet) -> dict[str, int] | None:
+def _subnet_mtus(fleet: Fleet) -> dict[str, int] | None:
     """By bridge, the largest MTU set on its subnets; None if they were not collected."""
-    rows = fleet.topology["subnets"]
-    if rows is None and fleet.topology["bridges"] != []:
-        return None
-    found: dict[str, int] = {}
-    for row in rows or ():
-        if row["mtu"] and row["enabled"] is not False:
-            found[str(row["bridge"])] = max(row["mtu"], found.get(str(row["bridge"]), 0))
-    return found
+    subnets = fleet.topology["subnets"]
+    if subnets is None:
+        return {} if fleet.topology["bridges"] == [] else None
+    mtus: dict[str, int] = {}
+    for subnet in subnets:
+        if subnet["mtu"] and subnet["enabled"] is not False:
+            bridge = str(subnet["bridge"])
+            mtus[bridge] = max(subnet["mtu"], mtus.get(bridge, 0))
+    return mtus
 
 
-def _all_asked(fleet: Fleet) -> bool:
+def _has_all_subnets(fleet: Fleet) -> bool:
     bridges = fleet.topology["bridges"]
-    return bridges is not None and len(bridges) <= _ASKED and fleet.is_complete("topology.rest", _ITEM, _DETAILS)
+    if bridges is None or len(bridges) > _MAX_BRIDGES:
+        return False
+    return fleet.is_complete("topology.rest", _SUBNETS, "topology.rest_details")
 
 
-def _why(fleet: Fleet, host: Host, end: Endpoint, given: list[int | None] | None, default: int | None) -> str | None:
+def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> str | None:
     """Why data about the host, its zone or the virtual network is missing."""
-    if end["mtu"] is None:
-        return end["reason"] or "the host is not in a known tunnel zone"
+    if endpoint["mtu"] is None:
+        return endpoint["reason"] or "the host is not in a known tunnel zone"
     if host.info["generation"] is None:
         return "the agent's version is unknown"
-    if given is None:
-        return fleet.topology_reason or f"{_ITEM} returned no subnets"
-    if not _all_asked(fleet):
-        return f"{_ITEM} covers only the first {_ASKED} bridges"
-    return f"the agent's DHCP MTU is unknown: {host.reason('agent') or 'dhcp_mtu is not configured'}" if default is None else None
+    if offers is None:
+        return fleet.topology_reason or f"{_SUBNETS} returned no subnets"
+    if not _has_all_subnets(fleet):
+        return f"{_SUBNETS} covers only the first {_MAX_BRIDGES} bridges"
+    if _default_mtu(host, endpoint) is None:
+        cause = host.reason("agent") or "dhcp_mtu is not configured"
+        return f"the agent's DHCP MTU is unknown: {cause}"
+    return None

@@ -8,13 +8,14 @@ lost in transit.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import math
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import combinations
 from operator import itemgetter
-from typing import Annotated, Literal, NamedTuple, TypedDict
+from typing import Annotated, NamedTuple, TypedDict
 
-from .....module_utils._host.facts.tunnels import Peer
+from .....module_utils._host.facts.tunnels import Growth, Peer
 from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
 from .tunnels import Endpoint
 
@@ -59,34 +60,13 @@ class TunnelTrafficFacts(TypedDict):
     ]
 
 
-_ITEM = "overlay.datapath"
+_EVIDENCE = ("overlay.datapath",)
 # Entries to keep per host in addition to its sampled peers (tunnels.plan_probes), so that findings don't grow quadratically.
-_MOST = 32
-# A flow that was used this recently is still active.
-_STILL_S = 3.0
+_MAX_EXTRA_PEERS = 32
+_ACTIVE_FLOW_S = 3.0  # a flow that was used this recently is still active
 _SLACK_S = 30  # tolerance for clock skew and sampling times
-
-
-def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
-    told = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
-    why = _not_applicable(fleet, told)
-    if why:
-        nothing = about("not_applicable", why, (_ITEM,))
-        return {"tunnel_traffic": (None, nothing), "tunnel_coverage": (None, nothing)}
-    ends = _index(fleet, endpoints, told)
-    entries = fleet.new_list()
-    tested: dict[str, list[str]] = {}  # each pair once, under its first name
-    for host in told:
-        sent = _sent(fleet, host, ends)
-        entries.extend(_bounded(sent, plan.get(host.name, [])))
-        for one, other in (sorted((host.name, entry["peer"])) for entry in sent if entry["peer"] and entry["arrived"] is not None):
-            if other not in tested.setdefault(one, []):
-                tested[one].append(other)
-    source = about("known", "", (_ITEM,), fleet.shared("overlay.tunnel_zones"))
-    return {
-        "tunnel_traffic": (entries, source),
-        "tunnel_coverage": ([_coverage(fleet, endpoints, tested)], source),
-    }
+_SHOWN_HOSTS = 3
+_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0)
 
 
 class _Received(NamedTuple):
@@ -98,164 +78,274 @@ class _Received(NamedTuple):
     dropped: int = 0
     bytes: int = 0
 
-    def plus(self, row: Peer) -> _Received:
-        states = (self.active, row["delta"] and row["delta"]["active"])
-        active = True if True in states else None if None in states else False
-        largest = max(self.largest_bytes, row["largest_mean_bytes"])
+    def plus(self, flows: Peer) -> _Received:
+        growth = flows["delta"] or _NO_GROWTH
         return _Received(
-            active=active,
-            packets=self.packets + _grown(row, "packets"),
-            largest_bytes=largest,
-            dropped=self.dropped + _grown(row, "dropped_packets"),
-            bytes=self.bytes + _grown(row, "bytes"),
+            active=_either(self.active, growth["active"]),
+            packets=self.packets + growth["packets"],
+            largest_bytes=max(self.largest_bytes, flows["largest_mean_bytes"]),
+            dropped=self.dropped + growth["dropped_packets"],
+            bytes=self.bytes + growth["bytes"],
         )
 
 
-_NOTHING = _Received()
+_NOTHING_RECEIVED = _Received()
+
+
+class _Period(NamedTuple):
+    """When a host took its first sample, and the seconds until its second."""
+
+    start: float | None
+    seconds: float | None
+
+    def overlaps(self, other: _Period) -> bool:
+        """Periods may be apart in a merged record. One that is unknown is assumed to overlap."""
+        if self.start is None or other.start is None:
+            return True
+        earliest = -(other.seconds or 0) - _SLACK_S
+        latest = (self.seconds or 0) + _SLACK_S
+        return earliest <= other.start - self.start <= latest
 
 
 @dataclass(frozen=True)
-class _Ends:
-    """The owners of tunnel addresses, and the traffic that each host received by sender."""
+class _TrafficIndex:
+    """The owners of tunnel addresses, and the traffic that each host received."""
 
-    owners: Mapping[str, str]
-    addresses: Mapping[str, str]
-    members: frozenset[str] | None  # addresses in tunnel zones, of hosts outside of the inventory, too; None when they are not all known
+    owner_by_address: Mapping[str, str]
+    address_by_host: Mapping[str, str]
+    zone_addresses: frozenset[str] | None  # including those of hosts outside the inventory; None unless all are known
     received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
-    samples: Mapping[str, tuple[float | None, float | None]]  # by host: when it took the first, and the seconds until the second
+    periods: Mapping[str, _Period]  # by host
+
+    def is_outside_all_zones(self, address: str) -> bool:
+        return self.zone_addresses is not None and address not in self.zone_addresses
+
+    def were_sampled_together(self, host: Host, other: Host) -> bool:
+        return self.periods[host.name].overlaps(self.periods[other.name])
 
 
-def _index(fleet: Fleet, endpoints: list[Endpoint], told: list[Host]) -> _Ends:
-    owners = {str(entry["address"]): str(entry["host"]) for entry in endpoints if entry["address"]}
-    members = fleet.topology["members"] if fleet.is_complete("overlay.tunnel_zones", "topology.rest") else None
-    # NSDB may have one address for two hosts: then either may have sent.
-    senders: dict[str, list[str]] = {}
-    for entry in endpoints:
-        senders.setdefault(str(entry["address"]), []).append(str(entry["host"]))
-    received: dict[str, dict[str, _Received]] = {}
-    for host in told:
-        mine = received[host.name] = {}
-        for row in host.facts["received_from"] or ():
-            for sender in senders.get(row["address"]) or [fleet.named(row["address"])]:
-                mine[sender] = mine.get(sender, _NOTHING).plus(row)
-    return _Ends(
-        owners,
-        {name: address for address, name in owners.items()},
-        None if members is None else frozenset(str(member["address"]) for member in members),
-        received,
-        {host.name: (host.asked_at, host.facts["tunnel_seconds"]) for host in fleet.hosts},
-    )
-
-
-def _not_applicable(fleet: Fleet, told: list[Host]) -> str:
-    """Why no pair can be evaluated, or ""."""
-    if told:
-        return "" if any(host.facts["tunnel_seconds"] is not None for host in told) else NO_SECOND_ROUND
-    unknown = any(host.state("tunnels") == "unknown" for host in fleet.agents)
-    return "" if unknown else "no host reported flow totals"
-
-
-def _grown(row: Peer, name: Literal["packets", "bytes", "large_packets", "dropped_packets"]) -> int:
-    """A lower bound for the packets between the samples."""
-    return row["delta"][name] if row["delta"] else 0
-
-
-def _mean_size(size: int, packets: int) -> int:
-    return size // packets if packets else 0
-
-
-def _sent(fleet: Fleet, host: Host, ends: _Ends) -> list[TunnelTraffic]:
-    """One entry for each peer to which the host sent something between the samples."""
-    entries = []
-    for row in host.facts["sent_to"] or ():
-        address = row["address"]
-        peer = ends.owners.get(address) or fleet.named(address)
-        nobody = not peer and ends.members is not None and address not in ends.members
-        if row["delta"] and row["delta"]["active"] and (peer or nobody):
-            entries.append(_entry(fleet, host, row, peer, ends))
-    return entries
-
-
-def _entry(fleet: Fleet, host: Host, row: Peer, peer: str, ends: _Ends) -> TunnelTraffic:
-    there = fleet.by_name.get(peer)
-    received = ends.received.get(peer, {}).get(host.name, _NOTHING)
-    arrived = _arrived(host, there, received, row, ends) if there is not None else False
+def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
+    """plan: the peers that each host probes (tunnels.plan_probes)."""
+    hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
+    reason = _why_not_applicable(fleet, hosts_with_flows)
+    if reason:
+        source = about("not_applicable", reason, _EVIDENCE)
+        return {
+            "tunnel_traffic": (None, source),
+            "tunnel_coverage": (None, source),
+        }
+    index = _index_traffic(fleet, endpoints, hosts_with_flows)
+    entries = fleet.new_list()
+    tested: dict[str, list[str]] = {}
+    for host in hosts_with_flows:
+        traffic = _traffic_from(fleet, host, index)
+        entries.extend(_limit_entries(traffic, plan.get(host.name, [])))
+        _add_tested_pairs(tested, traffic)
+    source = about("known", "", _EVIDENCE, fleet.shared("overlay.tunnel_zones"))
     return {
-        "host": host.name,
-        "peer": peer,
-        "from_address": ends.addresses.get(host.name),
-        "to_address": row["address"],
-        "sent": _grown(row, "packets"),
-        "sent_large": _grown(row, "large_packets"),
-        "sent_mean_bytes": _mean_size(_grown(row, "bytes"), _grown(row, "packets")),
-        "seconds": ends.samples[host.name][1],
-        "arrived": arrived,
-        "received": None if arrived is None else received.packets,
-        "received_largest_bytes": None if arrived is None else received.largest_bytes,
-        "received_mean_bytes": None if arrived is None else _mean_size(received.bytes, received.packets),
-        "dropped": None if arrived is None else received.dropped,
-        "reason": _why_not(host, there, peer, ends) if arrived is None else None,
+        "tunnel_traffic": (entries, source),
+        "tunnel_coverage": ([_coverage(fleet, endpoints, tested)], source),
     }
 
 
-def _overlap(host: Host, other: Host, ends: _Ends) -> bool:
-    """Whether the two hosts' sampling periods overlap. They may not in a merged record."""
-    (began, seconds), (theirs, their_seconds) = ends.samples[host.name], ends.samples[other.name]
-    return began is None or theirs is None or -(their_seconds or 0) - _SLACK_S <= theirs - began <= (seconds or 0) + _SLACK_S
+def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
+    """Why no pair can be evaluated, or ""."""
+    if hosts_with_flows:
+        has_second_sample = any(host.facts["tunnel_seconds"] is not None for host in hosts_with_flows)
+        return "" if has_second_sample else NO_SECOND_ROUND
+    if _hosts_with_unknown_flows(fleet):
+        return ""
+    return "no host reported flow totals"
 
 
-def _arrived(host: Host, there: Host, received: _Received, sent: Peer, ends: _Ends) -> bool | None:
-    """Whether the far end received anything from this host between its samples; None if unknown."""
-    if not _overlap(host, there, ends):
+def _hosts_with_unknown_flows(fleet: Fleet) -> list[Host]:
+    return [host for host in fleet.agents if host.state("tunnels") == "unknown"]
+
+
+def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host]) -> _TrafficIndex:
+    # NSDB may have one address for two hosts: then either may have sent.
+    holders: dict[str, list[str]] = {}
+    for endpoint in endpoints:
+        if endpoint["address"]:
+            holders.setdefault(endpoint["address"], []).append(endpoint["host"])
+    owners = {address: names[-1] for address, names in holders.items()}
+    return _TrafficIndex(
+        owner_by_address=owners,
+        address_by_host={name: address for address, name in owners.items()},
+        zone_addresses=_zone_addresses(fleet),
+        received={host.name: _received_by_sender(fleet, host, holders) for host in receivers},
+        periods={host.name: _Period(host.asked_at, host.facts["tunnel_seconds"]) for host in fleet.hosts},
+    )
+
+
+def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
+    members = fleet.topology["members"]
+    if members is None or not fleet.is_complete("overlay.tunnel_zones", "topology.rest"):
         return None
-    if there.name not in ends.received:
-        # There are too many flows to sum, but a port that received nothing got nothing from this host. Reset counters prove nothing.
-        deltas = [port["delta"] for port in there.tunnel_ports.values()]
-        return False if deltas and all(delta and delta["rx_packets"] == 0 for delta in deltas) else None
-    if ends.samples[there.name][1] is None:
-        return None
-    if received.active:
+    return frozenset(str(member["address"]) for member in members)
+
+
+def _received_by_sender(fleet: Fleet, host: Host, holders: Mapping[str, list[str]]) -> dict[str, _Received]:
+    received: dict[str, _Received] = {}
+    for flows in host.facts["received_from"] or ():
+        senders = holders.get(flows["address"]) or [fleet.named(flows["address"])]
+        for sender in senders:
+            received[sender] = received.get(sender, _NOTHING_RECEIVED).plus(flows)
+    return received
+
+
+def _either(first: bool | None, second: bool | None) -> bool | None:
+    """Logical or, where None means unknown."""
+    if first or second:
         return True
-    # Its flows expired between the samples. Continuing traffic would have created new ones.
-    idle = sent["idle_s"]
-    return None if received.active is None and (idle is None or idle > _STILL_S) else False
+    if None in (first, second):
+        return None
+    return False
 
 
-def _why_not(host: Host, there: Host | None, peer: str, ends: _Ends) -> str:
-    if there is not None and not _overlap(host, there, ends):
-        return f"{peer} was sampled at a different time"
-    if there is not None and there.name not in ends.received:
-        return there.why("tunnels")
-    return f"the flows on {peer} expired between the samples"
+def _mean_size(total_bytes: int, packets: int) -> int:
+    return total_bytes // packets if packets else 0
 
 
-def _bounded(entries: list[TunnelTraffic], sampled: list[str]) -> list[TunnelTraffic]:
-    """Keep the entries for sampled peers, plus a few others per host, with lost traffic first."""
-    if len(entries) > _MOST:
-        entries = sorted(entries, key=lambda one: (one["arrived"] is not False and not one["dropped"], one["peer"]))
-        entries = [one for one in entries if one["peer"] in sampled] + [one for one in entries if one["peer"] not in sampled][:_MOST]
+def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[TunnelTraffic]:
+    """One entry for each peer to which the host sent something between the samples."""
+    entries = []
+    for flows in host.facts["sent_to"] or ():
+        growth = flows["delta"] or _NO_GROWTH
+        if not growth["active"]:
+            continue
+        address = flows["address"]
+        peer = index.owner_by_address.get(address) or fleet.named(address)
+        if peer or index.is_outside_all_zones(address):
+            entries.append(_traffic(fleet, host, peer, flows, growth, index))
+    return entries
+
+
+def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, index: _TrafficIndex) -> TunnelTraffic:
+    """What the host sent to one peer, and how much of it arrived."""
+    entry: TunnelTraffic = {
+        "host": host.name,
+        "peer": peer,
+        "from_address": index.address_by_host.get(host.name),
+        "to_address": flows["address"],
+        "sent": growth["packets"],
+        "sent_large": growth["large_packets"],
+        "sent_mean_bytes": _mean_size(growth["bytes"], growth["packets"]),
+        "seconds": index.periods[host.name].seconds,
+        "arrived": False,
+        "received": None,
+        "received_largest_bytes": None,
+        "received_mean_bytes": None,
+        "dropped": None,
+        "reason": None,
+    }
+    received = index.received.get(peer, {}).get(host.name, _NOTHING_RECEIVED)
+    receiver = fleet.by_name.get(peer)
+    if receiver is not None:
+        entry["arrived"] = _has_arrived(host, receiver, flows, received, index)
+        if entry["arrived"] is None:
+            entry["reason"] = _why_arrival_unknown(host, receiver, index)
+            return entry
+    entry["received"] = received.packets
+    entry["received_largest_bytes"] = received.largest_bytes
+    entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
+    entry["dropped"] = received.dropped
+    return entry
+
+
+def _has_arrived(sender: Host, receiver: Host, sent: Peer, received: _Received, index: _TrafficIndex) -> bool | None:
+    """Whether the receiver got anything from the sender between its samples; None if unknown."""
+    if not index.were_sampled_together(sender, receiver):
+        return None
+    if receiver.name not in index.received:
+        # There are too many flows to sum, but a port that received nothing got nothing from this host.
+        return False if _tunnel_ports_are_idle(receiver) else None
+    if index.periods[receiver.name].seconds is None:
+        return None
+    if received.active is not None:
+        return received.active
+    # The receiver's flows expired between the samples. Continuing traffic would have created new ones.
+    is_still_sending = sent["idle_s"] is not None and sent["idle_s"] <= _ACTIVE_FLOW_S
+    return False if is_still_sending else None
+
+
+def _tunnel_ports_are_idle(host: Host) -> bool:
+    """Whether the host's tunnel ports received nothing between the samples. Counters that were reset prove nothing."""
+    deltas = [port["delta"] for port in host.tunnel_ports.values()]
+    return bool(deltas) and all(delta and delta["rx_packets"] == 0 for delta in deltas)
+
+
+def _why_arrival_unknown(sender: Host, receiver: Host, index: _TrafficIndex) -> str:
+    if not index.were_sampled_together(sender, receiver):
+        return f"{receiver.name} was sampled at a different time"
+    if receiver.name not in index.received:
+        return receiver.why("tunnels")
+    return f"the flows on {receiver.name} expired between the samples"
+
+
+def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> list[TunnelTraffic]:
+    """Keep one host's entries for its sampled peers, plus a few others."""
+    if len(entries) > _MAX_EXTRA_PEERS:
+        entries = sorted(entries, key=_lost_traffic_first)
+        sampled = [entry for entry in entries if entry["peer"] in sampled_peers]
+        others = [entry for entry in entries if entry["peer"] not in sampled_peers]
+        entries = sampled + others[:_MAX_EXTRA_PEERS]
     return sorted(entries, key=itemgetter("peer", "to_address"))
+
+
+def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
+    is_lost = entry["arrived"] is False or entry["dropped"]
+    return not is_lost, entry["peer"]
+
+
+def _add_tested_pairs(tested: dict[str, list[str]], traffic: list[TunnelTraffic]) -> None:
+    """Record each pair whose traffic is known to have arrived or not: once, under the name that sorts first."""
+    for entry in traffic:
+        if not entry["peer"] or entry["arrived"] is None:
+            continue
+        first, second = sorted((entry["host"], entry["peer"]))
+        partners = tested.setdefault(first, [])
+        if second not in partners:
+            partners.append(second)
 
 
 def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list[str]]) -> TunnelCoverage:
     """The number of host pairs in a zone whose tunnel was tested by real traffic."""
+    zones = _hosts_by_zone(endpoints).values()
+    unread = _hosts_with_unknown_flows(fleet)
+    coverage: TunnelCoverage = {
+        "host": "",
+        "pairs": None,
+        "tested": sum(map(len, tested.values())),
+        "untested": None,
+        "example": _first_untested_pair(zones, tested),
+        "unread": [host.name for host in unread[:_SHOWN_HOSTS]],
+        "unread_count": len(unread),
+        "reason": None,
+    }
+    if zones:
+        pairs = sum(math.comb(len(members), 2) for members in zones)
+        coverage["pairs"] = pairs
+        coverage["tested"] = min(coverage["tested"], pairs)
+        coverage["untested"] = pairs - coverage["tested"]
+    if unread:
+        coverage["reason"] = unread[0].why("tunnels")
+    elif not zones:
+        coverage["reason"] = fleet.topology_reason
+    return coverage
+
+
+def _hosts_by_zone(endpoints: list[Endpoint]) -> dict[str, set[str]]:
     zones: dict[str, set[str]] = {}
     for endpoint in endpoints:
         if endpoint["address"] and endpoint["zone"]:
             zones.setdefault(endpoint["zone"], set()).add(endpoint["host"])
-    count = sum(map(len, tested.values()))
-    pairs = sum(len(members) * (len(members) - 1) // 2 for members in zones.values()) if zones else None
-    quiet = next(
-        (pair for members in zones.values() for pair in combinations(sorted(members), 2) if pair[1] not in tested.get(pair[0], ())), None
-    )
-    unread = [host for host in fleet.agents if host.state("tunnels") == "unknown"]
-    return {
-        "host": "",
-        "pairs": pairs,
-        "tested": count if pairs is None else min(count, pairs),
-        "untested": None if pairs is None else max(0, pairs - count),
-        "example": list(quiet or ()),
-        "unread": [host.name for host in unread][:3],
-        "unread_count": len(unread),
-        "reason": unread[0].why("tunnels") if unread else None if zones else fleet.topology_reason,
-    }
+    return zones
+
+
+def _first_untested_pair(zones: Iterable[set[str]], tested: Mapping[str, list[str]]) -> list[str]:
+    for members in zones:
+        for first, second in combinations(sorted(members), 2):
+            if second not in tested.get(first, ()):
+                return [first, second]
+    return []

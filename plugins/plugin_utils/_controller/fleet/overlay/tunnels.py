@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel zones, the tunnel ends of each agent host, the ports that carry the tunnels, and probes between them."""
+"""Tunnel zones, the tunnel endpoints of each agent host, the ports that carry the tunnels, and probes between them."""
 
 from __future__ import annotations
 
@@ -10,17 +10,20 @@ from array import array
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
-from typing import Annotated, Literal, TypedDict
+from operator import itemgetter
+from typing import Annotated, Literal, NamedTuple, TypedDict
 
+from .....module_utils._host.facts.addresses import Address
+from .....module_utils._host.facts.datapath import Port
 from .....module_utils._host.facts.links import Growth as LinkGrowth
-from .....module_utils._host.facts.probes import PING_HEADERS
-from .. import ip
+from .....module_utils._host.facts.probes import PING_HEADERS, FullSizePing, Path, Ping
+from .....module_utils._host.facts.topology import ZoneMember
+from .....module_utils._host.parsers._parsed import blank
+from .. import ip, listed
 from ..entry import UNMEASURED, HostEntry, Measured, PairEntry
-from ..hosts import NO_SECOND_ROUND, Entry, Facts, Fleet, Host, Lists, about, host_of, is_ipv4, most_common
+from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of, is_ipv4, most_common
 from ..underlay.packet_filter import Stopped, stopped_pings
 from ..underlay.routing import Networks, RouteTable
-
-_OTHER_RUN = "hosts from different runs did not probe each other"
 
 
 class Overlay(TypedDict):
@@ -79,7 +82,7 @@ class TunnelPair(PairEntry):
     both_ways_sent: Annotated[int | None, "Small packets that either of the two sent to the other, as far as any were answered (count)."]
     both_ways_lost: Annotated[int | None, "Those of them that were not answered (count)."]
     both_ways_loss_ratio: Annotated[float | None, "Their share, 0 to 1; null when nothing was answered."]
-    usual_rtt_ms: Annotated[float | None, "Average round trip of small packets between the middle one of all pairs, in milliseconds."]
+    usual_rtt_ms: Annotated[float | None, "The median of rtt_avg_ms over all pairs, in milliseconds."]
     full_size_bytes: Annotated[int | None, "Size of the full-size packets on the wire, IP header included, in bytes."]
     full_size_sent: Annotated[int | None, "Full-size packets sent."]
     full_size_traced: Annotated[
@@ -93,7 +96,7 @@ class TunnelPair(PairEntry):
         "The error for a full-size ping: message_too_long (local) or frag_needed (from a router).",
     ]
     path_mtu: Annotated[int | None, "MTU that a router or the kernel named, in bytes."]
-    filtered: Annotated[Stopped, "Which pings between the two a packet filter drops, where any were lost."]
+    filtered: Annotated[Stopped, "Which pings between the two a firewall drops, where any were lost."]
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
@@ -116,220 +119,330 @@ class TunnelFacts(TypedDict):
     ]
 
 
+class OverlayZone(TypedDict):
+    """A tunnel zone that carries tunnels between agents."""
+
+    id: str
+    name: str | None
+    type: Literal["gre", "vxlan"]
+
+
 # Bytes that a tunnel adds to a packet of a virtual machine: outer IP, and UDP+VXLAN+Ethernet or GRE with key+Ethernet.
 OVERHEAD = {"vxlan": 50, "gre": 46}
 PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
 FULL_MESH = 30  # up to this size, every host probes all others
-_COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
+# The zone types that carry tunnels between agents. The values have the type that Endpoint declares.
+_OVERLAY_TYPES: dict[str, Literal["gre", "vxlan"]] = {"gre": "gre", "vxlan": "vxlan"}
+_NO_ENDPOINT = blank(Endpoint)
+_NO_PORT = blank(Port)
+_NO_PING = blank(Ping)
+_NO_FULL_SIZE_PING = blank(FullSizePing)
 
 
-def build(fleet: Fleet, endpoints: list[Entry], plan: dict[str, list[str]]) -> Lists:
-    ends = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    topology = fleet.shared("overlay.tunnel_zones")
-    state = "known" if fleet.rows("members") is not None else "unknown"
+def build(fleet: Fleet, endpoints: list[Endpoint], plan: dict[str, list[str]]) -> Lists:
+    """plan: the peers that each host probes (plan_probes)."""
+    shared = fleet.shared("overlay.tunnel_zones")
+    state = "known" if fleet.topology["members"] is not None else "unknown"
     return {
-        "overlay": (_overlay(fleet), about(state, fleet.topology_reason, shared=topology)),
-        "tunnel_endpoints": (
-            endpoints,
-            about(state, fleet.topology_reason, ("underlay.ip_addr", "underlay.ip_link"), topology),
-        ),
-        "tunnel_ports": (_ports(fleet, endpoints), about("known", "", ("overlay.datapath",), topology)),
-        "tunnel_pairs": _pairs_with_source(fleet, ends, plan),
+        "overlay": (_overlay(fleet), about(state, fleet.topology_reason, shared=shared)),
+        "tunnel_endpoints": (endpoints, about(state, fleet.topology_reason, ("underlay.ip_addr", "underlay.ip_link"), shared)),
+        "tunnel_ports": (_tunnel_ports(fleet, endpoints), about("known", "", ("overlay.datapath",), shared)),
+        **_build_pairs(fleet, endpoints, plan),
     }
 
 
-def _overlay(fleet: Fleet) -> Entry:
+# --- zones
+
+
+def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:
+    """Zones that carry tunnels between agents, by ID."""
+    return {zone["id"]: zone for zone in _listed_overlay_zones(fleet) if zone["id"]}
+
+
+def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
+    """NSDB's zones, except those of type vtep."""
+    for zone in fleet.topology["zones"] or ():
+        tunnel_type = _OVERLAY_TYPES.get(str(zone["type"]).lower())
+        if tunnel_type:
+            yield {"id": zone["id"], "name": zone["name"], "type": tunnel_type}
+
+
+def zone_label(zone: OverlayZone) -> str:
+    return zone["name"] or zone["id"]
+
+
+def _overlay(fleet: Fleet) -> Overlay:
     zones = fleet.topology["zones"]
-    if zones is None:
-        return {"zones": None, "overlay_zones": None, "zone_names": None, "reason": fleet.topology_reason}
-    overlay = [zone for zone in zones if str(zone.get("type") or "").lower() in OVERHEAD]
-    if not overlay and not fleet.is_complete("overlay.tunnel_zones", "topology.rest"):
-        return {"zones": None, "overlay_zones": None, "zone_names": None, "reason": fleet.topology_reason}
+    names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
+    may_be_truncated = not names and not fleet.is_complete("overlay.tunnel_zones", "topology.rest")
+    if zones is None or may_be_truncated:
+        return {**blank(Overlay), "reason": fleet.topology_reason}
     return {
         "zones": len(zones),
-        "overlay_zones": len(overlay),
-        "zone_names": sorted(str(zone.get("name") or zone.get("id")) for zone in overlay),
+        "overlay_zones": len(names),
+        "zone_names": names,
         "reason": None,
     }
 
 
-def overlay_zones(fleet: Fleet) -> dict[str, Facts]:
-    """Zones that carry tunnels between agents, by id; a zone of type vtep does not."""
-    return {zone["id"]: zone for zone in fleet.rows("zones") or () if zone.get("id") and str(zone.get("type") or "").lower() in OVERHEAD}
+# --- endpoints
 
 
-def endpoints_of(fleet: Fleet) -> list[Entry]:
-    """The tunnel end of every host in every overlay zone."""
-    members = fleet.rows("members")
-    if members is None:
-        return _without_zones(fleet)
+class _Member(NamedTuple):
+    """An endpoint, with what is needed to compare it with the others in its zone."""
+
+    endpoint: Endpoint
+    subnet: str  # empty if it is unknown
+    other_addresses: list[str]
+
+
+def endpoints_of(fleet: Fleet) -> list[Endpoint]:
+    """The tunnel endpoint of every host in every overlay zone."""
+    nsdb_members = fleet.topology["members"]
+    if nsdb_members is None:
+        return _endpoints_without_zones(fleet)
     zones = overlay_zones(fleet)
-    entries = []
-    for member in members:
-        host = fleet.by_name.get(fleet.member(str(member.get("host_id"))))
-        zone = zones.get(str(member.get("zone")))
+    members_by_zone: dict[str, list[_Member]] = {}
+    for nsdb_member in nsdb_members:
+        host = fleet.by_name.get(fleet.member(str(nsdb_member["host_id"])))
+        zone = zones.get(nsdb_member["zone"])
         if host is not None and zone is not None:
-            entries.append(_endpoint(fleet, host, zone, member))
-    _compare_within_zones(entries)
-    return sorted(entries, key=lambda entry: (entry["host"], entry["zone"]))
+            members_by_zone.setdefault(zone["id"], []).append(_member(fleet, host, zone, nsdb_member))
+    endpoints: list[Endpoint] = []
+    for members in members_by_zone.values():
+        _compare_members(members)
+        endpoints.extend(member.endpoint for member in members)
+    return sorted(endpoints, key=itemgetter("host", "zone"))
 
 
-def _no_endpoint(host: Host, reason: str) -> Entry:
-    return {**_EMPTY_ENDPOINT, "host": host.name, "reason": reason}
+def _addresses(host: Host) -> list[Address]:
+    return host.facts["addresses"] or []
 
 
-def _without_zones(fleet: Fleet) -> list[Entry]:
-    """Fallback without tunnel zones: find interfaces towards NSDB whose MTU is below the majority's in their network.
-
-    Hosts on one network must agree on the MTU, because no router can report an oversized packet. A matching MTU says nothing about
-    tunnels, so all other hosts stay unknown.
-    """
-    mtus: dict[str, list[int]] = {}
-    for host in fleet.hosts:
-        for row in host.rows("addresses"):
-            mtu, network = _mtu(host, row), _subnet(row.get("address"), row.get("prefix_length"))
-            # Every interface has an address in fe80::/64, whatever network it is on.
-            if mtu is not None and network and row.get("scope") != "link":
-                mtus.setdefault(network, []).append(mtu)
-    most = {network: _most_agree(found) for network, found in mtus.items()}
-    # Between just two interfaces, other networks break the tie.
-    usual = {one[0] for one in most.values() if one}
-    most |= {network: (max(found), 2) for network, found in mtus.items() if len(found) == 2 and usual & {*found} == {max(found)}}
-    return [{**_no_endpoint(host, fleet.topology_reason), **_below_its_network(host, most)} for host in fleet.agents]
-
-
-def _most_agree(mtus: list[int]) -> tuple[int, int] | None:
-    """The majority MTU and the number of interfaces; None if there is no majority."""
-    common = most_common(mtus)
-    return None if common is None or 2 * mtus.count(common) <= len(mtus) else (common, len(mtus))
-
-
-def _below_its_network(host: Host, most: Mapping[str, tuple[int, int] | None]) -> Entry:
-    """The interface towards NSDB, if its MTU is smaller than that of more than half of its network."""
-    for row in host.rows("addresses"):
-        mtu, network = _mtu(host, row), _subnet(row.get("address"), row.get("prefix_length"))
-        others = most.get(network)
-        if mtu is not None and others is not None and mtu < others[0] and row["link"] == _towards_zookeeper(host):
-            return {"link": row["link"], "mtu": mtu, "common_mtu": others[0], "members": others[1], "common_subnet": network}
-    return {}
-
-
-def _towards_zookeeper(host: Host) -> str | None:
-    """The first interface that leads to the agent's ZooKeeper servers."""
-    table = RouteTable.of(host)
-    servers = host.agent_config.get("zookeeper_servers") or ()
-    ways = (table.lookup(address) for server in servers if is_ipv4(address := host_of(server)))
-    return next((str(way["link"]) for way in ways if way and way.get("link")), None)
-
-
-def _mtu(host: Host, row: Facts) -> int | None:
-    link = host.link(row.get("link"))
-    return link and link["mtu"]
-
-
-_EMPTY_ENDPOINT: Entry = dict.fromkeys(
-    ("zone", "zone_name", "zone_type", "address", "address_on_host", "link", "link_up", "mtu", "overhead", "common_mtu", "members",
-     "same_address", "owner", "in_common_subnet", "common_subnet", "reason")
-)  # fmt: skip
-
-
-def _endpoint(fleet: Fleet, host: Host, zone: Facts, member: Facts) -> Entry:
-    address = str(member.get("address") or "")
-    row = next((row for row in host.rows("addresses") if row.get("address") == address), None)
-    name = None if row is None else _carrier(host, row)
-    link = host.link(name)
-    kind = str(zone.get("type") or "").lower()
-    owner = fleet.named(address)
-    silent = [part for part, known in (("addresses", host.facts["addresses"]), ("links", host.links)) if known is None]
-    silent += ["addresses"] if row is None and not host.is_complete("addresses") else []
-    return {
-        **_EMPTY_ENDPOINT,
+def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember) -> _Member:
+    tunnel_address = nsdb_member["address"] or ""
+    addresses = _addresses(host)
+    assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
+    owner = fleet.named(tunnel_address)
+    endpoint: Endpoint = {
+        **_NO_ENDPOINT,
         "host": host.name,
         "zone": zone["id"],
-        "zone_name": zone.get("name"),
-        "zone_type": kind,
-        "address": address or None,
-        "prefix_length": row.get("prefix_length") if row else None,
-        "others": [str(row.get("address")) for row in host.rows("addresses") if row.get("address") != address],
-        "address_on_host": True if row else None if host.get("addresses") is None or not host.is_complete("addresses") else False,
-        "link": name,
-        "link_up": link.get("admin_up") if link else None,
-        "mtu": link.get("mtu") if link else None,
-        "overhead": OVERHEAD[kind],
+        "zone_name": zone["name"],
+        "zone_type": zone["type"],
+        "address": tunnel_address or None,
+        "address_on_host": _has_tunnel_address(host, assigned),
+        "overhead": OVERHEAD[zone["type"]],
         "owner": owner if owner != host.name else "",
-        "reason": host.why(silent[0]) if silent else None if row else "the host does not have its tunnel address",
+        "reason": _why_endpoint_unknown(host, assigned),
     }
+    other_addresses = [address["address"] for address in addresses if address["address"] != tunnel_address]
+    if assigned is None:
+        return _Member(endpoint, "", other_addresses)
+    endpoint["link"] = _tunnel_interface(host, assigned)
+    link = host.link(endpoint["link"])
+    if link:
+        endpoint["link_up"] = link["admin_up"]
+        endpoint["mtu"] = link["mtu"]
+    return _Member(endpoint, _subnet(assigned), other_addresses)
 
 
-def _carrier(host: Host, row: Facts) -> str | None:
+def _has_tunnel_address(host: Host, assigned: Address | None) -> bool | None:
+    if assigned is not None:
+        return True
+    if host.facts["addresses"] is None or not host.is_complete("addresses"):
+        return None
+    return False
+
+
+def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
+    if host.facts["addresses"] is None:
+        return host.why("addresses")
+    if host.links is None:
+        return host.why("links")
+    if assigned is not None:
+        return None
+    if not host.is_complete("addresses"):
+        return host.why("addresses")
+    return "the host does not have its tunnel address"
+
+
+def _tunnel_interface(host: Host, address: Address) -> str | None:
     """The interface that carries an address's tunnels. An address on lo or a dummy can be reached over any route."""
-    name: str | None = row.get("link")
+    name = address["link"]
     link = host.link(name)
-    return _towards_zookeeper(host) or name if name == "lo" or (link and link["kind"] == "dummy") else name
+    is_dummy = link is not None and link["kind"] == "dummy"
+    if name == "lo" or is_dummy:
+        return _interface_towards_zookeeper(host) or name
+    return name
 
 
-def _compare_within_zones(entries: list[Entry]) -> None:
-    by_zone: dict[str, list[Entry]] = {}
-    for entry in entries:
-        by_zone.setdefault(entry["zone"], []).append(entry)
-    for members in by_zone.values():
-        mtu = most_common(entry["mtu"] for entry in members if entry["mtu"] is not None)
-        subnets = Counter(text for entry in members if (text := _subnet(entry["address"], entry.get("prefix_length"))))
-        subnet = most_common(subnets.elements())
-        shared = Networks(text for text, number in subnets.items() if number > 1)
-        uses = Counter(entry["address"] for entry in members if entry["address"])
-        for entry in members:
-            entry["common_mtu"] = mtu
-            entry["members"] = len(members)
-            entry["same_address"] = uses[entry["address"]] if entry["address"] else None
-            entry["common_subnet"] = subnet
-            entry["in_common_subnet"] = _in_company(entry["address"], entry.pop("others", ()), shared)
-            entry.pop("prefix_length", None)
+def _interface_towards_zookeeper(host: Host) -> str | None:
+    """The first interface that leads to the agent's ZooKeeper servers."""
+    table = RouteTable.of(host)
+    addresses = map(host_of, host.servers("zookeeper"))
+    for address in filter(is_ipv4, addresses):
+        route = table.lookup(address)
+        if route and route["link"]:
+            return str(route["link"])
+    return None
 
 
-def _in_company(address: str | None, others: Sequence[str], shared: Networks) -> bool | None:
-    """Whether the address lies in a subnet of several members (`shared`), or the host has none that does.
+def _subnet(address: Address) -> str:
+    if not address["address"] or address["prefix_length"] is None:
+        return ""
+    return ip.subnet(address["address"], address["prefix_length"])
+
+
+def _compare_members(members: list[_Member]) -> None:
+    """Fill in how each endpoint compares with the others in its zone."""
+    mtus = [member.endpoint["mtu"] for member in members]
+    common_mtu = most_common(mtu for mtu in mtus if mtu is not None)
+    subnets = Counter(member.subnet for member in members if member.subnet)
+    common_subnet = most_common(subnets.elements())
+    shared_subnets = Networks(subnet for subnet, count in subnets.items() if count > 1)
+    address_uses = Counter(member.endpoint["address"] for member in members)
+    for member in members:
+        endpoint = member.endpoint
+        endpoint["common_mtu"] = common_mtu
+        endpoint["members"] = len(members)
+        endpoint["common_subnet"] = common_subnet
+        address = endpoint["address"]
+        if address:
+            endpoint["same_address"] = address_uses[address]
+            endpoint["in_common_subnet"] = _is_in_expected_subnet(address, member.other_addresses, shared_subnets)
+
+
+def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_subnets: Networks) -> bool:
+    """Whether the address lies in a subnet of several members, or the host has no address that does.
 
     A zone may span racks, and a rack may have only one agent. An address is only suspicious if the host shares a different network with
     other members.
     """
-    if not address:
-        return None
-    return address in shared or not any(other in shared for other in others)
+    if address in shared_subnets:
+        return True
+    return not any(other in shared_subnets for other in other_addresses)
 
 
-def _subnet(address: str | None, length: int | None) -> str:
-    if not address or length is None:
-        return ""
-    return ip.subnet(address, length)
+# --- endpoints when the API listed no zones
 
 
-def _ports(fleet: Fleet, endpoints: list[Entry]) -> Iterator[Entry]:
-    types: dict[str, set[str]] = {}
-    for entry in endpoints:
-        if entry["zone_type"]:
-            types.setdefault(entry["host"], set()).add(entry["zone_type"])
-    return (_port(host, kind) for host in fleet.agents for kind in sorted(types.get(host.name) or PORT_OF_TYPE))
+class _NetworkMtu(NamedTuple):
+    """The MTU that the interfaces in a network should have, and how many interfaces it has."""
+
+    mtu: int
+    interfaces: int
 
 
-def _port(host: Host, kind: str) -> Entry:
-    name = PORT_OF_TYPE[kind]
-    port: Facts = host.tunnel_ports.get(name, {})
-    known = host.port_names is not None and (name in host.port_names or host.is_complete("datapath"))
-    present = name in (host.port_names or ()) if known else None
+def _endpoints_without_zones(fleet: Fleet) -> list[Endpoint]:
+    """Find interfaces towards NSDB whose MTU is below the majority's in their network.
+
+    Hosts on one network must agree on the MTU, because no router can report an oversized packet. A matching MTU says nothing about
+    tunnels, so all other hosts stay unknown.
+    """
+    expected = _expected_mtus(_mtus_by_network(fleet))
+    return [_endpoint_without_zone(fleet, host, expected) for host in fleet.agents]
+
+
+def _mtus_by_network(fleet: Fleet) -> dict[str, list[int]]:
+    mtus: dict[str, list[int]] = {}
+    for host in fleet.hosts:
+        for address in _addresses(host):
+            mtu = _mtu(host, address)
+            network = _subnet(address)
+            # Every interface has an address in fe80::/64, whatever network it is on.
+            if mtu is not None and network and address["scope"] != "link":
+                mtus.setdefault(network, []).append(mtu)
+    return mtus
+
+
+def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _NetworkMtu]:
+    """By network, the MTU of more than half of its interfaces."""
+    expected = {}
+    for network, mtus in mtus_by_network.items():
+        mtu, count = Counter(mtus).most_common(1)[0]
+        if 2 * count > len(mtus):
+            expected[network] = _NetworkMtu(mtu, len(mtus))
+    # Between just two interfaces, other networks break the tie.
+    usual_mtus = {majority.mtu for majority in expected.values()}
+    for network, mtus in mtus_by_network.items():
+        if len(mtus) == 2 and usual_mtus.intersection(mtus) == {max(mtus)}:
+            expected[network] = _NetworkMtu(max(mtus), len(mtus))
+    return expected
+
+
+def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str, _NetworkMtu]) -> Endpoint:
+    """The interface towards NSDB if its MTU is too small for its network, or else an endpoint without data."""
+    unknown: Endpoint = {**_NO_ENDPOINT, "host": host.name, "reason": fleet.topology_reason}
+    for address in _addresses(host):
+        mtu = _mtu(host, address)
+        network = _subnet(address)
+        expected = expected_mtus.get(network)
+        if mtu is None or expected is None:
+            continue
+        if mtu < expected.mtu and address["link"] == _interface_towards_zookeeper(host):
+            return {
+                **unknown,
+                "link": address["link"],
+                "mtu": mtu,
+                "common_mtu": expected.mtu,
+                "members": expected.interfaces,
+                "common_subnet": network,
+            }
+    return unknown
+
+
+def _mtu(host: Host, address: Address) -> int | None:
+    link = host.link(address["link"])
+    return link["mtu"] if link else None
+
+
+# --- datapath ports
+
+
+def _tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Iterator[TunnelPort]:
+    types_by_host: dict[str, set[str]] = {}
+    for endpoint in endpoints:
+        if endpoint["zone_type"]:
+            types_by_host.setdefault(endpoint["host"], set()).add(endpoint["zone_type"])
+    all_types = set(PORT_OF_TYPE)
+    for host in fleet.agents:
+        for tunnel_type in sorted(types_by_host.get(host.name, all_types)):
+            yield _tunnel_port(host, tunnel_type)
+
+
+def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
+    name = PORT_OF_TYPE[tunnel_type]
+    port = host.tunnel_ports.get(name, _NO_PORT)
+    present = is_in_datapath(host, name)
     return {
         "host": host.name,
         "name": name,
-        "zone_type": kind,
+        "zone_type": tunnel_type,
         "present": present,
         "reason": host.why("datapath") if present is None else None,
         "has_machines": host.is_in("compute"),
-        **{counter: port.get(counter) for counter in _COUNTERS},
-        "delta": port.get("delta"),
+        "rx_packets": port["rx_packets"],
+        "rx_errors": port["rx_errors"],
+        "rx_dropped": port["rx_dropped"],
+        "tx_packets": port["tx_packets"],
+        "tx_errors": port["tx_errors"],
+        "tx_dropped": port["tx_dropped"],
+        "delta": port["delta"],
     }
 
 
-# --- probes
+def is_in_datapath(host: Host, name: str) -> bool | None:
+    """Whether the host's datapath has a port of this name; None if its list of ports is missing or truncated."""
+    port_names = host.port_names
+    if port_names is None:
+        return None
+    if name in port_names:
+        return True
+    return False if host.is_complete("datapath") else None
+
+
+# --- the plan of probes
 
 
 def offsets(count: int) -> list[int]:
@@ -340,20 +453,24 @@ def offsets(count: int) -> list[int]:
     """
     if count <= FULL_MESH:
         return list(range(1, count))
-    return [2**power for power in range(max(3, math.ceil(math.log2(count))))]
+    peers = max(3, math.ceil(math.log2(count)))
+    return [2**power for power in range(peers)]
 
 
 def sample(names: Sequence[str]) -> dict[str, list[str]]:
     """The peers that each host probes."""
     steps = offsets(len(names))
-    return {name: [names[(place + step) % len(names)] for step in steps] for place, name in enumerate(names)}
+    peers = {}
+    for position, name in enumerate(names):
+        peers[name] = [names[(position + step) % len(names)] for step in steps]
+    return peers
 
 
-def plan_probes(ends: dict[str, Entry]) -> dict[str, list[str]]:
-    """The tunnel peers of each host that has a tunnel end, per zone sampled."""
-    zones: dict[str, list[str]] = {}
-    for name, entry in ends.items():
-        zones.setdefault(entry["zone"], []).append(name)
+def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]]:
+    """The tunnel peers of each host that has an endpoint, sampled within each zone."""
+    zones: dict[str | None, list[str]] = {}
+    for name, endpoint in endpoint_by_host.items():
+        zones.setdefault(endpoint["zone"], []).append(name)
     plan: dict[str, list[str]] = {}
     for members in zones.values():
         plan.update(sample(sorted(members)))
@@ -366,129 +483,211 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
     The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan
     whichever hosts it has.
     """
-    names = {row["id"]: row["name"] or "" for row in fleet.topology["hosts"] or ()}
+    names = {host["id"]: host["name"] for host in listed.hosts(fleet)}
     plan = {}
-    for zone in sorted(overlay_zones(fleet)):
-        members = {str(row["host_id"]): row["address"] for row in fleet.topology["members"] or () if row["zone"] == zone and row["address"]}
-        for member, peers in sample(sorted(members, key=lambda one: (names.get(one, ""), one))).items():
-            if host := fleet.member(member):
-                plan[host] = [members[peer] for peer in peers]
+    for zone_id in sorted(overlay_zones(fleet)):
+        addresses = _member_addresses(fleet, zone_id)
+        host_ids = sorted(addresses, key=lambda host_id: (names.get(host_id) or "", host_id))
+        for host_id, peer_ids in sample(host_ids).items():
+            name = fleet.member(host_id)
+            if name:
+                plan[name] = [addresses[peer_id] for peer_id in peer_ids]
     return plan
 
 
-def payload(entry: Entry) -> int | None:
+def _member_addresses(fleet: Fleet, zone_id: str) -> dict[str, str]:
+    """The tunnel addresses in one zone, by host ID."""
+    addresses = {}
+    for member in fleet.topology["members"] or ():
+        if member["zone"] == zone_id and member["address"]:
+            addresses[str(member["host_id"])] = member["address"]
+    return addresses
+
+
+def payload(endpoint: Endpoint) -> int | None:
     """The ping payload, in bytes, that fills the zone's most common MTU."""
-    mtu = entry["common_mtu"] or entry["mtu"]
-    return mtu - PING_HEADERS if isinstance(mtu, int) and mtu > PING_HEADERS else None
+    mtu = endpoint["common_mtu"] or endpoint["mtu"]
+    if mtu is None or mtu <= PING_HEADERS:
+        return None
+    return mtu - PING_HEADERS
 
 
-def _pairs_with_source(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> tuple[Iterable[Entry] | None, Entry]:
+# --- the results of probes
+
+
+class _ProbeResults(NamedTuple):
+    """One host's probes, by the address that was probed."""
+
+    small: dict[str | None, Ping]
+    full_size: dict[str | None, FullSizePing]
+    traces: dict[str | None, Path]  # only those that reached the peer
+
+
+def _build_pairs(fleet: Fleet, endpoints: list[Endpoint], plan: dict[str, list[str]]) -> Lists:
     evidence = ("underlay.ping", "underlay.ping_full_size")
-    if not any(host.facts["probes"] or (plan and host.facts["server_pings"]) for host in fleet.agents):
-        return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    return _WithBothWays(fleet, _pairs(fleet, ends, plan)), about("known", "", evidence, fleet.shared("overlay.tunnel_zones"))
+    had_second_round = any(host.facts["probes"] or (plan and host.facts["server_pings"]) for host in fleet.agents)
+    if not had_second_round:
+        return {"tunnel_pairs": (None, about("not_applicable", NO_SECOND_ROUND, evidence))}
+    endpoint_by_host = {endpoint["host"]: endpoint for endpoint in endpoints if endpoint["address"]}
+    pairs = _PooledPairs(fleet, _pairs(fleet, endpoint_by_host, plan))
+    return {"tunnel_pairs": (pairs, about("known", "", evidence, fleet.shared("overlay.tunnel_zones")))}
 
 
-def _pairs(fleet: Fleet, ends: dict[str, Entry], plan: dict[str, list[str]]) -> Iterator[Entry]:
-    owners = {entry["address"]: name for name, entry in ends.items()}
-    shares = plan_fleet_probes(fleet)
+def _pairs(fleet: Fleet, endpoint_by_host: dict[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
+    """One entry for each probe that was planned or made."""
+    owners = {endpoint["address"]: name for name, endpoint in endpoint_by_host.items()}
+    slice_plan = plan_fleet_probes(fleet)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
-    outsiders = {address for share in shares.values() for address in share} - owners.keys()
+    outsiders = set[str | None]().union(*slice_plan.values()) - owners.keys()
     for host in fleet.agents:
-        own = ends.get(host.name)
-        if own is None or not plan.get(host.name):
+        endpoint = endpoint_by_host.get(host.name)
+        if endpoint is None or not plan.get(host.name):
             continue
-        probes = host.section("probes")
-        small = {row.get("peer"): row for row in probes.get("ping") or ()}
-        full = {row.get("peer"): row for row in probes.get("ping_full_size") or ()}
-        traced = {row.get("peer"): row for row in probes.get("paths") or () if row.get("reached")}
-        planned = {ends[peer]["address"]: peer for peer in plan[host.name]}
-        if small and planned.keys() - small.keys() and small.keys() <= set(shares.get(host.name, ())):
-            planned = {address: owners.get(address, "") for address in shares[host.name]}
-        for address in dict.fromkeys(one for one in (*planned, *small, *full) if one not in outsiders):
-            peer = planned.get(address) or fleet.named(str(address))
-            path = traced.get(address) or {}
-            entry = _pair(host, own, (str(address), peer), small.get(address) or {}, full.get(address) or {}, path)
-            entry["filtered"] = _filtered(host, fleet.by_name.get(peer), entry)
-            yield entry
+        results = _probe_results(host)
+        planned = {endpoint_by_host[peer]["address"]: peer for peer in plan[host.name]}
+        slice_addresses = slice_plan.get(host.name, [])
+        if _followed_slice_plan(set(results.small), planned, slice_addresses):
+            planned = {address: owners.get(address, "") for address in slice_addresses}
+        for address in dict.fromkeys([*planned, *results.small, *results.full_size]):
+            if address not in outsiders:
+                peer = planned.get(address) or fleet.named(str(address))
+                yield _pair(fleet, host, endpoint, peer, address, results)
 
 
-def _filtered(host: Host, peer: Host | None, entry: Entry) -> Stopped:
+def _probe_results(host: Host) -> _ProbeResults:
+    probes = host.probes
+    return _ProbeResults(
+        small={ping["peer"]: ping for ping in probes["ping"] or ()},
+        full_size={ping["peer"]: ping for ping in probes["ping_full_size"] or ()},
+        traces={path["peer"]: path for path in probes["paths"] or () if path["reached"]},
+    )
+
+
+def _followed_slice_plan(pinged: set[str | None], planned: Iterable[str | None], slice_addresses: list[str]) -> bool:
+    """Whether a host pinged the peers of plan_fleet_probes() instead of those of plan_probes()."""
+    if not pinged or pinged.issuperset(planned):
+        return False
+    return pinged.issubset(slice_addresses)
+
+
+def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str | None, results: _ProbeResults) -> TunnelPair:
+    small = results.small.get(address, _NO_PING)
+    full_size = results.full_size.get(address, _NO_FULL_SIZE_PING)
+    payload_bytes = full_size["payload_bytes"]
+    packet_bytes = None if payload_bytes is None else payload_bytes + PING_HEADERS
+    pair: TunnelPair = {
+        "host": host.name,
+        "peer": peer,
+        "from_address": str(endpoint["address"]),
+        "to_address": str(address),
+        "link": endpoint["link"],
+        "sent": small["sent"],
+        "received": small["received"],
+        "loss_ratio": small["loss_ratio"],
+        "rtt_avg_ms": small["rtt_avg_ms"],
+        "full_size_bytes": packet_bytes,
+        "full_size_sent": full_size["sent"],
+        "full_size_received": full_size["received"],
+        "full_size_loss_ratio": full_size["loss_ratio"],
+        "full_size_error": full_size["error"],
+        "full_size_traced": _trace_carried(results.traces.get(address), packet_bytes),
+        "path_mtu": full_size["path_mtu"],
+        "measured": UNMEASURED,
+        "reason": _why_not_probed(host, address, results),
+        "filtered": "none",
+        # _PooledPairs fills these in.
+        "both_ways_sent": None,
+        "both_ways_lost": None,
+        "both_ways_loss_ratio": None,
+        "usual_rtt_ms": None,
+    }
+    if _lost_packets(small) or _lost_packets(full_size):
+        pair["filtered"] = _filtered_pings(host, fleet.by_name.get(peer), pair)
+    return pair
+
+
+def _trace_carried(trace: Path | None, packet_bytes: int | None) -> bool:
+    """Whether a trace reached the peer with packets of this size."""
+    if trace is None or packet_bytes is None:
+        return False
+    return (trace["path_mtu_bytes"] or 0) >= packet_bytes
+
+
+def _why_not_probed(host: Host, address: str | None, results: _ProbeResults) -> str | None:
+    was_pinged = (address in results.small, address in results.full_size)
+    if all(was_pinged):
+        return None
+    probed_only_others = not any(was_pinged) and results.small and host.state("probes") == "known"
+    if probed_only_others:
+        return "hosts from different runs did not probe each other"
+    return host.why("probes")
+
+
+def _lost_packets(ping: Ping | FullSizePing) -> bool:
+    return (ping["sent"] or 0) > (ping["received"] or 0)
+
+
+def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
     """Which pings the peer's firewall drops, or which replies the host's firewall drops."""
-    if (entry["sent"] or 0) <= (entry["received"] or 0) and (entry["full_size_sent"] or 0) <= (entry["full_size_received"] or 0):
-        return "none"
-    own, other = str(entry["from_address"]), entry["to_address"]
-    found = {stopped_pings(peer, own, other), stopped_pings(host, other, own, "ESTABLISHED")}
-    return "all" if "all" in found else "some" if "some" in found else "none"
+    requests = stopped_pings(peer, pair["from_address"], pair["to_address"])
+    replies = stopped_pings(host, pair["to_address"], pair["from_address"], "ESTABLISHED")
+    if "all" in (requests, replies):
+        return "all"
+    if "some" in (requests, replies):
+        return "some"
+    return "none"
 
 
-class _WithBothWays:
+class _Loss(NamedTuple):
+    sent: int
+    lost: int
+
+
+_NO_LOSS = _Loss(0, 0)
+
+
+@lru_cache(maxsize=256)
+def _shared_loss(sent: int, lost: int) -> _Loss:
+    """One object for equal counts, of which a large fleet has over 100,000."""
+    return _Loss(sent, lost)
+
+
+class _PooledPairs:
     """The pairs, with the packet loss between their two hosts added up over the directions that got any reply.
 
     Every ping crosses the path in both directions, so both hosts' results can be pooled to detect low loss rates. Total loss is a
     different fault, and filtered pings are ignored.
     """
 
-    def __init__(self, fleet: Fleet, entries: Iterable[Entry]) -> None:
-        self._counts: dict[str, dict[str, tuple[int, int]]] = {}  # by the two ends in order: sent and lost
-        self._times = array("d")
-        self._entries = fleet.new_list(map(self._count, entries))
-        self._usual = statistics.median(self._times) if self._times else None
+    def __init__(self, fleet: Fleet, pairs: Iterable[TunnelPair]) -> None:
+        self._losses: dict[str, dict[str, _Loss]] = {}  # by the two ends, in sorted order
+        self._round_trips_ms = array("d")
+        self._pairs: Iterable[TunnelPair] = fleet.new_list(map(self._add_to_totals, pairs))
+        self._median_rtt_ms = statistics.median(self._round_trips_ms) if self._round_trips_ms else None
 
-    def _count(self, entry: Entry) -> Entry:
-        if entry["rtt_avg_ms"] is not None:
-            self._times.append(entry["rtt_avg_ms"])
-        if entry["sent"] and entry["received"] and entry["filtered"] == "none":
-            one, other = _ends(entry)
-            sent, lost = self._counts.setdefault(one, {}).get(other, (0, 0))
-            self._counts[one][other] = _shared((sent + entry["sent"], lost + max(0, entry["sent"] - entry["received"])))
-        return entry
+    def _add_to_totals(self, pair: TunnelPair) -> TunnelPair:
+        if pair["rtt_avg_ms"] is not None:
+            self._round_trips_ms.append(pair["rtt_avg_ms"])
+        if pair["sent"] and pair["received"] and pair["filtered"] == "none":
+            first, second = _sorted_ends(pair)
+            losses = self._losses.setdefault(first, {})
+            total = losses.get(second, _NO_LOSS)
+            lost = max(0, pair["sent"] - pair["received"])
+            losses[second] = _shared_loss(total.sent + pair["sent"], total.lost + lost)
+        return pair
 
-    def __iter__(self) -> Iterator[Entry]:
-        for entry in self._entries:
-            one, other = _ends(entry)
-            sent, lost = self._counts.get(one, {}).get(other, (0, 0))
-            entry.update(
-                both_ways_sent=sent, both_ways_lost=lost, both_ways_loss_ratio=lost / sent if sent else None, usual_rtt_ms=self._usual
-            )
-            yield entry
-
-
-@lru_cache(maxsize=256)
-def _shared(counts: tuple[int, int]) -> tuple[int, int]:
-    """One object for equal counts, of which a large fleet has over 100,000."""
-    return counts
+    def __iter__(self) -> Iterator[TunnelPair]:
+        for pair in self._pairs:
+            first, second = _sorted_ends(pair)
+            sent, lost = self._losses.get(first, {}).get(second, _NO_LOSS)
+            pair["both_ways_sent"] = sent
+            pair["both_ways_lost"] = lost
+            pair["both_ways_loss_ratio"] = lost / sent if sent else None
+            pair["usual_rtt_ms"] = self._median_rtt_ms
+            yield pair
 
 
-def _probed_others(host: Host) -> bool:
-    return host.state("probes") == "known" and bool(host.probes["ping"])
-
-
-def _ends(entry: Entry) -> tuple[str, str]:
-    one, other = entry["host"], entry["peer"] or entry["to_address"]
-    return (one, other) if one < other else (other, one)
-
-
-def _pair(host: Host, own: Entry, to: tuple[str, str], small: Facts, full: Facts, traced: Facts) -> Entry:
-    address, peer = to
-    size = full["payload_bytes"] + PING_HEADERS if isinstance(full.get("payload_bytes"), int) else None
-    return {
-        "host": host.name,
-        "peer": peer,
-        "from_address": own["address"],
-        "to_address": address,
-        "link": own["link"],
-        "sent": small.get("sent"),
-        "received": small.get("received"),
-        "loss_ratio": small.get("loss_ratio"),
-        "rtt_avg_ms": small.get("rtt_avg_ms"),
-        "full_size_bytes": size,
-        "full_size_sent": full.get("sent"),
-        "full_size_received": full.get("received"),
-        "full_size_loss_ratio": full.get("loss_ratio"),
-        "full_size_error": full.get("error"),
-        "full_size_traced": size is not None and (traced.get("path_mtu_bytes") or 0) >= size,
-        "path_mtu": full.get("path_mtu"),
-        "measured": UNMEASURED,
-        "reason": None if small and full else host.why("probes") if small or full or not _probed_others(host) else _OTHER_RUN,
-    }
+def _sorted_ends(pair: TunnelPair) -> tuple[str, str]:
+    host = pair["host"]
+    peer = pair["peer"] or pair["to_address"]
+    return (host, peer) if host < peer else (peer, host)

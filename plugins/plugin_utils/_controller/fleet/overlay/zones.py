@@ -9,11 +9,14 @@ and gateways must reach hosts with VMs.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Annotated, TypedDict
 
+from .....module_utils._host.parsers._parsed import blank
+from .. import listed
 from ..entry import HostEntry
-from ..hosts import Entry, Fleet, Host, Lists, about
-from .tunnels import overlay_zones
+from ..hosts import Fleet, Host, Lists, about
+from .tunnels import overlay_zones, zone_label
 
 
 class ZoneReachability(HostEntry):
@@ -27,13 +30,13 @@ class ZoneFacts(TypedDict):
     zone_company: Annotated[
         list[ZoneReachability],
         "Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual"
-        " bridge, for a gateway those with machines. Of two groups that are apart the one in the zones with fewer hosts is told.",
+        " bridge, for a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.",
     ]
 
 
-_Zones = frozenset[str]
-_LISTS = ("overlay.tunnel_zones", "topology.rest", "topology.rest_details")
-_SHOWN = 3
+_Zones = frozenset[str]  # the IDs of one host's zones
+_COMMAND_IDS = ("overlay.tunnel_zones", "topology.rest", "topology.rest_details")
+_SHOWN_HOSTS = 3
 
 
 def build(fleet: Fleet) -> Lists:
@@ -41,79 +44,104 @@ def build(fleet: Fleet) -> Lists:
     return {"zone_company": (_zone_reachability(fleet), about("known", "", (), shared))}
 
 
-def _zone_reachability(fleet: Fleet) -> list[Entry]:
+def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
     """One entry per agent host, with the required peers that share no zone with it."""
-    zones = _zones_of(fleet)
-    if zones is None:
-        return [_entry(host, None, None, None, fleet.topology_reason) for host in fleet.agents]
-    names = {key: str(zone["name"] or key) for key, zone in overlay_zones(fleet).items()}
-    sizes = Counter(mine for mine in zones.values() if mine)
-    # With one zone for all there is nothing to compare, whatever the ports are.
-    several = len(sizes) > 1
-    ports = fleet.topology["all_ports"] if several else []
-    apart = _by_bridge(fleet, zones, sizes) if several and ports is not None else {}
-    for host in fleet.agents:
-        if several and host.is_in("gateway"):
-            apart.setdefault(host.name, set()).update(_without_machines(fleet, host, zones))
-    sure = fleet.is_complete(*_LISTS) and ports is not None
+    zones_by_host = _zones_by_host(fleet)
+    if zones_by_host is None:
+        return [_unknown(host, fleet.topology_reason) for host in fleet.agents]
+    unreachable, is_complete = _unreachable_peers(fleet, zones_by_host)
+    overlay = overlay_zones(fleet)
     entries = []
     for host in fleet.agents:
-        mine = zones.get(host.name)
-        others = sorted(apart.get(host.name, ()))
-        reason = None if mine is not None else f"the ID of {host.name} in NSDB is unknown"
-        if mine is not None and not others and not sure:
-            reason = fleet.topology_reason if fleet.topology_reason else "the list of virtual ports is incomplete"
-        told = others if others or (sure and mine is not None) else None
-        entries.append(_entry(host, mine, [names[one] for one in sorted(mine or ())], told, reason))
+        zone_ids = zones_by_host.get(host.name)
+        if zone_ids is None:
+            entries.append(_unknown(host, f"the ID of {host.name} in NSDB is unknown"))
+            continue
+        zone_names = [zone_label(overlay[zone_id]) for zone_id in sorted(zone_ids)]
+        peers = sorted(unreachable.get(host.name, ()))
+        entries.append(_reachability(fleet, host, zone_names, peers, is_complete))
     return entries
 
 
-def _entry(host: Host, zones: _Zones | None, names: list[str] | None, apart: list[str] | None, reason: str | None) -> Entry:
-    return {
+def _unknown(host: Host, reason: str) -> ZoneReachability:
+    return {**blank(ZoneReachability), "host": host.name, "reason": reason}
+
+
+def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: list[str], is_complete: bool) -> ZoneReachability:
+    entry: ZoneReachability = {
         "host": host.name,
-        "zone_count": None if zones is None else len(zones),
-        "zones": None if zones is None else names,
-        "apart": None if apart is None else apart[:_SHOWN],
-        "apart_count": None if apart is None else len(apart),
-        "reason": reason,
+        "zone_count": len(zone_names),
+        "zones": zone_names,
+        "apart": None,
+        "apart_count": None,
+        "reason": None,
     }
+    if unreachable or is_complete:
+        entry["apart"] = unreachable[:_SHOWN_HOSTS]
+        entry["apart_count"] = len(unreachable)
+    else:
+        entry["reason"] = fleet.topology_reason or "the list of virtual ports is incomplete"
+    return entry
 
 
-def _zones_of(fleet: Fleet) -> dict[str, _Zones] | None:
-    """Each agent host's overlay zones, omitting hosts whose identity is unknown."""
+def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
+    """Each agent host's overlay zones, omitting hosts whose ID is unknown."""
     members = fleet.topology["members"]
     if members is None or fleet.topology["zones"] is None:
         return None
     overlay = overlay_zones(fleet)
-    found = {name: set[str]() for holders in fleet.by_id.values() for name in holders if len(holders) == 1}
+    zones: dict[str, set[str]] = {}
     for member in members:
-        name, zone = fleet.member(str(member["host_id"])), str(member["zone"])
-        if name in found and zone in overlay:
-            found[name].add(zone)
-    agents = {host.name for host in fleet.agents}
-    return {name: frozenset(zones) for name, zones in found.items() if name in agents}
+        if member["zone"] in overlay:
+            name = fleet.member(str(member["host_id"]))
+            zones.setdefault(name, set()).add(member["zone"])
+    identified = set(map(fleet.member, fleet.by_id))
+    return {host.name: frozenset(zones.get(host.name, ())) for host in fleet.agents if host.name in identified}
 
 
-def _by_bridge(fleet: Fleet, zones: dict[str, _Zones], sizes: Counter[_Zones]) -> dict[str, set[str]]:
-    """Hosts that share a bridge but no zone. Maps each host in a smaller zone to the hosts it cannot reach."""
-    bridges: dict[str, dict[_Zones, set[str]]] = {}
-    for port in fleet.topology["all_ports"] or ():
-        name = fleet.member(str(port["host_id"] or ""))
-        if port["kind"] == "bridge" and zones.get(name):
-            bridges.setdefault(str(port["device"]), {}).setdefault(zones[name], set()).add(name)
-    apart: dict[str, set[str]] = {}
-    for groups in bridges.values():
-        for mine, hosts in groups.items():
-            others = [other for theirs, other in groups.items() if not theirs & mine and sizes[theirs] >= sizes[mine]]
-            for name in hosts if others else ():
-                apart.setdefault(name, set()).update(*others)
-    return apart
+def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
+    """By host, the hosts that it must reach and cannot; and whether the evidence for that is complete."""
+    is_complete = fleet.is_complete(*_COMMAND_IDS)
+    host_counts = Counter(filter(None, zones_by_host.values()))
+    if len(host_counts) <= 1:
+        # All hosts are in the same zones, so the ports don't matter.
+        return {}, is_complete
+    unreachable: dict[str, set[str]] = {}
+    for hosts_by_zones in _hosts_on_bridges(fleet, zones_by_host):
+        _add_split_bridge(unreachable, hosts_by_zones, host_counts)
+    for host in fleet.agents:
+        if host.is_in("gateway"):
+            unreachable.setdefault(host.name, set()).update(_unreachable_computes(fleet, host, zones_by_host))
+    return unreachable, is_complete and fleet.topology["all_ports"] is not None
 
 
-def _without_machines(fleet: Fleet, gateway: Host, zones: dict[str, _Zones]) -> set[str]:
+def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:
+    """For each bridge, the hosts with ports on it, grouped by their zones."""
+    bridges: dict[str | None, dict[_Zones, set[str]]] = {}
+    for port in listed.all_ports(fleet):
+        name = fleet.member(port["host_id"] or "")
+        zones = zones_by_host.get(name)
+        if port["kind"] == "bridge" and zones:
+            hosts_by_zones = bridges.setdefault(port["device"], {})
+            hosts_by_zones.setdefault(zones, set()).add(name)
+    return bridges.values()
+
+
+def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zones, set[str]], host_counts: Counter[_Zones]) -> None:
+    """Record the hosts that share this bridge but no zone. Of two groups, the one whose zones have fewer hosts is reported."""
+    for zones, names in hosts_by_zones.items():
+        for other_zones, other_names in hosts_by_zones.items():
+            if zones.isdisjoint(other_zones) and host_counts[zones] <= host_counts[other_zones]:
+                for name in names:
+                    unreachable.setdefault(name, set()).update(other_names)
+
+
+def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, _Zones]) -> set[str]:
     """All compute hosts, if a gateway shares a zone with none of them."""
-    computes = [host.name for host in fleet.agents if host.is_in("compute") and zones.get(host.name)]
-    mine = zones.get(gateway.name)
-    if not mine or any(zones[name] & mine for name in computes):
+    gateway_zones = zones_by_host.get(gateway.name)
+    if not gateway_zones:
         return set()
-    return set(computes)
+    computes = {host.name for host in fleet.agents if host.is_in("compute") and zones_by_host.get(host.name)}
+    if any(zones_by_host[name] & gateway_zones for name in computes):
+        return set()
+    return computes

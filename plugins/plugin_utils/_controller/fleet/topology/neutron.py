@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, Any, TypedDict
+from itertools import chain
+from typing import Annotated, Any, Literal, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
+from .. import listed
+from ..agent.bindings import tap_name
 from ..hosts import Fleet, Lists, about
 
 
@@ -27,136 +30,267 @@ class NeutronFacts(TypedDict):
     ]
 
 
-_ITEM = "topology.neutron"
-# By list: what an entry is called, and the fields that must be equal.
-_COMPARED: dict[str, tuple[str, dict[str, str]]] = {
-    "networks": ("network {}", {}),
-    "ports": (
-        "port {}",
-        {"mac": "MAC address {}", "addresses": "addresses {}", "security_groups": "security groups {}", "admin_up": "admin_state_up {}"},
-    ),
-    "floating_ips": ("floating address {}", {"port": "port {}"}),
-    "security_groups": ("security group {}", {}),
-    "security_group_rules": ("security group rule {}", {}),
+_Object = Mapping[str, Any]  # a Neutron object of any kind
+
+
+class _Kind(NamedTuple):
+    """A kind of object that is compared."""
+
+    list_name: Literal["networks", "ports", "floating_ips", "security_groups", "security_group_rules"]
+    label: str
+    fields: Mapping[str, str]  # the fields that must be equal, with their labels
+
+
+_PORT_FIELDS = {
+    "mac": "MAC address",
+    "addresses": "addresses",
+    "security_groups": "security groups",
+    "admin_up": "admin_state_up",
 }
-_Row = Mapping[str, Any]
+_KINDS = (
+    _Kind("networks", "network", {}),
+    _Kind("ports", "port", _PORT_FIELDS),
+    _Kind("floating_ips", "floating address", {"port": "port"}),
+    _Kind("security_groups", "security group", {}),
+    _Kind("security_group_rules", "security group rule", {}),
+)
+
+
+class _Answer(NamedTuple):
+    """The two sides, as one host collected them."""
+
+    host: str
+    neutron: Neutron
+    copy: NeutronObjects | None
 
 
 def build(fleet: Fleet) -> Lists:
-    asked = [
-        (host.name, told["neutron"], told["neutron_copy"]) for host in fleet.hosts if (told := host.facts["topology"]) and told["neutron"]
-    ]
-    if not asked:
+    answers = list(_answers(fleet))
+    if not answers:
         return {"neutron_differences": (None, about("not_applicable", "Neutron was not asked"))}
-    host, neutron, copy = max(asked, key=lambda one: not _obstacle(one[1], one[2]))
-    why, shared = _obstacle(neutron, copy), [{"host": host, "item": _ITEM}]
-    if why or copy is None:
-        return {"neutron_differences": (None, about("unknown", why, (), shared))}
-    return {"neutron_differences": (list(_compare(fleet, neutron, copy)), about("known", "", (), shared))}
+    answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
+    reason = _why_not_comparable(answer)
+    if reason or answer.copy is None:
+        state = "unknown"
+        differences = None
+    else:
+        state = "known"
+        differences = _Comparison(fleet, answer.neutron, answer.copy).differences()
+    source = about(state, reason, (), [{"host": answer.host, "item": "topology.neutron"}])
+    return {"neutron_differences": (differences, source)}
 
 
-def _obstacle(neutron: Neutron, copy: NeutronObjects | None) -> str:
+def _answers(fleet: Fleet) -> Iterator[_Answer]:
+    for host in fleet.hosts:
+        topology = host.facts["topology"]
+        if topology and topology["neutron"]:
+            yield _Answer(host.name, topology["neutron"], topology["neutron_copy"])
+
+
+def _why_not_comparable(answer: _Answer) -> str:
     """Why nothing can be compared; empty when it can."""
-    if neutron["networks"] is None or neutron["ports"] is None:
+    _host, neutron, copy = answer
+    if not _lists_networks_and_ports(neutron):
         return neutron["error"] or "Neutron did not list its networks and ports in time"
-    if copy is None or copy["networks"] is None or copy["ports"] is None or neutron["changing"] is None:
+    if copy is None or not _lists_networks_and_ports(copy) or neutron["changing"] is None:
         return neutron["error"] or "MidoNet's API did not list its copy of Neutron's networks and ports"
-    if (neutron["networks"] or copy["networks"]) and not _ids(neutron["networks"]) & _ids(copy["networks"]):
+    has_networks = neutron["networks"] or copy["networks"]
+    if has_networks and _ids(neutron["networks"]).isdisjoint(_ids(copy["networks"])):
         return "Neutron and MidoNet have no network in common: the credentials are for another cloud, or NSDB is empty"
     return ""
 
 
-def _compare(fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> Iterator[NeutronDifference]:
-    running = {name: host.name for host in fleet.agents for name, link in host.all_links.items() if link["carrier"]}
-    relevant, changing = _relevant(neutron, copy, running), set(neutron["changing"] or ())
-    # Other users see neither bindings nor the objects of other projects.
-    is_admin = any(port["host"] for port in neutron["ports"] or ())
-    sides: tuple[_Row, _Row] = (neutron, copy)
-    for name, (kind, fields) in _COMPARED.items():
-        whole: NeutronDifference = {
+def _lists_networks_and_ports(side: NeutronObjects) -> bool:
+    return side["networks"] is not None and side["ports"] is not None
+
+
+class _Comparison:
+    """Neutron against MidoNet's copy, limited to the objects that both must have."""
+
+    def __init__(self, fleet: Fleet, neutron: Neutron, copy: NeutronObjects) -> None:
+        self._fleet = fleet
+        self._neutron = neutron
+        self._copy = copy
+        self._host_by_tap = _hosts_by_active_link(fleet)
+        self._compared_ids = _relevant_ids(neutron, copy, self._host_by_tap).difference(neutron["changing"] or ())
+        # Other users see neither bindings nor the objects of other projects.
+        self._is_admin = any(port["host"] for port in neutron["ports"] or ())
+
+    def differences(self) -> list[NeutronDifference]:
+        return list(chain.from_iterable(map(self._compare_lists, _KINDS)))
+
+    def _compare_lists(self, kind: _Kind) -> list[NeutronDifference]:
+        """One entry for each difference, or else one for the whole list."""
+        whole_list: NeutronDifference = {
             "host": "",
-            "name": name.replace("_", " "),
+            "name": kind.list_name.replace("_", " "),
             "key": "",
             "difference": "",
             "in_use": False,
             "reason": None,
         }
-        if any(side[name] is None for side in sides):
-            yield {**whole, "difference": None, "reason": f"Neutron or MidoNet did not list its {whole['name']}"}
-            continue
-        theirs, ours = ({row["id"]: row for row in side[name]} for side in sides)
-        keys = sorted(((theirs.keys() | ours.keys() if is_admin else theirs.keys()) & relevant) - changing)
-        found = [(key, text) for key in keys for text in _differences(theirs.get(key), ours.get(key), fields)]
-        if name == "ports":
-            found += _bindings(fleet, [theirs[key] for key in keys if key in theirs and key in ours], running)
-        for key, text in found:
-            row = theirs.get(key) or ours[key]
-            taps = (_tap(side.get(key, {}).get("port") or key) for side in (theirs, ours))
-            used_on = next((running[tap] for tap in taps if tap in running), "")
-            label = kind.format(row.get("address") or row.get("name") or key)
-            label = f"{label} of group {row['group']}" if row.get("group") else label
-            yield {**whole, "host": used_on, "name": label, "key": key, "difference": text, "in_use": bool(used_on)}
-        if not found:
-            yield whole
+        in_neutron = _by_id(self._neutron[kind.list_name])
+        in_midonet = _by_id(self._copy[kind.list_name])
+        if in_neutron is None or in_midonet is None:
+            return [{**whole_list, "difference": None, "reason": f"Neutron or MidoNet did not list its {whole_list['name']}"}]
+        visible_ids = set(in_neutron)
+        if self._is_admin:
+            visible_ids.update(in_midonet)
+        ids = visible_ids & self._compared_ids
+        differences: list[tuple[str, str]] = []
+        for uuid in sorted(ids):
+            differences.extend((uuid, text) for text in _compare_objects(kind, in_neutron.get(uuid), in_midonet.get(uuid)))
+        if kind.list_name == "ports":
+            in_both = sorted(ids.intersection(in_neutron, in_midonet))
+            differences.extend(self._compare_bindings(in_neutron[uuid] for uuid in in_both))
+        entries = [self._entry(kind, uuid, text, in_neutron.get(uuid, {}), in_midonet.get(uuid, {})) for uuid, text in differences]
+        return entries or [whole_list]
+
+    def _entry(self, kind: _Kind, uuid: str, difference: str, in_neutron: _Object, in_midonet: _Object) -> NeutronDifference:
+        host = self._vm_host(in_neutron.get("port") or uuid) or self._vm_host(in_midonet.get("port") or uuid)
+        return {
+            "host": host,
+            "name": _label(kind, in_neutron or in_midonet),
+            "key": uuid,
+            "difference": difference,
+            "in_use": bool(host),
+            "reason": None,
+        }
+
+    def _vm_host(self, port_id: str) -> str:
+        """The host on which a VM is attached to the port's tap; empty if there is none."""
+        return self._host_by_tap.get(tap_name(port_id), "")
+
+    def _compare_bindings(self, ports: Iterable[_Object]) -> Iterator[tuple[str, str]]:
+        """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
+        fleet = self._fleet
+        nsdb_ports = fleet.topology["all_ports"]
+        if nsdb_ports is None or not fleet.is_complete("topology.rest"):
+            return
+        bound_to = {port["id"]: fleet.member(port["host_id"] or "") for port in nsdb_ports}
+        outside_inventory = _hosts_outside_inventory(fleet)
+        for port in ports:
+            vm_host = self._vm_host(port["id"])
+            if not vm_host:
+                continue
+            if port["id"] not in bound_to:
+                yield port["id"], "exists in Neutron but has no virtual port in NSDB"
+            elif bound_to[port["id"]] == vm_host:
+                other_host = _bound_host_without_tap(fleet, port, outside_inventory)
+                if other_host not in ("", vm_host):
+                    yield port["id"], f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
 
 
-def _relevant(neutron: Neutron, copy: NeutronObjects, running: Mapping[str, str]) -> set[str]:
+def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
+    """By interface name, the agent host on which it has a carrier. A tap has one while a VM is attached."""
+    hosts = {}
+    for host in fleet.agents:
+        for name, link in host.all_links.items():
+            if link["carrier"]:
+                hosts[name] = host.name
+    return hosts
+
+
+def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
+    """The short names of NSDB's hosts that the inventory lacks."""
+    return {_short_name(host["name"]) for host in listed.hosts(fleet) if not fleet.member(host["id"])}
+
+
+def _bound_host_without_tap(fleet: Fleet, port: _Object, outside_inventory: set[str]) -> str:
+    """The MidoNet host that Neutron binds a port to; empty if there is none, or if it has the port's tap."""
+    name: str = port["host"] or ""
+    host = fleet.by_name.get(fleet.named(name) or fleet.named(_short_name(name)))
+    if host is None:
+        return name if _short_name(name) in outside_inventory else ""
+    # During a migration both hosts have the tap.
+    if host.link(tap_name(port["id"])):
+        return ""
+    return host.name
+
+
+def _short_name(name: str | None) -> str:
+    return (name or "").partition(".")[0]
+
+
+def _relevant_ids(neutron: Neutron, copy: NeutronObjects, host_by_tap: Mapping[str, str]) -> set[str]:
     """UUIDs of the objects that both sides must have. Neutron may serve other drivers too, and makes some ports and groups for itself."""
-    networks = _ids(copy["networks"])
-    kinds = {one["kind"] for one in neutron["networks"] or () if one["id"] in networks}
-    networks |= {one["id"] for one in neutron["networks"] or () if one["kind"] in kinds}
-    ports = [
-        port
-        for side in (neutron, copy)
-        for port in side["ports"] or ()
-        if (port["network"] is None or port["network"] in networks)
-        and ((port["kind"] or "").startswith("compute:") or _tap(port["id"]) in running)
-    ]
+    networks = _midonet_networks(neutron, copy)
+    ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
     # Neutron is asked only for the groups that its own ports use.
-    used = {group for port in ports for group in port["security_groups"] or ()} & _ids(neutron["security_groups"])
-    found, groups = networks | _ids(ports) | used, used & _ids(copy["security_groups"])
+    groups = _security_groups_of(ports) & _ids(neutron["security_groups"])
+    groups_in_both = groups & _ids(copy["security_groups"])
+    relevant = networks | _ids(ports) | groups
     for side in (neutron, copy):
-        found |= {one["id"] for one in side["floating_ips"] or () if one["port"] in found}
-        found |= {one["id"] for one in side["security_group_rules"] or () if one["group"] in groups}
-    return found
+        relevant |= _ids_referring_to(side["floating_ips"], "port", relevant)
+        relevant |= _ids_referring_to(side["security_group_rules"], "group", groups_in_both)
+    return relevant
 
 
-def _differences(theirs: _Row | None, ours: _Row | None, fields: Mapping[str, str]) -> Iterator[str]:
-    if theirs is None or ours is None:
-        yield "exists in Neutron but not in MidoNet" if theirs else "exists in MidoNet but not in Neutron"
-        return
-    for field, label in fields.items():
-        one, other = _shown(theirs[field]), _shown(ours[field])
-        # Clients leave fields out, but a floating address without a port really has none.
-        if one != other and (field == "port" or None not in (theirs[field], ours[field])):
-            value = label.format(one) if one else f"no {label.format('').strip()}"
-            yield f"has {value} in Neutron but {other or 'none'} in MidoNet"
+def _midonet_networks(neutron: Neutron, copy: NeutronObjects) -> set[str]:
+    """The networks that MidoNet has, and Neutron's other networks of the same types."""
+    copied = _ids(copy["networks"])
+    networks = neutron["networks"] or ()
+    types = {network["kind"] for network in networks if network["id"] in copied}
+    return copied | {network["id"] for network in networks if network["kind"] in types}
 
 
-def _bindings(fleet: Fleet, ports: Iterable[NeutronPort], running: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
-    if fleet.topology["all_ports"] is None or not fleet.is_complete("topology.rest"):
-        return
-    bound = {port["id"]: fleet.member(port["host_id"] or "") for port in fleet.topology["all_ports"]}
-    not_asked = {(host["name"] or "").partition(".")[0] for host in fleet.topology["hosts"] or () if not fleet.member(host["id"])}
+def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str, str]) -> Iterator[NeutronPort]:
+    for port in side["ports"] or ():
+        is_on_midonet = port["network"] is None or port["network"] in networks
+        belongs_to_vm = str(port["kind"]).startswith("compute:") or tap_name(port["id"]) in host_by_tap
+        if is_on_midonet and belongs_to_vm:
+            yield port
+
+
+def _security_groups_of(ports: Iterable[NeutronPort]) -> set[str]:
+    groups: set[str] = set()
     for port in ports:
-        here, named = running.get(_tap(port["id"])), port["host"] or ""
-        there = fleet.by_name.get(fleet.named(named) or fleet.named(named.partition(".")[0]))
-        elsewhere = there.name if there else named if named.partition(".")[0] in not_asked else ""
-        if here and port["id"] not in bound:
-            yield port["id"], "exists in Neutron but has no virtual port in NSDB"
-        # During a migration both hosts have the tap.
-        elif here and elsewhere and bound[port["id"]] == here != elsewhere and not (there and there.link(_tap(port["id"]))):
-            yield port["id"], f"is bound to {elsewhere} in Neutron but to {here} in MidoNet"
+        groups.update(port["security_groups"] or ())
+    return groups
 
 
-def _ids(rows: Iterable[_Row] | None) -> set[str]:
-    return {row["id"] for row in rows or ()}
+def _compare_objects(kind: _Kind, in_neutron: _Object | None, in_midonet: _Object | None) -> Iterator[str]:
+    if in_neutron is None:
+        yield "exists in MidoNet but not in Neutron"
+        return
+    if in_midonet is None:
+        yield "exists in Neutron but not in MidoNet"
+        return
+    for field, label in kind.fields.items():
+        # Clients leave fields out, but a floating address without a port really has none.
+        if field != "port" and None in (in_neutron[field], in_midonet[field]):
+            continue
+        neutron_value = _format_value(in_neutron[field])
+        midonet_value = _format_value(in_midonet[field])
+        if neutron_value != midonet_value:
+            described = f"{label} {neutron_value}" if neutron_value else f"no {label}"
+            yield f"has {described} in Neutron but {midonet_value or 'none'} in MidoNet"
 
 
-def _tap(port: str) -> str:
-    return f"tap{port[:11]}"
+def _format_value(value: object) -> str:
+    if value is None:
+        return ""
+    if isinstance(value, list):
+        return ", ".join(sorted(value))
+    return str(value).lower()
 
 
-def _shown(value: object) -> str:
-    return ", ".join(sorted(value)) if isinstance(value, list) else "" if value is None else str(value).lower()
+def _label(kind: _Kind, resource: _Object) -> str:
+    name = resource.get("address") or resource.get("name") or resource["id"]
+    if resource.get("group"):
+        return f"{kind.label} {name} of group {resource['group']}"
+    return f"{kind.label} {name}"
+
+
+def _by_id(resources: Iterable[_Object] | None) -> dict[str, _Object] | None:
+    if resources is None:
+        return None
+    return {resource["id"]: resource for resource in resources}
+
+
+def _ids(resources: Iterable[_Object] | None) -> set[str]:
+    return {resource["id"] for resource in resources or ()}
+
+
+def _ids_referring_to(resources: Iterable[_Object] | None, field: str, targets: set[str]) -> set[str]:
+    return {resource["id"] for resource in resources or () if resource[field] in targets}

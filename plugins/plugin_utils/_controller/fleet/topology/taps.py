@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.facts.topology import Port
+from .....module_utils._host.parsers._parsed import blank
+from .. import listed
+from ..agent.bindings import lists_all_links, tap_name
 from ..entry import HostEntry
-from ..hosts import Entry, Fleet, Host, Lists, about
+from ..hosts import Fleet, Host, Lists, about
 
 
 class Tap(HostEntry):
@@ -37,7 +40,7 @@ class TapFacts(TypedDict):
     taps: Annotated[
         list[Tap] | None,
         "The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not"
-        " tell its interfaces; null when the API returned nothing.",
+        " list its interfaces; null when the API returned nothing.",
     ]
     vm_ports: Annotated[
         list[VmPort] | None,
@@ -45,49 +48,176 @@ class TapFacts(TypedDict):
     ]
 
 
-_NAME_LENGTH = 11  # of a port's id, in the name that Nova gives its tap
-_Bound = dict[str, list[tuple[str, str]]]
+_TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each binding to one tap name
 
 
 def build(fleet: Fleet) -> Lists:
-    state = "known" if fleet.topology["bindings"] is not None else "unknown"
+    return _build_taps(fleet) | _build_vm_ports(fleet)
+
+
+# --- taps
+
+
+def _build_taps(fleet: Fleet) -> Lists:
+    evidence = ("underlay.ip_link",)
     shared = [*fleet.shared("overlay.bindings"), *fleet.shared("topology.rest")]
-    taps = _taps(fleet) if state == "known" else None
+    if fleet.topology["bindings"] is None:
+        return {"taps": (None, about("unknown", fleet.topology_reason, evidence, shared))}
+    return {"taps": (_taps(fleet), about("known", fleet.topology_reason, evidence, shared))}
+
+
+def _taps(fleet: Fleet) -> Iterator[Tap]:
+    """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
+    bindings = _bindings_by_tap(fleet)
+    unbound_ports = _unbound_ports_by_tap(fleet)
+    for host in fleet.agents:
+        taps = host.facts["taps"]
+        if not taps and host.links is None:
+            yield {**blank(Tap), "host": host.name, "reason": host.why("links")}
+        for name, link in sorted(taps.items()):
+            if name in bindings:
+                yield _bound_tap(fleet, host, link, bindings[name])
+            elif name in unbound_ports:
+                yield _unbound_tap(host, link, unbound_ports[name])
+
+
+def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
+    bindings: dict[str, _TapBindings] = {}
+    for _host, interface, port_id, host_id in fleet.bindings:
+        # A tap of any other name may exist on several hosts.
+        if interface == tap_name(port_id):
+            bindings.setdefault(interface, []).append((port_id, host_id))
+    return bindings
+
+
+def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
+    """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
+    if not fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details"):
+        # A binding may be in the truncated part of the list.
+        return {}
+    ports = {}
+    for port in listed.all_ports(fleet):
+        is_connected = port["host_id"] or port["peer"]
+        if port["kind"] == "bridge" and not is_connected:
+            ports[tap_name(_neutron_id(port))] = port["id"]
+    return ports
+
+
+def _neutron_id(port: Port) -> str:
+    return port["vif"] or port["id"]
+
+
+def _unbound_tap(host: Host, link: Link, port_id: str) -> Tap:
     return {
-        "taps": (taps, about(state, fleet.topology_reason, ("underlay.ip_link",), shared)),
-        "vm_ports": _vm_ports(fleet),
+        "host": host.name,
+        "interface": link["name"],
+        "key": port_id,
+        "carrier": link["carrier"],
+        "bound": False,
+        "bound_here": False,
+        "bound_host": None,
+        "works_there": False,
+        "reason": None,
     }
 
 
-def _vm_ports(fleet: Fleet) -> tuple[Iterator[VmPort] | None, Entry]:
-    ports, shared = fleet.topology["all_ports"], fleet.shared("topology.rest")
+def _bound_tap(fleet: Fleet, host: Host, link: Link, bindings: _TapBindings) -> Tap:
+    for port_id, host_id in bindings:
+        if fleet.member(host_id) == host.name:
+            return _tap_bound_here(host, link, port_id)
+    port_id, host_id = bindings[0]
+    return _tap_bound_elsewhere(fleet, host, link, port_id, host_id)
+
+
+def _tap_bound_here(host: Host, link: Link, port_id: str) -> Tap:
+    return {
+        "host": host.name,
+        "interface": link["name"],
+        "key": port_id,
+        "carrier": link["carrier"],
+        "bound": True,
+        "bound_here": True,
+        "bound_host": host.name,
+        "works_there": True,
+        "reason": None,
+    }
+
+
+def _tap_bound_elsewhere(fleet: Fleet, host: Host, link: Link, port_id: str, host_id: str) -> Tap:
+    tap = _unbound_tap(host, link, port_id)
+    tap["bound"] = True
+    bound_host = fleet.by_name.get(fleet.member(host_id))
+    if bound_host is None:
+        tap["bound_host"] = host_id
+        tap["works_there"] = None
+        tap["reason"] = f"the port is bound to {host_id}, which is not in the inventory"
+        return tap
+    tap["bound_host"] = bound_host.name
+    tap["works_there"] = _has_vm_attached(bound_host, link["name"])
+    if tap["works_there"] is None:
+        tap["reason"] = bound_host.why("links")
+    return tap
+
+
+def _has_vm_attached(host: Host, interface: str) -> bool | None:
+    """Whether the host has the tap, with a VM attached."""
+    link = host.link(interface)
+    if link is None:
+        return False if lists_all_links(host) else None
+    return link["carrier"]
+
+
+# --- ports of VMs
+
+
+def _build_vm_ports(fleet: Fleet) -> Lists:
+    ports = fleet.topology["all_ports"]
+    shared = fleet.shared("topology.rest")
     if ports is None:
-        return None, about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
-    return _bound_bridge_ports(fleet, ports), about("known", "", ("underlay.ip_link",), shared)
+        reason = fleet.topology_reason or "the REST API did not list ports"
+        return {"vm_ports": (None, about("unknown", reason, (), shared))}
+    return {"vm_ports": (_vm_ports(fleet, ports), about("known", "", ("underlay.ip_link",), shared))}
 
 
-def _bound_bridge_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
-    networks = {bridge["id"]: bridge["name"] for bridge in fleet.topology["bridges"] or ()}
-    neutron = fleet.topology["neutron"] or fleet.topology["neutron_copy"]
-    addresses = {port["id"]: port["addresses"] for port in (neutron and neutron["ports"]) or ()}
+def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
+    """The bridge ports that are bound to inventory hosts."""
+    network_names = _bridge_names(fleet)
+    addresses = _neutron_addresses(fleet)
     for port in ports:
         host = fleet.by_name.get(fleet.member(port["host_id"] or ""))
-        if port["kind"] != "bridge" or host is None or not port["interface"]:
+        interface = port["interface"]
+        if port["kind"] != "bridge" or host is None or not interface:
             continue
-        # Looking at the host is dear in a large fleet, and matters only for the few ports that are down.
-        is_down = port["admin_up"] is False
-        attached = _works(host, port["interface"]) if is_down else None
-        yield VmPort(
-            host=host.name,
-            interface=port["interface"],
-            key=port["id"],
-            admin_up=port["admin_up"],
-            attached=attached,
-            network=networks.get(port["device"] or "") or port["device"],
-            vm=_vm_name(addresses.get(port["vif"] or port["id"]), host.link(port["interface"])) if is_down else None,
-            in_neutron=bool(port["vif"]),
-            reason=host.why("links") if is_down and attached is None else None,
-        )
+        entry: VmPort = {
+            "host": host.name,
+            "interface": interface,
+            "key": port["id"],
+            "admin_up": port["admin_up"],
+            "attached": None,
+            "network": network_names.get(port["device"]) or port["device"],
+            "vm": None,
+            "in_neutron": bool(port["vif"]),
+            "reason": None,
+        }
+        # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
+        if port["admin_up"] is False:
+            entry["attached"] = _has_vm_attached(host, interface)
+            entry["vm"] = _vm_name(addresses.get(_neutron_id(port)), host.link(interface))
+            if entry["attached"] is None:
+                entry["reason"] = host.why("links")
+        yield entry
+
+
+def _bridge_names(fleet: Fleet) -> dict[str | None, str | None]:
+    return {bridge["id"]: bridge["name"] for bridge in fleet.topology["bridges"] or ()}
+
+
+def _neutron_addresses(fleet: Fleet) -> dict[str, list[str] | None]:
+    """The addresses of Neutron's ports by port ID, from Neutron or else from MidoNet's copy."""
+    neutron = fleet.topology["neutron"] or fleet.topology["neutron_copy"]
+    if neutron is None:
+        return {}
+    return {port["id"]: port["addresses"] for port in neutron["ports"] or ()}
 
 
 def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:
@@ -97,66 +227,3 @@ def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:
     if tap and tap["mac"] and tap["mac"].startswith("fe:16:3e:"):
         return "fa" + tap["mac"][2:]
     return None
-
-
-def _taps(fleet: Fleet) -> Iterator[Entry]:
-    """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
-    bound: _Bound = {}
-    for _host, name, port, identity in fleet.bindings:
-        # A tap of any other name may exist on several hosts.
-        if name == _tap_of(port):
-            bound.setdefault(name, []).append((port, identity))
-    # The binding may be in the truncated part of the list.
-    free = _free(fleet, bound) if fleet.is_complete("overlay.bindings", "topology.rest", "topology.rest_details") else {}
-    for host in fleet.agents:
-        if not host.facts["taps"] and host.links is None:
-            yield {**_EMPTY, "host": host.name, "reason": host.why("links")}
-        for name, link in sorted(host.facts["taps"].items()):
-            if name in bound:
-                yield _bound_tap(fleet, host, link, bound[name])
-            elif name in free:
-                yield {**_tap(host, link, free[name]), "bound": False, "bound_here": False, "works_there": False}
-
-
-_EMPTY: Entry = dict.fromkeys(("interface", "key", "carrier", "bound", "bound_here", "bound_host", "works_there", "reason"))
-
-
-def _free(fleet: Fleet, bound: Mapping[str, object]) -> dict[str, str]:
-    """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
-    ports = (port for port in fleet.topology["all_ports"] or () if port["kind"] == "bridge" and not port["host_id"] and not port["peer"])
-    return {name: str(port["id"]) for port in ports if (name := _tap_of(port["vif"] or port["id"])) not in bound}
-
-
-def _tap_of(port: object) -> str:
-    return f"tap{str(port or '')[:_NAME_LENGTH]}"
-
-
-def _tap(host: Host, link: Link, port: str) -> Entry:
-    return {**_EMPTY, "host": host.name, "interface": link["name"], "key": port, "carrier": link["carrier"]}
-
-
-def _bound_tap(fleet: Fleet, host: Host, link: Link, rows: list[tuple[str, str]]) -> Entry:
-    here = next((port for port, identity in rows if fleet.member(identity) == host.name), None)
-    port, identity = rows[0]
-    if here is not None:
-        return {**_tap(host, link, here), "bound": True, "bound_here": True, "bound_host": host.name, "works_there": True}
-    there = fleet.by_name.get(fleet.member(identity))
-    works = None if there is None else _works(there, link["name"])
-    unknown = there.why("links") if there else f"the port is bound to {identity}, which is not in the inventory"
-    return {
-        **_tap(host, link, port),
-        "bound": True,
-        "bound_here": False,
-        "bound_host": there.name if there else identity,
-        "works_there": works,
-        "reason": unknown if works is None else None,
-    }
-
-
-def _works(host: Host, name: str) -> bool | None:
-    """Whether the host has the tap, with a VM attached."""
-    link = host.link(name)
-    if link is None:
-        return False if host.links is not None and host.is_complete("links") else None
-    carrier: bool | None = link["carrier"]
-    return carrier

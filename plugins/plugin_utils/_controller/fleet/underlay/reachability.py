@@ -13,7 +13,6 @@ from .....module_utils._host.facts.server_pings import ServerPing
 from .. import ip
 from ..entry import PairEntry
 from ..hosts import NO_SECOND_ROUND, Entry, Fleet, Host, Lists, about, host_of
-from ..nsdb import servers
 from .firewall import way_out
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
@@ -76,7 +75,7 @@ def _used(fleet: Fleet, host: Host, asked: Mapping[str, Any], apis: Sequence[str
     told += (host.cassandra_config["seeds"] or ()) if host.is_in("cassandra") else ()
     told += apis if host.is_agent else ()
     addresses = dict.fromkeys(host_of(server) for server in told)
-    return [address for address in addresses if fleet.named(address) != host.name and not servers.is_loopback(address)]
+    return [address for address in addresses if fleet.named(address) != host.name and not ip.is_loopback(address)]
 
 
 def _payload(fleet: Fleet, name: str, addresses: list[str]) -> str:

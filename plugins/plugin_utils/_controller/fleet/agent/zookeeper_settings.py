@@ -1,0 +1,140 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each agent's ZooKeeper settings, compared with those of the other agents and with the ensemble."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from typing import Annotated, TypedDict
+
+from ..hosts import Fleet, Host, host_of, is_local, most_common
+
+
+class ZookeeperSettings(TypedDict):
+    zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."]
+    semicolons: Annotated[bool, "Whether semicolons separate them instead of commas."]
+    common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."]
+    same_zookeeper_servers: Annotated[bool | None, "Whether the agent has that list."]
+    root_key: Annotated[str | None, "Root of NSDB in the agent's configuration."]
+    common_root_key: Annotated[str | None, "The root that most agents have."]
+    same_root_key: Annotated[bool | None, "Whether the agent has that root."]
+    foreign_servers: Annotated[list[str] | None, "Configured servers that are not of the ensemble."]
+    one_server: Annotated[bool | None, "Whether the only server that it knows is one of the ensemble, and no balancer or common name."]
+    ensemble_size: Annotated[int | None, "Servers in the configurations of the ensemble."]
+
+
+class FleetSettings:
+    """The settings that most agents have, and the members of the ensemble."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+        self._ensemble = _ensemble_addresses(fleet)  # empty if it is unknown
+        self._common_servers = self._most_common_servers()  # empty if no agent has any
+        root_keys = (host.agent_config["root_key"] for host in fleet.agents)
+        self._common_root_key = most_common(filter(None, root_keys))
+
+    def compare(self, host: Host) -> ZookeeperSettings:
+        servers = sorted(host.servers("zookeeper"))
+        root_key = host.agent_config["root_key"]
+        settings: ZookeeperSettings = {
+            "zookeeper_servers": servers or None,
+            "semicolons": ";" in "".join(servers),
+            "common_zookeeper_servers": list(self._common_servers) or None,
+            "same_zookeeper_servers": self._uses_common_servers(host, servers),
+            "root_key": root_key,
+            "common_root_key": self._common_root_key,
+            "same_root_key": None,
+            "foreign_servers": None,
+            "one_server": None,
+            "ensemble_size": len(self._ensemble) or None,
+        }
+        if None not in (root_key, self._common_root_key):
+            settings["same_root_key"] = root_key == self._common_root_key
+        if servers and self._ensemble:
+            owners = {server: self._fleet.whose(host_of(server), host.name) for server in servers}
+            settings["foreign_servers"] = self._foreign_servers(host, owners)
+            settings["one_server"] = len(servers) == 1 and self._is_member(owners[servers[0]])
+        return settings
+
+    def _most_common_servers(self) -> tuple[str, ...]:
+        """The most common server list. In a tie, prefer the one with the most ensemble members."""
+        server_lists = (tuple(sorted(host.servers("zookeeper"))) for host in self._fleet.agents)
+        counts = Counter(filter(None, server_lists))
+        return max(counts, key=lambda servers: (counts[servers], self._count_members(servers), servers), default=())
+
+    def _count_members(self, servers: Iterable[str]) -> int:
+        return sum(self._is_member(server.rsplit(":", 1)[0]) for server in servers)
+
+    def _is_member(self, address: str | None) -> bool:
+        """Whether an address or name belongs to an ensemble member, which the servers may know by a different one."""
+        if address is None:
+            return False
+        if address in self._ensemble:
+            return True
+        owner = self._fleet.by_name.get(self._fleet.named(address))
+        if owner is None:
+            return False
+        return owner.is_in("zookeeper") or owner.name in map(self._fleet.named, self._ensemble)
+
+    def _uses_common_servers(self, host: Host, servers: list[str]) -> bool | None:
+        """Whether most agents use this host's servers, under any name. None if a name cannot be resolved."""
+        if not servers:
+            return None
+        if tuple(servers) == self._common_servers and not any(map(_is_on_own_host, servers)):
+            return True
+        own = self._resolve(servers, host.name)
+        common = self._resolve(self._common_servers)
+        if own <= common:
+            return True
+        if any(self._fleet.whose(name) is None for name, _port in own ^ common):
+            return None
+        return False
+
+    def _resolve(self, servers: Iterable[str], client: str = "") -> set[tuple[str, str]]:
+        """The inventory name (or else the address) and the port of each server. Loopback addresses mean the client."""
+        resolved = set()
+        for server in servers:
+            address = host_of(server)
+            port = server.rpartition(":")[2]
+            resolved.add((self._fleet.whose(address, client) or address, port))
+        return resolved
+
+    def _foreign_servers(self, host: Host, owners: dict[str, str | None]) -> list[str]:
+        """The servers that are known not to belong to the ensemble."""
+        foreign = []
+        for server, owner in owners.items():
+            if not owner or self._is_member(owner):
+                continue
+            # Assume a load balancer if most agents use the address, no host owns it, and it accepts connections.
+            is_load_balancer = server in self._common_servers and owner not in self._fleet.by_name and _can_connect(host, server)
+            if not is_load_balancer:
+                foreign.append(server)
+        return foreign
+
+
+def _is_on_own_host(server: str) -> bool:
+    address = host_of(server)
+    return address == "localhost" or is_local(address)
+
+
+def _can_connect(host: Host, server: str) -> bool:
+    """Whether the host is connected to a server, or could connect."""
+    for attempt in host.nsdb["zookeeper"] or ():
+        if attempt["server"] == server and attempt["result"] == "open":
+            return True
+    return any(session["server"] == server for session in host.nsdb["sessions"] or ())
+
+
+def _ensemble_addresses(fleet: Fleet) -> set[str]:
+    """The members in the ZooKeeper servers' own server lists, else the standalone servers."""
+    members: set[str] = set()
+    standalone = set()
+    for host in fleet.hosts:
+        config = host.zookeeper["config"]
+        if config is None:
+            continue
+        members.update(server["host"] for server in config["servers"] or () if server["host"])
+        if host.zookeeper["mode"] == "standalone":
+            standalone.add(host.name)
+    return members or standalone

@@ -1,0 +1,125 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The BGP daemons of the gateways, and their sessions: what the other files in this folder read.
+
+A MidoNet gateway runs each BGP daemon in its own namespace, and other daemons on the host are ignored. On a gateway without an agent,
+the VRFs of its FRR or Quagga take the place of the namespaces.
+"""
+
+from __future__ import annotations
+
+from .....module_utils._host.facts.bgp import Peer, Session
+from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.parsers._parsed import blank
+from .. import listed
+from ..hosts import Fleet, Host
+
+# While a peer restarts gracefully its routes stay in use.
+WORKING_STATES = ("established", "restarting")
+_VRF_PREFIX = "vrf:"
+_NO_SESSION = blank(Session)
+
+
+def bgp_hosts(fleet: Fleet) -> list[Host]:
+    """All hosts in the gateway group, with or without an agent."""
+    return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router]
+
+
+def midonet_gateways(fleet: Fleet) -> list[Host]:
+    """The gateways that have an agent."""
+    return [host for host in fleet.hosts if host.is_in("gateway")]
+
+
+def daemons_of(host: Host) -> list[Daemon] | None:
+    """The BGP routers of one gateway; None when they are not known."""
+    bgp = host.facts["bgp"]
+    if bgp is None:
+        return None
+    has_agent = host.is_in("gateway")
+    return [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == has_agent]
+
+
+def _is_run_by_agent(daemon: Daemon) -> bool:
+    """Whether a BGP router belongs to an agent, and not to the host's own FRR or Quagga."""
+    return not str(daemon["namespace"]).startswith(_VRF_PREFIX)
+
+
+def namespace_label(daemon: Daemon) -> str | None:
+    """The namespace of a BGP router, or its VRF."""
+    if _is_run_by_agent(daemon):
+        return daemon["namespace"]
+    vrf = daemon["namespace"].removeprefix(_VRF_PREFIX) or "default"
+    return f"VRF {vrf}"
+
+
+def peers_of(daemon: Daemon) -> list[Peer]:
+    """The peers in a daemon's summary, one for each session; empty if there is no summary."""
+    peers = daemon["peers"] or []
+    if not _is_run_by_agent(daemon):
+        peers = _merge_address_families(peers)
+    detailed_states = {session["address"]: session["state"] for session in daemon["sessions"] or ()}
+    corrected: list[Peer] = []
+    for peer in peers:
+        state = detailed_states.get(peer["address"])
+        # The summary and the details are collected in sequence. A session counts as down if either shows it as down.
+        prefer_details = state == "restarting" or (state is not None and peer["state"] == "established")
+        corrected.append({**peer, "state": state} if prefer_details else peer)
+    return corrected
+
+
+def _merge_address_families(peers: list[Peer]) -> list[Peer]:
+    """One row for each session, which FRR lists once for each address family."""
+    families_by_address: dict[str, list[Peer]] = {}
+    for peer in peers:
+        families_by_address.setdefault(peer["address"], []).append(peer)
+    return [_merge_rows(families) for families in families_by_address.values()]
+
+
+def _merge_rows(families: list[Peer]) -> Peer:
+    counts = [received_prefixes(family) or 0 for family in families if family["state"] == "established"]
+    return {
+        **families[0],
+        "prefixes_received": sum(counts) if counts else None,
+        "policy_blocked": all(family["policy_blocked"] for family in families),
+    }
+
+
+def received_prefixes(peer: Peer) -> int | None:
+    """Without a policy, no prefixes are accepted and the summary shows no count."""
+    return 0 if peer["policy_blocked"] else peer["prefixes_received"]
+
+
+def count_working_sessions(daemon: Daemon) -> int:
+    return sum(peer["state"] in WORKING_STATES for peer in peers_of(daemon))
+
+
+def session_details(daemon: Daemon, peer: Peer) -> Session:
+    """The daemon's details for one session; all null if it has none."""
+    for session in daemon["sessions"] or ():
+        if session["address"] == peer["address"]:
+            return session
+    return _NO_SESSION
+
+
+def nsdb_lists_as_numbers(fleet: Fleet) -> bool | None:
+    """Whether the router listing includes AS numbers, which it lacks up to 2015.06. None without a listing."""
+    routers = fleet.topology["routers"]
+    if routers is None:
+        return None
+    if any(router["asn"] for router in routers):
+        return True
+    return any(host.info["generation"] == "v5" for host in fleet.hosts)
+
+
+def as_numbers_by_router(fleet: Fleet) -> dict[str | None, int]:
+    """The AS numbers of the virtual routers that speak BGP. The others have none, or 0."""
+    return {router["id"]: router["asn"] for router in listed.routers(fleet) if router["asn"]}
+
+
+def certain_count(count: int, is_complete: bool) -> int | None:
+    """The count, or None if it is 0 and the evidence is incomplete."""
+    return count if count or is_complete else None
+
+
+def without_prefix_length(address: str | None) -> str:
+    return (address or "").partition("/")[0]

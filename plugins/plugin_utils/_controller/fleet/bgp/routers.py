@@ -1,0 +1,324 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each BGP router on the gateways, compared with its configuration and with NSDB: interfaces, AS numbers and routes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Annotated, Literal, TypedDict
+
+from .....module_utils._host.facts.bgp import ConfiguredNeighbour, Peer, RouterLink
+from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.parsers._parsed import blank
+from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
+from .. import ip, listed
+from ..entry import HostEntry
+from ..hosts import TERMINAL_LINKS, TERMINALS, Fleet, Host, Lists, about
+from . import announcements, session_ends
+from .daemons import (
+    WORKING_STATES,
+    as_numbers_by_router,
+    bgp_hosts,
+    certain_count,
+    count_working_sessions,
+    daemons_of,
+    namespace_label,
+    nsdb_lists_as_numbers,
+    peers_of,
+    without_prefix_length,
+)
+
+
+class BgpRouter(HostEntry):
+    namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").']
+    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
+    daemons: Annotated[int | None, "BGP daemons in it."]
+    links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."]
+    links_down: Annotated[list[str] | None, "Those of them that are down."]
+    cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."]
+    addresses: Annotated[list[str] | None, "Addresses in it."]
+    router_id: Annotated[str | None, "Router id."]
+    local_as: Annotated[int | None, "AS number that the daemon runs with."]
+    configured_as: Annotated[int | None, "AS number in the daemon's configuration."]
+    nsdb_as: Annotated[int | None, "AS number of the virtual router that has a port with one of the addresses; null when none has."]
+    unknown_peers: Annotated[list[str] | None, "Configured neighbours without a session."]
+    other_as_peers: Annotated[list[str] | None, "Neighbours whose AS number differs from the configuration."]
+    listed_as_peers: Annotated[
+        list[str] | None,
+        "Neighbours whose AS number differs from NSDB; null if the API did not list BGP peers.",
+    ]
+    as_mismatches: Annotated[list[str] | None, "Both AS numbers for each of listed_as_peers, as a phrase."]
+    refused_as_peers: Annotated[
+        list[str] | None,
+        "Neighbours with whom no session comes about because an AS number is not the expected one; null when sessions were not "
+        "listed in detail.",
+    ]
+    wanted_networks: Annotated[
+        list[str] | None,
+        "Networks to be announced: as NSDB says, else what all other daemons of the same AS announce; of the host's own daemon, "
+        "as it is configured; null when neither is known.",
+    ]
+    wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of wanted_networks."]
+    filters_all: Annotated[bool | None, "It has an outbound filter, and sends no prefix to any peer."]
+    missing_networks: Annotated[list[str] | None, "Those of them that the daemon does not announce; null when that is not known."]
+    numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."]
+    listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."]
+    established: Annotated[int | None, "Its established sessions (count)."]
+    has_default: Annotated[bool | None, "Its table has a default route that is in use."]
+    has_router: Annotated[bool | None, "The daemon has a BGP router; without one it takes no session."]
+
+
+class RouterFacts(TypedDict):
+    bgp_routers: Annotated[list[BgpRouter], "Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."]
+
+
+_AsNumbers = Mapping[str, int | None]  # by address
+
+_EVIDENCE = ("bgp.namespaces", "bgp.links", "bgp.addresses", "bgp.config", "bgp.routes", "underlay.sockets")
+_BGP_PORT = 179
+_LASTING_S = 60  # by then, routes of a session are in NSDB
+_NO_ROUTER = blank(BgpRouter)
+
+
+def build(fleet: Fleet) -> Lists:
+    return {"bgp_routers": (_routers(fleet), about("known", "", _EVIDENCE, fleet.shared("topology.routers")))}
+
+
+def _routers(fleet: Fleet) -> list[BgpRouter]:
+    port_numbers = _as_numbers_by_port_address(fleet)
+    nsdb_peer_numbers = _remote_as_numbers(fleet.topology["bgp_peers"])
+    all_announcements = announcements.of_agents(fleet)
+    routers: list[BgpRouter] = []
+    for host in bgp_hosts(fleet):
+        daemons = daemons_of(host)
+        if daemons is None:
+            routers.append({**_NO_ROUTER, "host": host.name, "by_agent": host.is_in("gateway"), "reason": host.why("bgp")})
+            continue
+        for daemon in daemons:
+            router = _router(fleet, host, daemon, port_numbers)
+            wanted = announcements.wanted_networks(fleet, host, daemon, all_announcements)
+            _add_interfaces(router, host, daemon)
+            _add_announcements(router, host, daemon, wanted)
+            _add_peer_mismatches(router, fleet, host, daemon, nsdb_peer_numbers)
+            routers.append(router)
+    return routers
+
+
+def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, int]) -> BgpRouter:
+    """The entry with the daemon's own state. The _add functions fill in the rest."""
+    by_agent = host.is_in("gateway")
+    router: BgpRouter = {
+        **_NO_ROUTER,
+        "host": host.name,
+        "namespace": namespace_label(daemon),
+        "by_agent": by_agent,
+        "has_router": daemon["has_router"],
+        "router_id": daemon["router_id"],
+        "local_as": daemon["local_as"],
+        "nsdb_as": _local_as_in_nsdb(daemon, port_numbers),
+        "numbers_told": by_agent and nsdb_lists_as_numbers(fleet),
+        "refused_as_peers": _peers_refused_for_as(host, daemon),
+        "listens": _is_listening(host, str(daemon["namespace"]) if by_agent else ""),
+        "has_default": _has_default_route(host, daemon),
+        "reason": _why_values_may_be_null(fleet, host),
+    }
+    if daemon["configured"]:
+        router["configured_as"] = daemon["configured"]["local_as"]
+    if daemon["daemon_pids"] is not None:
+        router["daemons"] = certain_count(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
+    if daemon["peers"] is not None:
+        router["established"] = certain_count(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
+    return router
+
+
+def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
+    if not host.is_in("gateway"):
+        return "the daemon's answer was incomplete, or it has too many routes to list"
+    if None in (fleet.topology["ports"], fleet.topology["routers"]):
+        return fleet.topology_reason
+    return None
+
+
+def _is_listening(host: Host, namespace: str) -> bool | None:
+    """Whether the BGP port is open in a namespace; None if its ports are unknown, for example without root."""
+    ports = host.facts["namespace_ports"].get(namespace)
+    if not ports:
+        return None
+    if _BGP_PORT in ports:
+        return True
+    return False if host.is_complete("sockets") else None
+
+
+# --- interfaces
+
+
+def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
+    addresses = _addresses(daemon)
+    if addresses or host.is_complete("bgp", "bgp.addresses"):
+        router["addresses"] = addresses
+    if daemon["links"] is None:
+        return
+    links = list(filter(_is_in_use, daemon["links"]))
+    router["links"] = certain_count(len(links), host.is_complete("bgp", "bgp.links"))
+    router["links_down"] = sorted(link["name"] for link in links if _is_down(link))
+    if host.is_complete("bgp", "bgp.links", "bgp.addresses"):
+        router["cut_off"] = _is_cut_off(links)
+
+
+def _addresses(daemon: Daemon) -> list[str] | None:
+    if daemon["addresses"] is None:
+        return None
+    return list(map(without_prefix_length, daemon["addresses"]))
+
+
+def _is_in_use(link: RouterLink) -> bool:
+    """Whether the agent made this interface, or somebody gave it an address. Those that the kernel adds by itself have none."""
+    if link["name"].startswith(TERMINAL_LINKS):
+        return True
+    return link["name"] != "lo" and bool(link["addresses"])
+
+
+def _is_down(link: RouterLink) -> bool:
+    return False in (link["admin_up"], link["carrier"])
+
+
+def _is_cut_off(links: list[RouterLink]) -> bool | None:
+    """Whether no working interface can carry a session."""
+    addresses: list[str] = []
+    for link in links:
+        if _is_down(link):
+            continue
+        if link["addresses"] is None:
+            return None
+        addresses += link["addresses"]
+    return not any(map(_can_carry_session, addresses))
+
+
+def _can_carry_session(address_with_length: str) -> bool:
+    address = ip.address(without_prefix_length(address_with_length))
+    if address is None or address.is_link_local:
+        return False
+    # The vty link only lets the agent configure the daemon.
+    return address not in TERMINALS
+
+
+# --- AS numbers
+
+
+def _as_numbers_by_port_address(fleet: Fleet) -> dict[str, int]:
+    """By port address, the AS number of its virtual router in NSDB."""
+    by_router = as_numbers_by_router(fleet)
+    numbers = {}
+    for port in listed.router_ports(fleet):
+        if port["device"] in by_router and port["address"]:
+            numbers[without_prefix_length(port["address"])] = by_router[port["device"]]
+    return numbers
+
+
+def _local_as_in_nsdb(daemon: Daemon, port_numbers: dict[str, int]) -> int | None:
+    """The AS number of the virtual router that has a port with one of the daemon's addresses."""
+    for address in _addresses(daemon) or ():
+        if address in port_numbers:
+            return port_numbers[address]
+    return None
+
+
+def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon, nsdb_numbers: _AsNumbers | None) -> None:
+    """Fill in the peers that the running daemon lacks, or for which it uses another AS number than it should."""
+    running = _remote_as_numbers(daemon["peers"])
+    if running is None:
+        return
+    configured = _remote_as_numbers(daemon["configured"]["neighbours"]) if daemon["configured"] else None
+    if configured is not None and host.is_complete("bgp", "bgp.summary"):
+        router["unknown_peers"] = sorted(configured.keys() - running.keys())
+        router["other_as_peers"] = _peers_with_other_as(running, configured)
+    expected = nsdb_numbers if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
+    if expected is None:
+        return
+    mismatched = _peers_with_other_as(running, expected)
+    router["listed_as_peers"] = mismatched
+    if running and expected:
+        router["as_mismatches"] = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
+
+
+def _remote_as_numbers(peers: Iterable[Peer | ConfiguredNeighbour | PeerInNsdb] | None) -> _AsNumbers | None:
+    if peers is None:
+        return None
+    return {peer["address"] or "": peer["remote_as"] for peer in peers}
+
+
+def _peers_with_other_as(running: _AsNumbers, expected: _AsNumbers) -> list[str]:
+    peers = []
+    for address, number in running.items():
+        if number is not None and expected.get(address) not in (None, number):
+            peers.append(address)
+    return sorted(peers)
+
+
+def _as_numbers_of_inventory_peers(fleet: Fleet, host: Host, daemon: Daemon) -> _AsNumbers:
+    """The AS numbers that peers in the inventory use towards a host with which they have no session yet."""
+    numbers = {}
+    for peer in daemon["peers"] or ():
+        peer_host = fleet.by_name.get(fleet.named(peer["address"]))
+        if peer_host is None or peer["state"] in WORKING_STATES:
+            continue
+        used = _local_as_numbers_towards(fleet, peer_host, host)
+        # Two VRFs may use two.
+        if len(used) == 1:
+            numbers[peer["address"]] = used.pop()
+    return numbers
+
+
+def _local_as_numbers_towards(fleet: Fleet, host: Host, neighbour: Host) -> set[int | None]:
+    numbers = set()
+    for daemon in daemons_of(host) or ():
+        for session in daemon["sessions"] or ():
+            if fleet.named(session["address"]) == neighbour.name:
+                numbers.add(session["local_as"])
+    return numbers
+
+
+def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
+    """Peers whose session is refused because of an AS number mismatch."""
+    if daemon["sessions"] is None:
+        return None
+    ends = {peer["address"]: session_ends.of_session(host, daemon, peer) for peer in peers_of(daemon)}
+    return sorted(address for address, end in ends.items() if end and end.pattern == session_ends.BAD_AS)
+
+
+# --- routes
+
+
+def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.Wanted | None) -> None:
+    """Fill in the networks that the daemon should announce, and those of them that it does not."""
+    router["filters_all"] = announcements.filters_everything(daemon)
+    if wanted is not None:
+        router["wanted_networks"] = wanted.networks
+        router["wanted_from"] = wanted.source
+        router["missing_networks"] = announcements.missing_networks(host, daemon, wanted.networks)
+
+
+def _has_default_route(host: Host, daemon: Daemon) -> bool | None:
+    """Whether a default route is in use. It comes first in the table, so truncation cannot hide it."""
+    routes = daemon["routes"]
+    if routes is None:
+        return None
+    if any(path["best"] for path in routes["default"]):
+        return True
+    if routes["networks"] is None or not host.is_complete("bgp", "bgp.routes"):
+        return None
+    return False
+
+
+def default_route_learners(fleet: Fleet) -> dict[int | None, set[str]]:
+    """By AS number, the gateways that have had a default route from BGP long enough for NSDB to have it."""
+    learners: dict[int | None, set[str]] = {}
+    for host in bgp_hosts(fleet):
+        for daemon in daemons_of(host) or ():
+            if daemon["local_as"] and _has_default_route(host, daemon) and any(map(_has_lasted, peers_of(daemon))):
+                learners.setdefault(daemon["local_as"], set()).add(host.name)
+    return learners
+
+
+def _has_lasted(peer: Peer) -> bool:
+    return peer["state"] == "established" and (peer["uptime_s"] or 0) >= _LASTING_S

@@ -1,0 +1,154 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each BGP session of the gateways: its state, and why it is down."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.bgp import Peer, SessionState
+from .....module_utils._host.facts.bgp import Router as Daemon
+from .....module_utils._host.parsers._parsed import blank
+from ...model import duration
+from ..entry import PairEntry
+from ..hosts import Fleet, Host, Lists, about, lower
+from . import session_ends
+from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
+
+
+class BgpPeer(PairEntry):
+    key: Annotated[str, "Address of the peer."]
+    namespace: Annotated[str | None, "Namespace or VRF of the session."]
+    by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
+    address: Annotated[str | None, "Address of the peer."]
+    remote_as: Annotated[int | None, "AS number of the peer."]
+    state: Annotated[SessionState | None, "State of the session."]
+    policy_blocked: Annotated[bool | None, "Whether prefixes are refused for lack of a policy."]
+    prefixes_received: Annotated[int | None, "Prefixes received."]
+    uptime_s: Annotated[float | None, "Seconds in this state."]
+    neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."]
+    shutdown_configured: Annotated[bool | None, "Whether the configuration shuts the session down."]
+    agent_uptime_s: Annotated[float | None, "Seconds since the agent of this host started; without an agent, since its BGP daemon did."]
+    drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."]
+    last_reset_reason: Annotated[str | None, "Why the last one was lost, in the daemon's words."]
+    down_for: Annotated[str | None, "How long there has been no session, in words; null when there is one, or never was."]
+    down_reason: Annotated[str | None, "Why the session is down, according to the daemon or its log."]
+    down_remedy: Annotated[str | None, "The remedy for that reason."]
+
+
+class SessionFacts(TypedDict):
+    bgp_peers: Annotated[list[BgpPeer], "Every BGP session."]
+
+
+_EVIDENCE = ("bgp.summary", "bgp.neighbours", "bgp.sessions", "bgp.log")
+
+
+def build(fleet: Fleet) -> Lists:
+    sessions: list[BgpPeer] = []
+    for host in bgp_hosts(fleet):
+        sessions += _sessions(fleet, host)
+    return {"bgp_peers": (sessions, about("known", "", _EVIDENCE))}
+
+
+def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
+    """One entry for each session of a host, and one without data wherever its sessions are unknown."""
+    daemons = daemons_of(host)
+    if daemons is None:
+        yield _unknown_session(host, None, host.why("bgp"))
+        return
+    for daemon in daemons:
+        if daemon["peers"] is None:
+            yield _unknown_session(host, namespace_label(daemon), _why_no_summary(host))
+        for peer in peers_of(daemon):
+            yield _session(fleet, host, daemon, peer)
+
+
+def _why_no_summary(host: Host) -> str:
+    if host.state("bgp") != "known" and host.reason("bgp"):
+        return host.reason("bgp")
+    return "its daemon did not report its sessions"
+
+
+def _unknown_session(host: Host, namespace: str | None, reason: str) -> BgpPeer:
+    return {
+        **blank(BgpPeer),
+        "host": host.name,
+        "key": "",
+        "peer": "",
+        "namespace": namespace,
+        "by_agent": host.is_in("gateway"),
+        "agent_uptime_s": _service_uptime_s(host),
+        "reason": reason,
+    }
+
+
+def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
+    details = session_details(daemon, peer)
+    session: BgpPeer = {
+        "host": host.name,
+        "key": peer["address"],
+        "peer": "",
+        "namespace": namespace_label(daemon),
+        "by_agent": host.is_in("gateway"),
+        "address": peer["address"],
+        "remote_as": peer["remote_as"],
+        "state": peer["state"],
+        "policy_blocked": peer["policy_blocked"],
+        "prefixes_received": received_prefixes(peer),
+        "uptime_s": peer["uptime_s"],
+        "neighbour_state": lower(_neighbour_state(host, peer)),
+        "shutdown_configured": _is_shutdown_configured(daemon, peer),
+        "agent_uptime_s": _service_uptime_s(host),
+        "drops": details["connections_dropped"],
+        "last_reset_reason": details["last_reset_reason"],
+        "down_for": _downtime(peer),
+        "down_reason": None,
+        "down_remedy": None,
+        "reason": None,
+    }
+    if not host.is_in("gateway") and peer["address"]:
+        session["peer"] = fleet.named(peer["address"])
+        session["key"] = _plain_router_key(session)
+    end = session_ends.of_session(host, daemon, peer)
+    if end:
+        session["down_reason"] = end.reason
+        session["down_remedy"] = end.remedy
+    return session
+
+
+def _plain_router_key(session: BgpPeer) -> str:
+    """The key of a session on a gateway without an agent. It is the same at both ends if both are in the inventory."""
+    if session["peer"]:
+        return " and ".join(sorted((session["host"], session["peer"])))
+    return f"{session['address']} in {session['namespace']}"
+
+
+def _service_uptime_s(host: Host) -> int | None:
+    """The uptime of the agent, or without one, of the BGP daemon."""
+    return host.agent["uptime_s"] if host.is_in("gateway") else host.bgpd_age_s
+
+
+def _downtime(peer: Peer) -> str | None:
+    if peer["state"] == "established" or peer["uptime_s"] is None:
+        return None
+    return duration(peer["uptime_s"])
+
+
+def _is_shutdown_configured(daemon: Daemon, peer: Peer) -> bool | None:
+    if daemon["configured"] is None:
+        return None
+    for neighbour in daemon["configured"]["neighbours"]:
+        if neighbour["address"] == peer["address"]:
+            return neighbour["shutdown"]
+    return None
+
+
+def _neighbour_state(host: Host, peer: Peer) -> str | None:
+    """A peer's state in the neighbour table that its daemon uses; None if it has no entry, as with multihop peers."""
+    if host.is_in("gateway"):
+        return peer["neighbour_state"]
+    for neighbour in host.facts["neighbours"] or ():
+        if neighbour["address"] == peer["address"]:
+            return neighbour["state"]
+    return None

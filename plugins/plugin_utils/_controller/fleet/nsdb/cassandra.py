@@ -1,0 +1,235 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The Cassandra ring as its nodes see it, and their configurations compared with each other."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Annotated, NamedTuple, TypedDict
+
+from .....module_utils._host.facts.cassandra import RingMember
+from .....module_utils._host.parsers._parsed import blank
+from .. import ip
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about, is_address, most_common
+
+
+class RingNode(HostEntry):
+    address: Annotated[str | None, "Address of the node."]
+    key: Annotated[str, "The same, as key."]
+    viewers: Annotated[int | None, "Nodes that reported their view."]
+    up_views: Annotated[int | None, "Views in which it is up."]
+    down_views: Annotated[int | None, "Views in which it is down."]
+    down_for: Annotated[list[str] | None, "Hosts that see it down."]
+    missing_views: Annotated[int | None, "Views that lack it."]
+    states: Annotated[list[str] | None, "States that the views name."]
+    normal: Annotated[bool | None, "Whether all views say normal."]
+    down_nodes: Annotated[int | None, "Nodes of the ring that some view has down."]
+    rejects_tables: Annotated[bool, "Whether its schema differs and it recently rejected requests for tables that it does not know."]
+    other_schema: Annotated[bool | None, "Whether its schema differs from most nodes; null if not reported."]
+
+
+class CassandraConfig(HostEntry):
+    cluster_name: Annotated[str | None, "Name of the cluster."]
+    common_cluster_name: Annotated[str | None, "The name that most servers have."]
+    same_cluster: Annotated[bool | None, "Whether it is that of most servers."]
+    listen_address: Annotated[str | None, "Address for other servers."]
+    listens_on_own: Annotated[bool | None, "Whether the host has this address."]
+    rpc_address: Annotated[str | None, "Address for clients."]
+    only_for_itself: Annotated[
+        bool | None,
+        "Whether clients on other hosts, which there are, cannot reach it because it is a loopback address.",
+    ]
+    seeds: Annotated[list[str] | None, "Addresses of the seeds."]
+    seeds_known: Annotated[int | None, "Seeds that may be servers of the inventory (count)."]
+
+
+class CassandraFacts(TypedDict):
+    ring: Annotated[list[RingNode], "Every node of the Cassandra ring as all nodes that answered see it."]
+    cassandra_configs: Annotated[list[CassandraConfig], "Each server's cassandra.yaml settings, compared with the others."]
+
+
+_STATUS_COMMAND_ID = "cassandra.nodetool_status"
+_RECENT_REJECTION_S = 600
+
+
+def build(fleet: Fleet) -> Lists:
+    nodes = [host for host in fleet.hosts if host.is_in("cassandra")]
+    viewers = [host for host in nodes if host.cassandra["ring"] is not None]
+    ring = _ring(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
+    return {
+        "ring": (ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])),
+        "cassandra_configs": (_configs(fleet, nodes), about("known", "", ("cassandra.config", "underlay.ip_addr"))),
+    }
+
+
+# --- the ring
+
+
+class _Sighting(NamedTuple):
+    """A node's line in the output of `nodetool status` on one host."""
+
+    viewer: str
+    member: RingMember
+
+
+def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
+    """One entry per node, combining the views of all nodes that answered."""
+    sightings_by_address = _sightings_by_address(viewers)
+    down_for = _down_for(fleet, sightings_by_address, len(viewers))
+    down_nodes = sum(map(bool, down_for.values()))
+    # A node that is absent from a partial view may still be in the ring.
+    complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
+    has_other_schema = _compare_schemas(fleet)
+    ring: list[RingNode] = []
+    for address, sightings in sorted(sightings_by_address.items()):
+        name = fleet.named(address)
+        states = sorted({str(sighting.member["state"]) for sighting in sightings if sighting.member["state"]})
+        other_schema = has_other_schema.get(address)
+        ring.append(
+            {
+                "host": name,
+                "address": address,
+                "key": address,
+                "viewers": len(viewers),
+                "up_views": sum(sighting.member["up"] is True for sighting in sightings),
+                "down_views": len(down_for[address]),
+                "down_for": down_for[address],
+                "missing_views": len(complete_viewers - {sighting.viewer for sighting in sightings}),
+                "states": states,
+                "normal": states == ["normal"] if states else None,
+                "down_nodes": down_nodes,
+                "other_schema": other_schema,
+                "rejects_tables": bool(other_schema) and _rejects_tables(fleet.by_name.get(name)),
+                "reason": None,
+            }
+        )
+    return ring
+
+
+def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
+    sightings: dict[str, list[_Sighting]] = {}
+    for host in viewers:
+        for member in host.cassandra["ring"] or ():
+            sightings.setdefault(member["address"], []).append(_Sighting(host.name, member))
+    return sightings
+
+
+def _down_for(fleet: Fleet, sightings_by_address: dict[str, list[_Sighting]], viewer_count: int) -> dict[str, list[str]]:
+    """By address, the hosts that see the node as down."""
+    down_for = {}
+    for address, sightings in sightings_by_address.items():
+        down_for[address] = [sighting.viewer for sighting in sightings if sighting.member["up"] is False]
+    # A node that is cut off sees all others as down, which says nothing about them.
+    cut_off = {fleet.named(address) for address, viewers in down_for.items() if 2 * len(viewers) > viewer_count}
+    for address, viewers in down_for.items():
+        if fleet.named(address) not in cut_off:
+            down_for[address] = [viewer for viewer in viewers if viewer not in cut_off]
+    return down_for
+
+
+def _compare_schemas(fleet: Fleet) -> dict[str, bool]:
+    """By address, whether the node's schema version differs from that of most nodes."""
+    versions: dict[str, str] = {}
+    for host in fleet.hosts:
+        for schema in host.cassandra["schema_versions"] or ():
+            if schema["version"]:
+                versions.update(dict.fromkeys(schema["nodes"], schema["version"]))
+    common = most_common(versions.values())
+    return {address: version != common for address, version in versions.items()}
+
+
+def _rejects_tables(host: Host | None) -> bool:
+    """Whether a node recently logged requests for tables that it does not know."""
+    if host is None or host.cassandra["log"] is None:
+        return False
+    for record in host.cassandra["log"]["newest"]:
+        is_recent = (record["age_s"] or 0) < _RECENT_REJECTION_S
+        is_rejection = "UnknownColumnFamily" in record["message"] or "UnknownTable" in record["message"]
+        if is_recent and is_rejection:
+            return True
+    return False
+
+
+def _unseen_node(host: Host) -> RingNode:
+    reason = "no node reported the state of the ring"
+    if host.facts["cassandra"] is None:
+        reason = host.why("cassandra")
+    return {
+        **blank(RingNode),
+        "host": host.name,
+        "key": "",
+        "rejects_tables": False,
+        "reason": reason,
+    }
+
+
+# --- configurations
+
+
+def _configs(fleet: Fleet, nodes: list[Host]) -> list[CassandraConfig]:
+    names = (host.cassandra_config["cluster_name"] for host in nodes)
+    counts = Counter(filter(None, names))
+    # In a tie, prefer the agents' default name.
+    common_name = max(counts, key=lambda name: (counts[name], name == "midonet", name), default=None)
+    return [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
+
+
+def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: bool) -> CassandraConfig:
+    config = host.cassandra_config
+    entry: CassandraConfig = {
+        "host": host.name,
+        "cluster_name": config["cluster_name"],
+        "common_cluster_name": common_name,
+        "same_cluster": None,
+        "listen_address": config["listen_address"],
+        "listens_on_own": None,
+        "rpc_address": config["rpc_address"],
+        "only_for_itself": None,
+        "seeds": config["seeds"],
+        "seeds_known": None,
+        "reason": None,
+    }
+    if host.cassandra["config"] is None:
+        return {**entry, "reason": host.why("cassandra")}
+    if config["cluster_name"] is not None:
+        entry["same_cluster"] = config["cluster_name"] == common_name
+    if config["seeds"] is not None:
+        entry["seeds_known"] = sum(_may_be_in_inventory(fleet, seed, is_only_node) for seed in config["seeds"])
+    entry["only_for_itself"] = ip.is_loopback(config["rpc_address"] or "") and _has_remote_clients(fleet, host)
+    entry["listens_on_own"] = _has_address(fleet, host, config["listen_address"])
+    if entry["listens_on_own"] is None:
+        entry["reason"] = "the owner of listen_address is unknown"
+    return entry
+
+
+def _may_be_in_inventory(fleet: Fleet, seed: str, is_only_node: bool) -> bool:
+    if is_only_node and ip.is_loopback(seed):
+        return True
+    return bool(fleet.named(seed)) or not is_address(seed)
+
+
+def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool | None:
+    """Whether the host has the address. An empty address means the host's own name."""
+    if not listen_address or listen_address == "localhost":
+        return True
+    if not is_address(listen_address):
+        return True if fleet.named(listen_address) == host.name else None
+    addresses = host.facts["addresses"]
+    if addresses is None:
+        return None
+    if any(address["address"] == listen_address for address in addresses):
+        return True
+    return False if host.is_complete("addresses") else None
+
+
+def _has_remote_clients(fleet: Fleet, node: Host) -> bool:
+    """Whether an agent on another host is configured to use Cassandra."""
+    return any(_uses_cassandra(host) for host in fleet.agents if host is not node)
+
+
+def _uses_cassandra(host: Host) -> bool:
+    if host.servers("cassandra"):
+        return True
+    settings = host.facts["agent_settings"]
+    return bool(settings and settings["cassandra_servers"])

@@ -1,0 +1,146 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether agents and API servers can connect to each ZooKeeper and Cassandra server."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import Annotated, Literal, TypedDict, cast
+
+from ..entry import PairEntry
+from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+
+_Service = Literal["zookeeper", "cassandra"]
+_Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]
+
+
+class ServerConnection(PairEntry):
+    key: Annotated[str, "The server as configured."]
+    service: Annotated[str, "zookeeper or cassandra."]
+    server: Annotated[str | None, "The server as configured; null when the client's servers are not known."]
+    result: Annotated[_Result | None, "The result of connecting."]
+    servers: Annotated[int | None, "Servers that the client tried."]
+    open: Annotated[int | None, "Servers that it reached."]
+    accepts_others: Annotated[bool, "Another client reached the server."]
+    cut_off: Annotated[bool, "The server answers on its own host, but several remote clients get no answer and none connects."]
+    serves_itself: Annotated[bool, "The service answers on the server's own host."]
+
+
+class ClientFacts(TypedDict):
+    zookeeper_clients: Annotated[
+        list[ServerConnection] | None,
+        "Every client of ZooKeeper and every server that it should reach; null when no second round was made.",
+    ]
+    cassandra_clients: Annotated[
+        list[ServerConnection] | None,
+        "Every client of Cassandra and every server that it should reach; null when no second round was made.",
+    ]
+
+
+_CLIENT_GROUPS = {
+    "zookeeper": ("compute", "gateway", "api"),
+    "cassandra": ("compute", "gateway"),
+}
+
+
+def build(fleet: Fleet) -> Lists:
+    return _build_service(fleet, "zookeeper") | _build_service(fleet, "cassandra")
+
+
+def _build_service(fleet: Fleet, service: _Service) -> Lists:
+    name = f"{service}_clients"
+    evidence = (f"nsdb.{service}_connect",)
+    if all(host.nsdb[service] is None for host in fleet.hosts):
+        return {name: (None, about("not_applicable", NO_SECOND_ROUND, evidence))}
+    return {name: (_connections(fleet, service), about("known", "", evidence))}
+
+
+def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
+    """One entry for each client and each server that it should reach."""
+    connections = fleet.new_list()
+    all_open = True
+    for host in fleet.hosts:
+        if host.is_in(*_CLIENT_GROUPS[service]):
+            own_connections = _connections_of(fleet, host, service)
+            connections.extend(own_connections)
+            all_open = all_open and all(connection["result"] == "open" for connection in own_connections)
+    if all_open:
+        return connections
+    return fleet.new_list(_compare_clients(connections))
+
+
+def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
+    results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in host.nsdb[service] or ()}
+    servers = list(dict.fromkeys([*host.servers(service), *results]))
+    if not servers:
+        # Without the agent's server list, we don't know which Cassandra servers it should have reached.
+        if service == "cassandra":
+            return []
+        servers = [""]
+    tried_count = len(results) or None
+    open_count = list(results.values()).count("open") if results else None
+    reason = _why_not_tried(host, service)
+    connections: list[ServerConnection] = []
+    for server in servers:
+        peer = fleet.named(host_of(server))
+        connections.append(
+            {
+                "host": host.name,
+                "peer": peer,
+                "key": server,
+                "accepts_others": False,
+                "cut_off": False,
+                "service": service,
+                "server": server or None,
+                "result": results.get(server),
+                "servers": tried_count,
+                "open": open_count,
+                "serves_itself": _answers_locally(fleet.by_name.get(peer), service),
+                "reason": reason,
+            }
+        )
+    return connections
+
+
+def _why_not_tried(host: Host, service: _Service) -> str | None:
+    if host.nsdb[service] is not None:
+        return None
+    if host.facts["nsdb"] is None:
+        return host.why("nsdb")
+    return "connections are tried in the second round"
+
+
+def _answers_locally(server: Host | None, service: _Service) -> bool:
+    if server is None:
+        return False
+    if service == "zookeeper":
+        return bool(server.zookeeper["serving"])
+    return bool(server.cassandra["native_answers"])
+
+
+def _compare_clients(connections: Iterable[ServerConnection]) -> Iterator[ServerConnection]:
+    """The connections, each with what other clients saw of the same server."""
+    reached = {connection["key"] for connection in connections if connection["result"] == "open"}
+    cut_off = _cut_off_servers(connections)
+    for connection in connections:
+        yield {
+            **connection,
+            "accepts_others": connection["result"] != "open" and connection["key"] in reached,
+            "cut_off": connection["peer"] in cut_off,
+        }
+
+
+def _cut_off_servers(connections: Iterable[ServerConnection]) -> set[str]:
+    """Servers that answer on their own host, while several remote clients get no answer and none connects."""
+    reached = set()
+    unanswered: Counter[str] = Counter()
+    for connection in connections:
+        server = connection["peer"]
+        if not connection["serves_itself"] or server == connection["host"]:
+            continue
+        if connection["result"] == "open":
+            reached.add(server)
+        elif connection["result"] in ("timeout", "unreachable"):
+            unanswered[server] += 1
+    return {server for server, count in unanswered.items() if count > 1} - reached

@@ -1,0 +1,287 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The ZooKeeper ensemble: each server's state, the quorum, and the connections between voters."""
+
+from __future__ import annotations
+
+from typing import Annotated, Literal, TypedDict
+
+from .....module_utils._host.facts.zookeeper import Server
+from .. import ip
+from ..entry import HostEntry
+from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+from .zookeeper_config import configured_servers, count_voters, zookeeper_hosts
+
+
+class Ensemble(TypedDict):
+    voters: Annotated[int, "Servers that vote, by the configuration that most have."]
+    quorum_needed: Annotated[int, "Voters that must serve."]
+    serving: Annotated[list[str] | None, "Voting servers that serve."]
+    serving_count: Annotated[int, "Their number."]
+    down: Annotated[list[str] | None, "Voting servers that do not serve."]
+    down_count: Annotated[int, "Their number."]
+    unknown: Annotated[list[str] | None, "Servers whose state is unknown."]
+    unknown_count: Annotated[int, "Their number."]
+    alone: Annotated[list[str] | None, "Servers in standalone mode."]
+    alone_count: Annotated[int | None, "Their number; null if no server reported its mode."]
+    leaders: Annotated[list[str] | None, "Servers in leader mode."]
+    leader_count: Annotated[int | None, "Their number; null when the leader may be one of the unknown."]
+    short_by: Annotated[int, "How many more voters would have to serve for a majority; 0 when there is one."]
+    has_quorum: Annotated[bool | None, "Whether enough voters serve."]
+    followers_synced: Annotated[
+        int | None, "Voters that follow the leader and have its data, as the leader says (count); null without one leader."
+    ]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+
+
+class EnsembleState(HostEntry):
+    mode: Annotated[Literal["leader", "follower", "observer", "standalone", "read-only"] | None, "Its role in the ensemble."]
+    serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."]
+    read_only: Annotated[bool | None, "Whether it serves read-only clients only."]
+
+
+class Voter(HostEntry):
+    running: Annotated[bool | None, "Whether the server runs."]
+    witnesses: Annotated[int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."]
+    closed_for: Annotated[list[str] | None, "The voters that cannot reach this one."]
+    closed_count: Annotated[int | None, "Their number."]
+    results: Annotated[list[str], "Their results: refused, timeout or unreachable."]
+
+
+class ZookeeperFacts(TypedDict):
+    ensemble: Annotated[Ensemble | None, "The ZooKeeper ensemble; null when the inventory has no server."]
+    ensemble_states: Annotated[
+        list[EnsembleState],
+        "Each ZooKeeper server's state, corrected by evidence from clients and other servers.",
+    ]
+    zookeeper_voters: Annotated[
+        list[Voter] | None,
+        "Voters of the ZooKeeper ensemble, and who reaches them for elections; null without a second round.",
+    ]
+
+
+NO_SERVER = "the inventory has no ZooKeeper server"
+_STATUS_COMMAND_IDS = ("zookeeper.srvr", "zookeeper.mntr")
+_PEERS_COMMAND_ID = "zookeeper.peers"
+_NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing about the other server
+
+
+def build(fleet: Fleet) -> Lists:
+    servers = zookeeper_hosts(fleet)
+    voters = count_voters(fleet, servers)
+    states = _states(fleet, servers, voters)
+    return {
+        **_build_ensemble(fleet, servers, voters, states),
+        "ensemble_states": (states, about("known", "", _STATUS_COMMAND_IDS)),
+        **_build_voters(fleet, servers),
+    }
+
+
+# --- the state of each server
+
+
+def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleState]:
+    """Each server's state in the ensemble: its own report, corrected by evidence from clients and other servers."""
+    states = [_reported_state(host) for host in servers]
+    undecided = [state for state in states if state["serving"] is None]
+    if undecided:
+        in_use = _servers_with_sessions(fleet)
+        for state in undecided:
+            # Clients cannot hold sessions on a server that is not serving.
+            if state["host"] in in_use and fleet.by_name[state["host"]].facts["zookeeper"]:
+                state["serving"] = True
+    leader = _leader_without_clients(fleet, states, voters)
+    if leader:
+        leader["mode"] = "leader"
+        leader["serving"] = True
+        leader["read_only"] = False
+    return states
+
+
+def _reported_state(host: Host) -> EnsembleState:
+    zookeeper = host.zookeeper
+    return {
+        "host": host.name,
+        "mode": zookeeper["mode"],
+        "serving": zookeeper["serving"],
+        "read_only": zookeeper["read_only"],
+        "reason": host.why("zookeeper") if zookeeper["serving"] is None else None,
+    }
+
+
+def _servers_with_sessions(fleet: Fleet) -> set[str]:
+    servers = set()
+    for host in fleet.hosts:
+        for session in host.nsdb["sessions"] or ():
+            servers.add(fleet.named(host_of(session["server"])))
+    return servers
+
+
+def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: int) -> EnsembleState | None:
+    """The leader if it takes no clients (leaderServes=no). It answers like a server without a quorum, but has followers."""
+    if voters < 2 or len(states) != voters:
+        return None
+    others = [state for state in states if state["mode"] != "follower" or not state["serving"]]
+    if len(others) != 1 or others[0]["serving"] is not False:
+        return None
+    candidate = others[0]
+    zookeeper = fleet.by_name[candidate["host"]].zookeeper
+    is_alive = zookeeper["ruok"] == "imok" and zookeeper["running"] is not False
+    return candidate if is_alive else None
+
+
+# --- the quorum
+
+
+def _build_ensemble(fleet: Fleet, servers: list[Host], voters: int, states: list[EnsembleState]) -> Lists:
+    if not servers:
+        return {"ensemble": (None, about("not_applicable", NO_SERVER))}
+    command_ids = ("zookeeper.config", *_STATUS_COMMAND_IDS)
+    source = about(shared=[{"host": host.name, "item": command_id} for host in servers for command_id in command_ids])
+    return {"ensemble": (_ensemble(fleet, states, max(voters, 1)), source)}
+
+
+def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensemble:
+    modes = {state["host"]: state["mode"] for state in states}
+    serving, down, unknown = _voters_by_state(states, voters)
+    standalone = sorted(name for name, mode in modes.items() if mode == "standalone")
+    leaders = [name for name, mode in modes.items() if _is_leader(mode, name in serving)]
+    # The leader may be one of the servers that did not answer or report their mode.
+    possible_leaders = unknown + [name for name in serving if modes[name] is None]
+    quorum = voters // 2 + 1
+    ensemble: Ensemble = {
+        "voters": voters,
+        "quorum_needed": quorum,
+        "serving": serving,
+        "serving_count": len(serving),
+        "short_by": max(quorum - len(serving), 0),
+        "down": down,
+        "down_count": len(down),
+        "unknown": unknown,
+        "unknown_count": len(unknown),
+        "alone": standalone,
+        "alone_count": len(standalone) if any(modes.values()) else None,
+        "leaders": leaders,
+        "leader_count": len(leaders),
+        "followers_synced": None,
+        "has_quorum": _has_quorum(quorum, len(serving), len(unknown)),
+        "reason": None,
+    }
+    if len(leaders) == 1:
+        ensemble["followers_synced"] = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
+    if possible_leaders:
+        ensemble["leader_count"] = len(leaders) or None
+        ensemble["reason"] = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
+    return ensemble
+
+
+def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str], list[str], list[str]]:
+    """The voters that serve the ensemble, those that don't, and those whose state is unknown."""
+    names: dict[bool | None, list[str]] = {True: [], False: [], None: []}
+    for state in states:
+        if state["mode"] == "standalone" and voters > 1:
+            # A standalone server does not serve the ensemble's data.
+            names[False].append(state["host"])
+        elif state["mode"] != "observer":
+            names[state["serving"]].append(state["host"])
+    return names[True], names[False], names[None]
+
+
+def _is_leader(mode: str | None, is_serving: bool) -> bool:
+    if mode == "standalone":
+        return is_serving
+    # A leader that refused another command is still the leader. A separate check reports that it is not serving.
+    return mode == "leader"
+
+
+def _has_quorum(quorum: int, serving: int, unknown: int) -> bool | None:
+    if serving >= quorum:
+        return True
+    if serving + unknown < quorum:
+        return False
+    return None
+
+
+# --- connections between voters
+
+
+def other_voters(fleet: Fleet, host: Host) -> list[Server]:
+    """The other voters in a server's list that have an election port."""
+    voters = []
+    for server in configured_servers(host):
+        takes_part_in_elections = server["election_port"] and not server["observer"]
+        if takes_part_in_elections and not _is_own_line(fleet, host, server):
+            voters.append(server)
+    return voters
+
+
+def _is_own_line(fleet: Fleet, host: Host, server: Server) -> bool:
+    """Whether a line of the host's server list means the host itself."""
+    if server["id"] == host.zookeeper_config["my_id"]:
+        return True
+    address = server["host"]
+    return fleet.named(address) == host.name or ip.is_loopback(address) or address in ("0.0.0.0", "::")
+
+
+def election_address(server: Server) -> str:
+    """A voter's election endpoint, as address:port."""
+    address = server["host"]
+    if ":" in address:
+        address = f"[{address}]"
+    return f"{address}:{server['election_port']}"
+
+
+def _build_voters(fleet: Fleet, servers: list[Host]) -> Lists:
+    witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
+    if not witnesses:
+        return {"zookeeper_voters": (None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,)))}
+    results = _election_port_results(fleet, witnesses)
+    voters = [_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
+    source = about("known", "", ("agent.processes",), [{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
+    return {"zookeeper_voters": (voters, source)}
+
+
+def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dict[str, str]]:
+    """Connection results by voter, then by witness."""
+    results: dict[str, dict[str, str]] = {}
+    for witness in witnesses:
+        attempts = _attempts_by_voter(fleet, witness)
+        # A witness that reaches no other voter is itself cut off, and does not count.
+        if "open" not in attempts.values():
+            continue
+        for voter, result in attempts.items():
+            results.setdefault(voter, {})[witness.name] = result
+    return results
+
+
+def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
+    by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
+    return {fleet.named(host_of(server)): str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
+
+
+def _is_voter(fleet: Fleet, host: Host) -> bool:
+    my_id = host.zookeeper_config["my_id"]
+    is_observer = any(server["observer"] for server in configured_servers(host) if server["id"] == my_id)
+    return not is_observer and bool(other_voters(fleet, host))
+
+
+def _voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
+    failures = {witness: result for witness, result in result_by_witness.items() if result != "open"}
+    voter: Voter = {
+        "host": host.name,
+        "running": host.zookeeper["running"],
+        "witnesses": None,
+        "closed_for": None,
+        "closed_count": None,
+        "results": sorted(set(failures.values())),
+        "reason": None,
+    }
+    if result_by_witness:
+        voter["witnesses"] = len(result_by_witness)
+        voter["closed_for"] = sorted(failures)
+        voter["closed_count"] = len(failures)
+    if voter["running"] is None:
+        voter["reason"] = host.why("zookeeper")
+    elif not result_by_witness:
+        voter["reason"] = "no connected voter tested it"
+    return voter

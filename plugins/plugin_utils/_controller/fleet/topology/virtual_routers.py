@@ -1,0 +1,138 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Virtual routers and their ports, with the hosts that they are bound to."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Annotated, TypedDict
+
+from .. import listed
+from ..agent.bindings import Binding
+from ..bgp.routers import default_route_learners
+from ..hosts import Fleet, Lists, about
+
+
+class VirtualRouter(TypedDict):
+    key: Annotated[str | None, "Id of the router."]
+    name: Annotated[str | None, "Name of the router."]
+    admin_up: Annotated[bool | None, "Whether it is administratively up."]
+    asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
+    hosts: Annotated[list[str] | None, "Hosts to which ports of it are bound."]
+    is_edge: Annotated[bool, "Whether a port of it is bound to a host."]
+    has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
+    learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
+    routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+
+
+class VirtualPort(TypedDict):
+    host: Annotated[str | None, "Inventory name of the host the entry is about; empty when no inventory host is known for it."]
+    key: Annotated[str | None, "Id of the port."]
+    interface: Annotated[str | None, "Interface that it is bound to."]
+    router: Annotated[str | None, "Name of its router."]
+    address: Annotated[str | None, "Address of the port."]
+    admin_up: Annotated[bool | None, "Whether it is administratively up."]
+    plugged: Annotated[bool | None, "Whether something is plugged in."]
+    bound: Annotated[bool, "Whether it is bound to an interface of a host of the inventory."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+
+
+class VirtualRouterFacts(TypedDict):
+    virtual_routers: Annotated[list[VirtualRouter] | None, "Virtual routers; null when the API returned nothing."]
+    virtual_ports: Annotated[list[VirtualPort] | None, "Ports of virtual routers; null when the API returned nothing."]
+
+
+def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+    binding_by_port = {binding["key"]: binding for binding in bindings}
+    state = "known" if fleet.topology["routers"] is not None else "unknown"
+    shared = fleet.shared("topology.routers")
+    router_source = about(state, fleet.topology_reason, (), [*shared, *fleet.shared("topology.rest")])
+    port_source = about(state, fleet.topology_reason, (), shared)
+    return {
+        "virtual_routers": (_virtual_routers(fleet, binding_by_port), router_source),
+        "virtual_ports": (_virtual_ports(fleet, binding_by_port), port_source),
+    }
+
+
+def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualRouter] | None:
+    routers = fleet.topology["routers"]
+    if routers is None:
+        return None
+    hosts_by_router = _hosts_by_router(fleet, binding_by_port)
+    learners_by_asn = default_route_learners(fleet)
+    routes_offered = _api_offers_routes(fleet)
+    entries = []
+    for router in routers:
+        hosts = sorted(hosts_by_router.get(router["id"], ()))
+        entry: VirtualRouter = {
+            "key": router["id"],
+            "name": router["name"],
+            "admin_up": router["admin_up"],
+            "asn": router["asn"],
+            "hosts": hosts,
+            "is_edge": bool(hosts),
+            "routes_offered": routes_offered,
+            "has_default": _has_default_route(fleet, router["id"]),
+            "learnt_by": sorted(learners_by_asn.get(router["asn"], ())),
+            "reason": None,
+        }
+        if entry["has_default"] is None:
+            entry["reason"] = fleet.topology_reason or "its routes were not listed"
+        entries.append(entry)
+    return entries
+
+
+def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
+    hosts: dict[str | None, set[str]] = {}
+    for port in listed.router_ports(fleet):
+        binding = binding_by_port.get(port["id"])
+        if binding:
+            hosts.setdefault(port["device"], set()).add(binding["host"])
+    return hosts
+
+
+def _api_offers_routes(fleet: Fleet) -> bool:
+    """False only if the API answered completely and listed no routes. A list that it does not support is not a gap."""
+    if fleet.topology["routes"] is not None:
+        return True
+    api_host = fleet.by_name.get(fleet.topology_host)
+    return api_host is None or api_host.state("topology") != "known"
+
+
+def _has_default_route(fleet: Fleet, router_id: str) -> bool | None:
+    """Whether NSDB has a default route for a router."""
+    routes = [route for route in fleet.topology["routes"] or () if route["router"] == router_id]
+    if not routes:
+        # Every router has routes to its own ports, so its routes were not requested.
+        return None
+    if any(route["destination"] == "0.0.0.0/0" and route["type"] == "normal" for route in routes):
+        return True
+    return False if fleet.is_complete("topology.rest", "topology.rest_details") else None
+
+
+def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualPort] | None:
+    ports = fleet.topology["ports"]
+    if ports is None:
+        return None
+    router_names = {router["id"]: router["name"] for router in listed.routers(fleet)}
+    entries = []
+    for port in ports:
+        entry: VirtualPort = {
+            "host": "",
+            "key": port["id"],
+            "interface": None,
+            "router": router_names.get(port["device"] or ""),
+            "address": port["address"],
+            "admin_up": port["admin_up"],
+            "plugged": port["plugged"],
+            "bound": False,
+            "reason": None,
+        }
+        binding = binding_by_port.get(port["id"])
+        if binding:
+            entry["host"] = binding["host"]
+            entry["interface"] = binding["interface"]
+            entry["bound"] = True
+        entries.append(entry)
+    return entries
