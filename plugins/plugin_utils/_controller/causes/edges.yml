@@ -1298,7 +1298,7 @@ edges:
       because: No program receives per-CPU upcalls, so the kernel counts every one as lost.
       source: measured in tests/kernel
     - explains: [overlay.tunnel.delivery]
-      join: server
+      join: pair
       because: The receiving agent never sees new tunnel packets, so it installs no flows for them.
       source: as with a stopped agent
     - through: [lost_keepalives]
