@@ -104,7 +104,8 @@ def test_zookeeper_serves_and_agrees(one):
 def test_zookeeper_has_one_leader():
     ask = "from kazoo.client import KazooClient; c = KazooClient('127.0.0.1:2181'); c.start(); print(c.command(b'srvr'))"
     modes = [next(line.split()[1] for line in python(one, ask).splitlines() if line.startswith("Mode:")) for one in hosts("zookeeper")]
-    assert sorted(modes) == ["follower"] * (len(modes) - 1) + ["leader"]
+    ensemble = ["follower"] * (len(modes) - 1) + ["leader"]
+    assert sorted(modes) == (ensemble if len(modes) > 1 else ["standalone"])
 
 
 @named("cassandra")
@@ -280,7 +281,8 @@ def test_neutron_knows_the_virtual_machines_and_takes_more():
 @named("zookeeper")
 def test_zookeeper_logs_what_it_does(one):
     log = one.check_output("cat /var/log/zookeeper/zookeeper.log")
-    assert re.search(r"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} - INFO  \[.*\] - (LEADING|FOLLOWING)", log, re.M)
+    start = "(LEADING|FOLLOWING)" if len(hosts("zookeeper")) > 1 else "Starting server"
+    assert re.search(r"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} - INFO  \[.*\] - " + start, log, re.M)
 
 
 @named("gateway")
