@@ -44,8 +44,8 @@ class Regions:
         while more:
             # The tool's log output may have delayed the first flow beyond that limit.
             self.layout = self.layout or layout_of(data)
-            line = FLOW_LINES.get(self.layout)
-            kind, cut = self._cut(data, line)
+            flow_line = FLOW_LINES.get(self.layout)
+            kind, cut = self._cut(data, flow_line)
             if cut:
                 yield kind, data, 0, cut
                 data = data[cut:]
@@ -54,17 +54,17 @@ class Regions:
                 data = self._after_line(data)
             piece = self.stream.read(self.size)
             more = bool(piece)
-            first = 0 if line is None else piece.find(line) + 1
+            first = 0 if flow_line is None else piece.find(flow_line) + 1
             while first:
                 data += piece[:first]
                 yield FLOWS, data, 0, len(data)
-                last = piece.rfind(line) + 1
+                last = piece.rfind(flow_line) + 1
                 if last > first:
                     yield FLOWS, piece, first, last
                 data = piece[last:]
                 piece = self.stream.read(self.size)
                 more = bool(piece)
-                first = piece.find(line) + 1
+                first = piece.find(flow_line) + 1
             data += piece
         # Split the last buffer again, so that the remainder holds only the last flow.
         kind, cut = self._cut(data, FLOW_LINES.get(self.layout))
@@ -72,9 +72,9 @@ class Regions:
             yield kind, data, 0, cut
         yield REST, data, cut, len(data)
 
-    def _cut(self, data, line):
-        if line is not None:
-            cut = data.rfind(line) + 1
+    def _cut(self, data, flow_line):
+        if flow_line is not None:
+            cut = data.rfind(flow_line) + 1
             if cut:
                 return FLOWS, cut
             if len(data) <= self.longest:

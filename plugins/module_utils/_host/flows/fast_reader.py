@@ -18,9 +18,9 @@ from . import values as v
 __metaclass__ = type
 
 # The number and length of cached texts per kind. Real dumps repeat a few hundred short ones. A full cache is cleared.
-_REMEMBERED = 4096
-_LONGEST_REMEMBERED = 100
-_LONGEST_MASK = 2000
+_CACHE_SIZE = 4096
+_MAX_CACHED_LENGTH = 100
+_MAX_MASK_LENGTH = 2000
 
 # Stricter than full_reader.py, so that matched text needs no conversion other than int().
 _IPV4 = v.IPV4_TEXT
@@ -30,7 +30,7 @@ _BYTE = r"(-?[0-9]{1,3})"
 _NUMBER = r"([0-9]{1,18})"
 
 
-class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has none
+class _Cache(dict):  # type: ignore[type-arg]  # Python 2.7 has none
     """A cache of parsed texts that parses on a miss. Raises ValueError for an unparsable text."""
 
     def __init__(self, read, longest):
@@ -41,7 +41,7 @@ class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has none
     def __missing__(self, text):
         value = self.read(text)
         if len(text) <= self.longest:
-            if len(self) >= _REMEMBERED:
+            if len(self) >= _CACHE_SIZE:
                 self.clear()
             self[text] = value
         return value
@@ -90,7 +90,7 @@ _TUNNEL = (
 _KEY_IPV4 = "src=" + _IPV4 + ", dst=" + _IPV4 + ", proto=" + _BYTE + ", tos=" + _BYTE + ", ttl=" + _BYTE + ", frag=" + _BYTE
 _KEY_ARP = "sip=" + _IPV4 + ", tip=" + _IPV4 + ", op=([0-9]{1,4}), sha=" + _MAC + ", tha=" + _MAC
 _PAIR = "src=" + _PORT + ", dst=" + _PORT
-_CHANGING = {
+_UNCACHED_KEYS = {
     name: (re.compile(name + r"\{" + inside + r"\}\Z").match, make)
     for name, inside, make in (
         ("Ethernet", _ETHERNET, _ethernet),
@@ -105,14 +105,14 @@ _CHANGING = {
 
 def _key(text):
     """Parse the common forms of a key such as KeyIPv4{src=10.0.13.69, ...}."""
-    changing = _CHANGING.get(text[: text.find("{")])
-    if changing is not None:
-        match, make = changing
-        found = match(text)
-        if found is not None:
-            return make(*found.groups())
+    parser = _UNCACHED_KEYS.get(text[: text.find("{")])
+    if parser is not None:
+        match, build = parser
+        matched = match(text)
+        if matched is not None:
+            return build(*matched.groups())
     elif text.startswith("Encap{keys=[") and text.endswith("}]}") and text.count("[") == 1:
-        return {"key": "Encap", "keys": [_key(one + "}") for one in text[12:-3].split("}, ")]}
+        return {"key": "Encap", "keys": [_key(inner + "}") for inner in text[12:-3].split("}, ")]}
     return full_reader.key(text)
 
 
@@ -152,20 +152,20 @@ def _flags(text):
     return v.flag_bits(names), names
 
 
-_keys = _Known(full_reader.key, _LONGEST_REMEMBERED)
-_masks_per_key = _Known(lambda text: full_reader.key(text) if text else None, _LONGEST_MASK)
-_masks = _Known(full_reader.mask, _LONGEST_MASK)
-_known_keys = _Known(_more_keys, _LONGEST_REMEMBERED)
-_known_masked_keys = _Known(_more_masked_keys, _LONGEST_REMEMBERED)
-_known_actions = _Known(_more_actions, _LONGEST_REMEMBERED)
-_tcp_flags = _Known(_flags, _LONGEST_REMEMBERED)
+_keys = _Cache(full_reader.key, _MAX_CACHED_LENGTH)
+_masks_per_key = _Cache(lambda text: full_reader.key(text) if text else None, _MAX_MASK_LENGTH)
+_masks = _Cache(full_reader.mask, _MAX_MASK_LENGTH)
+_cached_keys = _Cache(_more_keys, _MAX_CACHED_LENGTH)
+_cached_masked_keys = _Cache(_more_masked_keys, _MAX_CACHED_LENGTH)
+_cached_actions = _Cache(_more_actions, _MAX_CACHED_LENGTH)
+_tcp_flags = _Cache(_flags, _MAX_CACHED_LENGTH)
 
 # After the word and its colon: one action that sets the tunnel, if it comes first, and the lines of the others.
 _ACTIONS = r"\n(?:      SetKey\{Tunnel\{" + _TUNNEL + r"\}\}\n|)((?:      [^\n]*\n)+)"
 _STATS = r"FlowStats\{packets=" + _NUMBER + ", bytes=" + _NUMBER + r"\}\n"
 
 
-def _old_pattern(mask):
+def _legacy_pattern(mask):
     """A flow of 2014.11 to 2015.06 after its first line, with this line of a mask below each key."""
 
     def key(name, inside):
@@ -185,36 +185,36 @@ def _old_pattern(mask):
     ).match  # fmt: skip
 
 
-_MASKED = _old_pattern(r"        mask: ([^\n]*)\n")
-_UNMASKED = _old_pattern("()")
+_MASKED = _legacy_pattern(r"        mask: ([^\n]*)\n")
+_UNMASKED = _legacy_pattern("()")
 
 
-def _old(text, start):
+def _legacy_flow(text, start):
     """Parse a 2014.11 to 2015.06 flow and return it with its end offset. Raises ValueError or KeyError for an uncommon one."""
-    found, known_keys = _MASKED(text, start), _known_masked_keys
-    if found is None:
-        found, known_keys = _UNMASKED(text, start), _known_keys
-        if found is None:
+    matched, known_keys = _MASKED(text, start), _cached_masked_keys
+    if matched is None:
+        matched, known_keys = _UNMASKED(text, start), _cached_keys
+        if matched is None:
             raise ValueError("unusual")
     (
         priority, priority_mask,
-        tun_id, near, far, tun_flag, tun_tos, tun_ttl, tunnel_mask,
+        tun_id, tun_src, tun_dst, tun_flag, tun_tos, tun_ttl, tunnel_mask,
         port, port_mask,
         src_mac, dst_mac, ethernet_mask,
         ethertype, ethertype_mask,
         src, dst, proto, tos, ttl, frag, ip_mask,
         transport, src_port, dst_port, transport_mask,
         more_keys,
-        sent_id, sent_near, sent_far, sent_flag, sent_tos, sent_ttl, more_actions,
+        sent_id, sent_src, sent_dst, sent_flag, sent_tos, sent_ttl, more_actions,
         packets, size, flags, used,
-    ) = found.groups()  # fmt: skip
+    ) = matched.groups()  # fmt: skip
     mask = _masks_per_key
     keys, masks = [], []
     if priority is not None:
         keys.append(_keys[priority])
         masks.append(mask[priority_mask])
     if tun_id is not None:
-        keys.append(_tunnel(tun_id, near, far, tun_flag, tun_tos, tun_ttl))
+        keys.append(_tunnel(tun_id, tun_src, tun_dst, tun_flag, tun_tos, tun_ttl))
         masks.append(mask[tunnel_mask])
     keys += (_keys[port], {"key": "Ethernet", "src": src_mac, "dst": dst_mac}, _keys[ethertype])
     masks += (mask[port_mask], mask[ethernet_mask], mask[ethertype_mask])
@@ -225,23 +225,23 @@ def _old(text, start):
             keys.append({"key": transport, "src": int(src_port), "dst": int(dst_port)})
             masks.append(mask[transport_mask])
     if more_keys:
-        some_keys, some_masks = known_keys[more_keys]
-        keys += some_keys
-        masks += some_masks
+        other_keys, other_masks = known_keys[more_keys]
+        keys += other_keys
+        masks += other_masks
     flags, names = (None, None) if flags is None else _tcp_flags[flags]
     return {
         "keys": keys,
         "masks_per_key": masks,
         "match": None,
         "mask": None,
-        "actions": _actions(sent_id, sent_near, sent_far, sent_flag, sent_tos, sent_ttl, more_actions),
+        "actions": _actions(sent_id, sent_src, sent_dst, sent_flag, sent_tos, sent_ttl, more_actions),
         "packets": int(packets),
         "bytes": int(size),
         "tcp_flags": flags,
         "tcp_flag_names": names,
         "last_used_ms": int(used),
         "unknown": [],
-    }, found.end()
+    }, matched.end()
 
 
 _FLOW_MATCH = (
@@ -255,7 +255,7 @@ _FLOW_MATCH = (
     "(?:, NetworkTTL=" + _BYTE + ", NetworkTOS=" + _BYTE + ", FragmentType=(None|First|Later)"
     "(?:, SrcPort=" + _PORT + ", DstPort=" + _PORT + r"|)|)|)|)\]"
 )  # fmt: skip
-_NEW = re.compile(
+_V5_FLOW = re.compile(
     r"  Flow\n    Match: (?:" + _FLOW_MATCH + r"|([^\n]*))\n"
     r"    Mask:  ([^\n]*)\n"
     r"    Actions: (?:\[\]\n|" + _ACTIONS + ")"
@@ -263,22 +263,23 @@ _NEW = re.compile(
 ).match
 
 
-def _new(text, start, byte=v.BYTES):
-    """Like _old(), for 5.x."""
-    found = _NEW(text, start)
-    if found is None:
+def _v5_flow(text, start, byte=v.BYTES):
+    """Like _legacy_flow(), for 5.x."""
+    matched = _V5_FLOW(text, start)
+    if matched is None:
         raise ValueError("unusual")
     (
-        port, key, near, far, tun_tos, tun_ttl, src_mac, dst_mac, ethertype, vlan, src, dst, proto, ttl, tos, part, src_port, dst_port,
+        port, key, tun_src, tun_dst, tun_tos, tun_ttl, src_mac, dst_mac, ethertype, vlan,
+        src, dst, proto, ttl, tos, fragment, src_port, dst_port,
         other_match, mask,
-        sent_id, sent_near, sent_far, sent_flag, sent_tos, sent_ttl, more_actions,
+        sent_id, sent_src, sent_dst, sent_flag, sent_tos, sent_ttl, more_actions,
         packets, size, flags, used,
-    ) = found.groups()  # fmt: skip
+    ) = matched.groups()  # fmt: skip
     # Build the common case as one literal, because growing a dictionary costs twice as much.
     if port is None:
         match = full_reader.match(other_match)
     elif src_port is None or vlan is not None or ethertype != "0800" or (key is not None and tun_tos is None):
-        match = _grown_match(*found.groups()[:18])
+        match = _build_match(*matched.groups()[:18])
     elif key is None:
         match = {
             "InputPortNumber": int(port),
@@ -290,7 +291,7 @@ def _new(text, start, byte=v.BYTES):
             "NetworkProto": v.protocol(proto),
             "NetworkTTL": byte[ttl],
             "NetworkTOS": byte[tos],
-            "FragmentType": part,
+            "FragmentType": fragment,
             "SrcPort": int(src_port),
             "DstPort": int(dst_port),
         }
@@ -298,8 +299,8 @@ def _new(text, start, byte=v.BYTES):
         match = {
             "InputPortNumber": int(port),
             "TunnelKey": int(key),
-            "TunnelSrc": near,
-            "TunnelDst": far,
+            "TunnelSrc": tun_src,
+            "TunnelDst": tun_dst,
             "TunnelTOS": byte[tun_tos],
             "TunnelTTL": byte[tun_ttl],
             "EthSrc": src_mac,
@@ -310,7 +311,7 @@ def _new(text, start, byte=v.BYTES):
             "NetworkProto": v.protocol(proto),
             "NetworkTTL": byte[ttl],
             "NetworkTOS": byte[tos],
-            "FragmentType": part,
+            "FragmentType": fragment,
             "SrcPort": int(src_port),
             "DstPort": int(dst_port),
         }
@@ -320,24 +321,25 @@ def _new(text, start, byte=v.BYTES):
         "masks_per_key": None,
         "match": match,
         "mask": _masks[mask],
-        "actions": _actions(sent_id, sent_near, sent_far, sent_flag, sent_tos, sent_ttl, more_actions),
+        "actions": _actions(sent_id, sent_src, sent_dst, sent_flag, sent_tos, sent_ttl, more_actions),
         "packets": int(packets),
         "bytes": int(size),
         "tcp_flags": flags,
         "tcp_flag_names": names,
         "last_used_ms": int(used),
         "unknown": [],
-    }, found.end()
+    }, matched.end()
 
 
-def _grown_match(
-    port, key, near, far, tun_tos, tun_ttl, src_mac, dst_mac, ethertype, vlan, src, dst, proto, ttl, tos, part, src_port, dst_port
+def _build_match(
+    port, key, tun_src, tun_dst, tun_tos, tun_ttl, src_mac, dst_mac, ethertype, vlan,
+    src, dst, proto, ttl, tos, fragment, src_port, dst_port
 ):
     """The groups of _FLOW_MATCH, of which some may be None."""
     byte = v.BYTES
     match = {"InputPortNumber": int(port), "EthSrc": src_mac, "EthDst": dst_mac, "EtherType": int(ethertype, 16)}
     if key is not None:
-        match.update(TunnelKey=int(key), TunnelSrc=near, TunnelDst=far)
+        match.update(TunnelKey=int(key), TunnelSrc=tun_src, TunnelDst=tun_dst)
         if tun_tos is not None:
             match.update(TunnelTOS=byte[tun_tos], TunnelTTL=byte[tun_ttl])
     if vlan is not None:
@@ -346,20 +348,20 @@ def _grown_match(
         match.update(NetworkSrc=src, NetworkDst=dst)
     if proto is not None:
         match["NetworkProto"] = v.protocol(proto)
-    if part is not None:
-        match.update(NetworkTTL=byte[ttl], NetworkTOS=byte[tos], FragmentType=part)
+    if fragment is not None:
+        match.update(NetworkTTL=byte[ttl], NetworkTOS=byte[tos], FragmentType=fragment)
     if src_port is not None:
         match.update(SrcPort=int(src_port), DstPort=int(dst_port))
     return match
 
 
-def _actions(sent_id, near, far, flag, tos, ttl, more):
+def _actions(sent_id, tun_src, tun_dst, flag, tos, ttl, more):
     """The actions out of the groups of _ACTIONS."""
     if more is None:
         return []
     if sent_id is None:
-        return _known_actions[more]
-    return [{"action": "SetKey", "key": _tunnel(sent_id, near, far, flag, tos, ttl)}] + _known_actions[more]
+        return _cached_actions[more]
+    return [{"action": "SetKey", "key": _tunnel(sent_id, tun_src, tun_dst, flag, tos, ttl)}] + _cached_actions[more]
 
 
 def flows(data):
@@ -369,7 +371,7 @@ def flows(data):
 
 def _runs(text):
     """Yield lists of flows: a single common flow, or all uncommon flows between two common ones."""
-    line, read = ("\n  Flow:\n", _old) if "  Flow:\n" in text else ("\n  Flow\n", _new)
+    line, read = ("\n  Flow:\n", _legacy_flow) if "  Flow:\n" in text else ("\n  Flow\n", _v5_flow)
     start = 0
     usual = "\x1b" not in text and "\r" not in text
     while start < len(text):

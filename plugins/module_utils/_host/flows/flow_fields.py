@@ -5,6 +5,7 @@
 from __future__ import absolute_import, division, print_function
 
 from .masks import Mask
+from .totals import Row
 
 __metaclass__ = type
 
@@ -28,9 +29,9 @@ class View:
         self.tunnel_keys, self.peers, self.outputs = set(), set(), set()
         self.in_port = self.ethertype = self.tunnel_source = None
         self.mask = Mask(flow)
-        self._keys(flow["keys"] or ())
+        self._read_keys(flow["keys"] or ())
         if flow["match"]:
-            self._match(flow["match"])
+            self._read_match(flow["match"])
         for action in flow["actions"] or ():
             if action["action"] == "Output":
                 self.outputs.add(action["port"])
@@ -38,7 +39,7 @@ class View:
                 self._add(self.tunnel_keys, action["key"], "tun_id")
                 self._add(self.peers, action["key"], "ipv4_dst")
 
-    def _keys(self, keys):
+    def _read_keys(self, keys):
         for key in keys:
             name = key["key"]
             if name == "InPort" and self.in_port is None:
@@ -46,53 +47,52 @@ class View:
             elif name == "EtherType":
                 self.ethertype = key["type"]
             elif name == "Encap":
-                self._keys(key["keys"])
+                self._read_keys(key["keys"])
             elif name in ("IPv4", "IPv6"):
-                self._pair(key, "src", "dst", self.source, self.destination)
+                self._add_pair(key, "src", "dst", self.source, self.destination)
             elif name == "ARP":
-                self._pair(key, "sip", "tip", self.source, self.destination)
+                self._add_pair(key, "sip", "tip", self.source, self.destination)
             elif name == "Ethernet":
-                self._pair(key, "src", "dst", self.source_mac, self.destination_mac)
+                self._add_pair(key, "src", "dst", self.source_mac, self.destination_mac)
             elif name in _TRANSPORT:
-                self._pair(key, "src", "dst", self.source_port, self.destination_port)
+                self._add_pair(key, "src", "dst", self.source_port, self.destination_port)
             elif name == "Tunnel":
                 self._add(self.tunnel_keys, key, "tun_id")
                 self.tunnel_source = key.get("ipv4_src")
 
-    def _match(self, match):
+    def _read_match(self, match):
         self.in_port = match.get("InputPortNumber")
         self.ethertype = match.get("EtherType")
         self.tunnel_source = match.get("TunnelSrc")
         self._add(self.tunnel_keys, match, "TunnelKey")
-        self._pair(match, "NetworkSrc", "NetworkDst", self.source, self.destination)
-        self._pair(match, "EthSrc", "EthDst", self.source_mac, self.destination_mac)
+        self._add_pair(match, "NetworkSrc", "NetworkDst", self.source, self.destination)
+        self._add_pair(match, "EthSrc", "EthDst", self.source_mac, self.destination_mac)
         # The ICMP type and code use the same fields.
         if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != 0x0806:
-            self._pair(match, "SrcPort", "DstPort", self.source_port, self.destination_port)
+            self._add_pair(match, "SrcPort", "DstPort", self.source_port, self.destination_port)
 
     @staticmethod
-    def _add(values, where, name):
-        if where.get(name) is not None:
-            values.add(where[name])
+    def _add(values, fields, name):
+        if fields.get(name) is not None:
+            values.add(fields[name])
 
-    def _pair(self, where, first, second, source, destination):
-        self._add(source, where, first)
-        self._add(destination, where, second)
+    def _add_pair(self, fields, first, second, source, destination):
+        self._add(source, fields, first)
+        self._add(destination, fields, second)
 
 
 def row(flow, view):
     """The flow as a row for totals.Tally."""
-    packets, size, used = flow["packets"] or 0, flow["bytes"] or 0, flow["last_used_ms"]
-    never_used = used == 0 or (used is None and packets == 0)
-    dropped = flow["actions"] == [] and not flow["unknown"]
-    return (
-        view.tunnel_source,
-        view.in_port,
-        None if view.mask.matches_any_ethertype else view.ethertype,
-        sorted(view.peers),
-        sorted(view.outputs, key=str),
-        dropped,
-        packets,
-        size,
-        never_used,
+    packets = flow["packets"] or 0
+    used = flow["last_used_ms"]
+    return Row(
+        tunnel_source=view.tunnel_source,
+        in_port=view.in_port,
+        ethertype=None if view.mask.matches_any_ethertype else view.ethertype,
+        peers=sorted(view.peers),
+        outputs=sorted(view.outputs, key=str),
+        dropped=flow["actions"] == [] and not flow["unknown"],
+        packets=packets,
+        size=flow["bytes"] or 0,
+        never_used=used == 0 or (used is None and packets == 0),
     )

@@ -27,10 +27,10 @@ _LABEL = re.compile(r"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?u
 _STATS = re.compile(r"FlowStats\{packets=(-?[0-9]{1,20}), bytes=(-?[0-9]{1,20})\}\Z")
 _DELIMITER = re.compile(r"[{}\[\]]|, ")
 # Real dumps nest four levels deep.
-_DEEPEST = 16
+_MAX_DEPTH = 16
 # The cache size per kind. Masks, ports and tunnel endpoints repeat often.
-_REMEMBERED = 4096
-_LONGEST_REMEMBERED = 2000
+_CACHE_SIZE = 4096
+_MAX_CACHED_LENGTH = 2000
 
 
 def _inside(text, name, brackets="{}"):
@@ -48,16 +48,16 @@ def _parts(text):
     if "{" not in text and "[" not in text:
         return text.split(", ")
     parts, depth, start = [], 0, 0
-    for found in _DELIMITER.finditer(text):
-        what = found.group()
-        if what in "{[":
+    for matched in _DELIMITER.finditer(text):
+        delimiter = matched.group()
+        if delimiter in "{[":
             depth += 1
-        elif what in "}]":
+        elif delimiter in "}]":
             depth -= 1
         elif depth == 0:
-            parts.append(text[start : found.start()])
-            start = found.end()
-        if not 0 <= depth <= _DEEPEST:
+            parts.append(text[start : matched.start()])
+            start = matched.end()
+        if not 0 <= depth <= _MAX_DEPTH:
             raise ValueError("brackets do not fit")
     if depth:
         raise ValueError("brackets do not fit")
@@ -132,7 +132,7 @@ _MATCH = {
     "EthSrc": v.mac,
     "EthDst": v.mac,
     "EtherType": v.four_digits,
-    "VlanId": lambda text: [v.unsigned16(one) for one in _list(text)],
+    "VlanId": lambda text: [v.unsigned16(element) for element in _list(text)],
     "NetworkSrc": v.address,
     "NetworkDst": v.address,
     "NetworkProto": v.protocol,
@@ -143,7 +143,7 @@ _MATCH = {
     "SrcPort": v.unsigned16,
     "DstPort": v.unsigned16,
     "IcmpId": v.unsigned16,
-    "IcmpData": lambda text: [v.unsigned8(one) for one in _list(text)],
+    "IcmpData": lambda text: [v.unsigned8(element) for element in _list(text)],
     "UserspaceMark": v.signed32,
 }
 
@@ -154,7 +154,7 @@ def _form(fields):
     return pattern, [name for name, _read in fields], [read for _name, read in fields]
 
 
-_KEY_FORMS = {printed: (called, _form(fields)) for printed, (called, fields) in _KEYS.items()}
+_KEY_FORMS = {printed: (result_name, _form(fields)) for printed, (result_name, fields) in _KEYS.items()}
 _ACTION_FORMS = {name: _form(fields) for name, fields in _ACTIONS.items()}
 _SAMPLE_FORM = _form((("probability", v.signed32),))
 _ICMP_ERROR_FORM = _form((("type", v.hexadecimal8), ("code", v.unsigned8)))
@@ -162,49 +162,49 @@ _ICMP_ERROR_FORM = _form((("type", v.hexadecimal8), ("code", v.unsigned8)))
 
 def _fields(text, form):
     pattern, names, readers = form
-    found = pattern.match(text)
-    if not found:
+    matched = pattern.match(text)
+    if not matched:
         raise ValueError("other fields")
-    return {name: read(value) for name, read, value in zip(names, readers, found.groups())}
+    return {name: read(value) for name, read, value in zip(names, readers, matched.groups())}
 
 
-def _remembering(read):
+def _cached(read):
     """Cache the function's results for the last few thousand texts. Equal texts share one result object."""
-    known = {}
+    cache = {}
 
-    def remembered(text):
+    def cached_read(text):
         try:
-            return known[text]
+            return cache[text]
         except KeyError:
             value = read(text)
-            if len(text) <= _LONGEST_REMEMBERED:
-                if len(known) >= _REMEMBERED:
-                    known.clear()
-                known[text] = value
+            if len(text) <= _MAX_CACHED_LENGTH:
+                if len(cache) >= _CACHE_SIZE:
+                    cache.clear()
+                cache[text] = value
             return value
 
-    remembered.__doc__ = read.__doc__
-    return remembered
+    cached_read.__doc__ = read.__doc__
+    return cached_read
 
 
-@_remembering
+@_cached
 def key(text):
     """One key or mask: KeyIPv4{src=10.0.13.69, ...}. ValueError when it is not understood."""
     name = text.partition("{")[0]
     inside = _inside(text, name)
     if name in _BARE:
-        called, field, convert = _BARE[name]
-        return {"key": called, field: convert(inside)}
+        result_name, field, convert = _BARE[name]
+        return {"key": result_name, field: convert(inside)}
     if name in _KEY_FORMS:
-        called, form = _KEY_FORMS[name]
+        result_name, form = _KEY_FORMS[name]
         result = _fields(inside, form)
-        result["key"] = called
+        result["key"] = result_name
         return result
     if name == "Encap":
-        return {"key": "Encap", "keys": [key(one) for one in _list(inside[len("keys=") :] if inside.startswith("keys=") else "")]}
+        return {"key": "Encap", "keys": [key(element) for element in _list(inside[len("keys=") :] if inside.startswith("keys=") else "")]}
     if name == "ICMPError":
         start, _data, data = inside.partition(", data=")
-        return dict(_fields(start, _ICMP_ERROR_FORM), key=name, data=[v.unsigned8(one) for one in _list(data)])
+        return dict(_fields(start, _ICMP_ERROR_FORM), key=name, data=[v.unsigned8(element) for element in _list(data)])
     if name == "TCPFlags":
         if len(inside) < 2 or inside[0] != "'" or inside[-1] != "'":
             raise ValueError("TCP flags are not quoted")
@@ -213,7 +213,7 @@ def key(text):
     raise ValueError("not a flow key")
 
 
-@_remembering
+@_cached
 def action(text):
     """One action. ValueError when it is not understood."""
     name = text.partition("{")[0]
@@ -224,7 +224,7 @@ def action(text):
         return {"action": "SetKey", "key": key(inside)}
     if name == "Sample":
         number, actions = _parts(inside)
-        inner = None if actions == "actions=null" else [action(one) for one in _list(actions.partition("=")[2])]
+        inner = None if actions == "actions=null" else [action(element) for element in _list(actions.partition("=")[2])]
         return dict(_fields(number, _SAMPLE_FORM), action="Sample", actions=inner)
     raise ValueError("not an action")
 
@@ -241,10 +241,10 @@ def match(text):
     return result
 
 
-@_remembering
+@_cached
 def mask(text):
     """FlowMask[KEY, KEY]: its keys. ValueError when it is not understood."""
-    return [key(one) for one in _parts(_inside(text, "FlowMask", "[]"))]
+    return [key(element) for element in _parts(_inside(text, "FlowMask", "[]"))]
 
 
 def flows(text):
@@ -254,13 +254,13 @@ def flows(text):
     for line in text.split("\n"):
         if section is not None and _read_usual(flow, section, line):
             continue
-        name, text = _label(line)
+        name, text = _split_label(line)
         if name is None and _FLOW.match(text):
             flow = _new_flow()
             result.append(flow)
             section = None
         elif flow is not None and (name or text):
-            section = _read(flow, section, name, text, line)
+            section = _read_line(flow, section, name, text, line)
     for flow in result:
         _drop_unread_keys(flow)
     return result
@@ -273,8 +273,8 @@ def _read_usual(flow, section, line):
             if section == "actions":
                 flow["actions"].append(action(line[6:]))
             else:
-                read = key(line[6:])
-                flow["keys"].append(read)
+                parsed_key = key(line[6:])
+                flow["keys"].append(parsed_key)
                 flow["masks_per_key"].append(None)
             return True
         if line.startswith("        mask: ") and section == "keys":
@@ -301,8 +301,8 @@ def _new_flow():
     }
 
 
-@_remembering
-def _label(line):
+@_cached
+def _split_label(line):
     """Split a line into its label, if any, and the rest."""
     text = _ANSI.sub("", line).rstrip("\r") if "\x1b" in line or "\r" in line else line
     label = _LABEL.match(text)
@@ -311,11 +311,11 @@ def _label(line):
     return label.group(1).lower().replace(" ", ""), text[label.end() :].strip()
 
 
-def _read(flow, section, name, text, line):
+def _read_line(flow, section, name, text, line):
     """Read one line into the flow; returns the section that the next line is in."""
     try:
         if name is None:
-            _unlabelled(flow, section, text)
+            _read_unlabelled(flow, section, text)
         else:
             section = {"matchkeys": "keys", "actions": "actions"}.get(name)
             if text in ("empty", "[]") or (name == "mask" and not text.startswith("FlowMask")):
@@ -328,7 +328,7 @@ def _read(flow, section, name, text, line):
     return section
 
 
-def _unlabelled(flow, section, text):
+def _read_unlabelled(flow, section, text):
     if section == "keys":
         if flow["keys"] is None:
             flow["keys"], flow["masks_per_key"] = [], []
@@ -367,10 +367,10 @@ def _read_actions(flow, rest):
 
 
 def _read_stats(flow, rest):
-    found = _STATS.match(rest)
-    if not found:
+    matched = _STATS.match(rest)
+    if not matched:
         raise ValueError("not FlowStats")
-    flow["packets"], flow["bytes"] = v.signed64(found.group(1)), v.signed64(found.group(2))
+    flow["packets"], flow["bytes"] = v.signed64(matched.group(1)), v.signed64(matched.group(2))
 
 
 def _read_flags(flow, rest):
@@ -395,6 +395,5 @@ _READERS = {
 
 def _drop_unread_keys(flow):
     if flow["keys"] is not None and None in flow["keys"]:
-        kept = [(one, its) for one, its in zip(flow["keys"], flow["masks_per_key"]) if one is not None]
-        flow["keys"] = [one for one, _mask in kept]
-        flow["masks_per_key"] = [its for _one, its in kept]
+        flow["masks_per_key"] = [key_mask for flow_key, key_mask in zip(flow["keys"], flow["masks_per_key"]) if flow_key is not None]
+        flow["keys"] = [flow_key for flow_key in flow["keys"] if flow_key is not None]

@@ -100,6 +100,7 @@ FLOWS = {
         + br"    Stats: " + _COUNTED + br"    TCP flags: [^\n]*\n    Last used time: " + _USED + br"(?=  Flow\n|\Z)" + _ANY_LINE
     ),
 }  # fmt: skip
+BYTES_GROUP = 8
 
 
 def layout_of(region):

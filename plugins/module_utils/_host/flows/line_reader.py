@@ -11,6 +11,7 @@ from __future__ import absolute_import, division, print_function
 import re
 
 from .layouts import MASKED, NEW, OLD
+from .totals import Row
 
 __metaclass__ = type
 
@@ -48,9 +49,9 @@ _STATS = re.compile(br"FlowStats\{packets=(-?[0-9]{1,20}), bytes=(-?[0-9]{1,20})
 _TIME = re.compile(br"-?[0-9]{1,20}\Z")
 
 # Enough to show a flow in full; one that is longer is still counted.
-_LONGEST_RECORD = 65536
-_QUOTES = 5
-_LONGEST_QUOTE = 200
+_MAX_RECORD_LENGTH = 65536
+_MAX_QUOTES = 5
+_MAX_QUOTE_LENGTH = 200
 
 
 class Unknown:
@@ -64,12 +65,12 @@ class Unknown:
     def add(self, line):
         """Count a line."""
         self.lines += 1
-        if len(self.quotes) < _QUOTES:
-            self.quotes.append(_ANSI.sub(b"", line[:_LONGEST_QUOTE]).strip().decode("utf-8", "replace"))
+        if len(self.quotes) < _MAX_QUOTES:
+            self.quotes.append(_ANSI.sub(b"", line[:_MAX_QUOTE_LENGTH]).strip().decode("utf-8", "replace"))
 
 
 class Reader:
-    """Reads lines and passes each complete flow to `sink(row, text)`. See totals.Tally for the row."""
+    """Reads lines and passes each complete flow to `sink(row, text)`. The row is a totals.Row."""
 
     def __init__(self, sink, unknown):
         self.sink = sink
@@ -80,9 +81,9 @@ class Reader:
         self.always_ends = False  # this layout prints a last-used time for every flow
         self.flow = None
 
-    def take(self, line):
-        """One whole line."""
-        text = _plain(line)
+    def read(self, line):
+        """Read one complete line."""
+        text = _strip_codes(line)
         if not text.strip():
             return
         if _FLOW.match(text):
@@ -92,7 +93,7 @@ class Reader:
             return
         if self.flow is not None:
             self.flow.keep(line)
-            if self.flow.understands(text):
+            if self.flow.read(text):
                 self.always_ends = self.always_ends or self.flow.ended
                 self.layout = self.flow.layout if self.layout in (None, OLD) else self.layout
             else:
@@ -111,7 +112,7 @@ class Reader:
         if flow is not None:
             self.flows += 1
             self.unknown.flows += flow.unknown
-            self.sink(flow.row(), b"".join(flow.lines) if flow.length <= _LONGEST_RECORD else None)
+            self.sink(flow.row(), b"".join(flow.lines) if flow.length <= _MAX_RECORD_LENGTH else None)
 
     def end(self, rest, before):
         """Finish the dump. `rest` is the text after its last newline, and `before` the number of flows that other readers handled.
@@ -121,20 +122,20 @@ class Reader:
         """
         if self.flow is None:
             if rest.strip() and self.announced is None:
-                count = _COUNT.match(_plain(rest))
+                count = _COUNT.match(_strip_codes(rest))
                 # The word after the number shows that the number is whole.
                 self.announced = int(count.group(1)) if count else None
             return not rest.strip()
         counted = not self.always_ends and self.announced == before + self.flows + 1 and self.flow.actions is not None
-        whole = not rest.strip() and (self.flow.ended or counted)
-        if whole or self.flow.ended:
+        complete = not rest.strip() and (self.flow.ended or counted)
+        if complete or self.flow.ended:
             # What follows the last line of a flow is the beginning of the next one.
             self.close()
         self.flow = None
-        return whole
+        return complete
 
 
-def _plain(line):
+def _strip_codes(line):
     if b"\x1b" in line:
         line = _ANSI.sub(b"", line)
     return line.rstrip(b"\r\n")
@@ -167,22 +168,22 @@ class _Flow:
     def keep(self, line):
         """Remember the text."""
         self.length += len(line)
-        if self.length <= _LONGEST_RECORD:
+        if self.length <= _MAX_RECORD_LENGTH:
             self.lines.append(line)
 
-    def understands(self, text):
-        """Read one line."""
+    def read(self, text):
+        """Read one line. Returns False if it is not understood."""
         label = _LABEL.match(text)
         if label:
-            return self._labelled(label.group(1).lower().replace(b" ", b""), label.group(2))
+            return self._read_labelled(label.group(1).lower().replace(b" ", b""), label.group(2))
         if self.section == b"keys":
-            return self._key(text.strip())
+            return self._read_key(text.strip())
         if self.section == b"actions":
             self.actions += 1
-            return self._action(text.strip())
+            return self._read_action(text.strip())
         return False
 
-    def _labelled(self, label, rest):
+    def _read_labelled(self, label, rest):
         self.section = b""
         if label == b"matchkeys":
             self.layout = OLD
@@ -190,7 +191,7 @@ class _Flow:
             return rest in (b"", b"empty")
         if label == b"match":
             self.layout = NEW
-            return self._match(rest)
+            return self._read_match(rest)
         if label == b"mask":
             self.any_ethertype = self.any_ethertype or _masks_out_ethertype(rest)
             if not rest.startswith(b"FlowMask"):
@@ -218,20 +219,20 @@ class _Flow:
             return True
         return False
 
-    def _key(self, text):
+    def _read_key(self, text):
         for name, pattern in _KEYS:
-            found = pattern.match(text)
-            if found:
+            key = pattern.match(text)
+            if key:
                 if name == "inside":
                     inside = _INSIDE.search(text)
                     if inside:
                         self.values[name] = inside.group(1)
                 elif name != "other":
-                    self.values.setdefault(name, found.group(1))
+                    self.values.setdefault(name, key.group(1))
                 return True
         return False
 
-    def _action(self, text):
+    def _read_action(self, text):
         output = _OUTPUT.match(text)
         if output:
             self.outputs.append(int(output.group(1)))
@@ -242,40 +243,45 @@ class _Flow:
             return True
         return _ACTION.match(text) is not None
 
-    def _match(self, rest):
+    def _read_match(self, rest):
         match = _MATCH.match(rest)
         if not match:
             return False
         # FlowMatch prints them in one order; what follows the EtherType is not summed, so it is not looked at.
-        found, at, fields = {}, 0, match.group(1)
-        while at < len(fields):
-            field = _FIELD.match(fields, at)
+        values, offset, fields = {}, 0, match.group(1)
+        while offset < len(fields):
+            field = _FIELD.match(fields, offset)
             if not field:
                 return False
             printed = field.group(1) or field.group(3)
             name, form = _FIELDS.get(printed, (None, None))
             if form is not None and form.match(field.group(4)):
-                found.setdefault(name, field.group(4))
+                values.setdefault(name, field.group(4))
             elif form is not None or printed not in _OTHER_FIELDS:
                 return False
-            at = len(fields) if name == "ethertype" else field.end()
-        self.values.update(found)
+            offset = len(fields) if name == "ethertype" else field.end()
+        self.values.update(values)
         return True
 
     def row(self):
-        """The flow as a row of a Tally."""
-        values = self.values
-        source, port = values.get("source"), values.get("in_port")
-        ethertype = values.get("inside") or values.get("ethertype")
-        never_used = self.used == 0 or (self.used is None and self.packets == 0)
-        return (
-            None if source is None else source.decode("ascii"),
-            None if port is None else int(port),
-            None if ethertype is None or self.any_ethertype else (int(ethertype, 16) & 0xFFFF) or None,
-            sorted(set(self.peers)),
-            sorted(set(self.outputs)),
-            self.actions == 0,
-            self.packets,
-            self.size,
-            never_used,
+        """The flow as a row for totals.Tally."""
+        source = self.values.get("source")
+        port = self.values.get("in_port")
+        return Row(
+            tunnel_source=None if source is None else source.decode("ascii"),
+            in_port=None if port is None else int(port),
+            ethertype=self._ethertype(),
+            peers=sorted(set(self.peers)),
+            outputs=sorted(set(self.outputs)),
+            dropped=self.actions == 0,
+            packets=self.packets,
+            size=self.size,
+            never_used=self.used == 0 or (self.used is None and self.packets == 0),
         )
+
+    def _ethertype(self):
+        """The EtherType inside any VLAN tag; None if the flow matches any."""
+        digits = self.values.get("inside") or self.values.get("ethertype")
+        if digits is None or self.any_ethertype:
+            return None
+        return (int(digits, 16) & 0xFFFF) or None

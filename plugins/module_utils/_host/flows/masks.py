@@ -85,11 +85,11 @@ class Mask:
 
 def _by_name(keys):
     """Keys or masks by name. Those inside a VLAN tag replace those around it."""
-    found = {}
+    named = {}
     for key in keys:
         if key is not None:
-            found.update(_by_name(key["keys"]) if key["key"] == "Encap" else {key["key"]: key})
-    return found
+            named.update(_by_name(key["keys"]) if key["key"] == "Encap" else {key["key"]: key})
+    return named
 
 
 def _number(value):

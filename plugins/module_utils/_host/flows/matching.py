@@ -37,7 +37,7 @@ def _mac(value):
         raise ValueError("not a MAC address: " + str(value)[:60])
 
 
-def _number(low, high):
+def _number_between(low, high):
     def number(value):
         try:
             result = int(str(value).strip(), 0)
@@ -50,32 +50,32 @@ def _number(low, high):
     return number
 
 
-_transport_port = _number(0, 0xFFFF)
-_datapath_port = _number(-0x80000000, 0xFFFFFFFF)
+_transport_port = _number_between(0, 0xFFFF)
+_datapath_port = _number_between(-0x80000000, 0xFFFFFFFF)
 
 
-def _either(first, second):
+def _in_either(first, second):
     return lambda view, wanted: wanted in getattr(view, first) or wanted in getattr(view, second)
 
 
-def _one(name):
+def _in(name):
     return lambda view, wanted: wanted in getattr(view, name)
 
 
 # By option: its parser, and its test against a View. The first option given is the one searched for, so the most selective come first.
 CRITERIA = (
-    ("address", _address, _either("source", "destination")),
-    ("src", _address, _one("source")),
-    ("dst", _address, _one("destination")),
-    ("mac", _mac, _either("source_mac", "destination_mac")),
-    ("src_mac", _mac, _one("source_mac")),
-    ("dst_mac", _mac, _one("destination_mac")),
-    ("tunnel_key", _number(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF), _one("tunnel_keys")),
-    ("src_port", _transport_port, _one("source_port")),
-    ("dst_port", _transport_port, _one("destination_port")),
-    ("port", _transport_port, _either("source_port", "destination_port")),
+    ("address", _address, _in_either("source", "destination")),
+    ("src", _address, _in("source")),
+    ("dst", _address, _in("destination")),
+    ("mac", _mac, _in_either("source_mac", "destination_mac")),
+    ("src_mac", _mac, _in("source_mac")),
+    ("dst_mac", _mac, _in("destination_mac")),
+    ("tunnel_key", _number_between(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF), _in("tunnel_keys")),
+    ("src_port", _transport_port, _in("source_port")),
+    ("dst_port", _transport_port, _in("destination_port")),
+    ("port", _transport_port, _in_either("source_port", "destination_port")),
     ("in_port", _datapath_port, lambda view, wanted: view.in_port == wanted),
-    ("out_port", _datapath_port, _one("outputs")),
+    ("out_port", _datapath_port, _in("outputs")),
 )
 
 # The options that a mask can leave open: the method of Mask that tests each, and the sides that it may be on.
@@ -92,7 +92,7 @@ _MASKED = {
 }
 
 # The context in which a value can appear, by option type. mm-dpctl prints it after "=" or "{".
-_PLACES = {
+_CONTEXTS = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
     "mac": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=EthSrc)|(?<=EthDst))="),
     "tunnel_key": (b"=", br"(?:(?<=tun_id)|(?<=TunnelKey))="),
@@ -123,17 +123,17 @@ class Matching:
 
     def __init__(self, wildcards=False, **wanted):
         self.wanted = []
-        for name, read, has in CRITERIA:
+        for name, read, shows in CRITERIA:
             value = wanted.pop(name, None)
             if value is not None:
                 try:
-                    self.wanted.append((name, read(value), has))
+                    self.wanted.append((name, read(value), shows))
                 except ValueError as problem:
                     raise ValueError("%s: %s" % (name, problem))
         if wanted:
             raise ValueError("no such criterion: " + ", ".join(sorted(wanted)))
-        self._open = set(_MASKED) if wildcards else set()  # the options that a flow need not show
-        self._shown = [(name, value) for name, value, _has in self.wanted if name not in self._open]
+        self._maskable = set(_MASKED) if wildcards else set()  # the options that a flow need not show
+        self._shown = [(name, value) for name, value, _shows in self.wanted if name not in self._maskable]
         self._patterns = {}
 
     def __bool__(self):
@@ -143,40 +143,40 @@ class Matching:
 
     def accepts(self, view):
         """Whether this View's flow meets the criteria."""
-        return all(has(view, value) or self._is_admitted(view.mask, name, value) for name, value, has in self.wanted)
+        return all(shows(view, value) or self._is_admitted(view.mask, name, value) for name, value, shows in self.wanted)
 
     def _is_admitted(self, mask, name, value):
-        if name not in self._open:
+        if name not in self._maskable:
             return False
         admits, sides = _MASKED[name]
         return any(admits(mask, side, value) for side in sides)
 
     def is_shown_by(self, view):
         """Whether the packet that created the flow had the wanted values. Of other flows that match, that is only possible."""
-        return all(has(view, value) for _name, value, has in self.wanted)
+        return all(shows(view, value) for _name, value, shows in self.wanted)
 
-    def _searched(self, layout):
+    def _search_terms(self, layout):
         """The bytes to look for, and the pattern that their surroundings must match."""
         if layout not in self._patterns:
             name, value = self._shown[0]
             kind = _KIND[name]
-            before, pattern = _PLACES.get(kind + " " + layout) or _PLACES[kind]
+            before, pattern = _CONTEXTS.get(kind + " " + layout) or _CONTEXTS[kind]
             text = _as_printed(value)
             self._patterns[layout] = (before + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))
         return self._patterns[layout]
 
-    def places(self, data, line, start, end, layout):
+    def candidates(self, data, line, start, end, layout):
         """The (start, end) offsets of runs of candidate flows in data[start:end]. Each flow begins with `line`."""
         if not self._shown:
             yield start, end
             return
-        text, pattern = self._searched(layout)
-        at = data.find(text, start, end)
-        while at >= 0:
-            if pattern.match(data, at):
-                first = max(start, data.rfind(line, start, at) + 1)
-                following = data.find(line, at, end) + 1 or end
+        text, pattern = self._search_terms(layout)
+        offset = data.find(text, start, end)
+        while offset >= 0:
+            if pattern.match(data, offset):
+                first = max(start, data.rfind(line, start, offset) + 1)
+                following = data.find(line, offset, end) + 1 or end
                 yield first, following
-                at = data.find(text, following, end)
+                offset = data.find(text, following, end)
             else:
-                at = data.find(text, at + 1, end)
+                offset = data.find(text, offset + 1, end)

@@ -28,7 +28,7 @@ _HEADING = re.compile(br"\s*(?:flow-dump from .*|[\w-]+@[\w-]+:|)\s*\Z")
 _DELIMITER = re.compile(r"[(){},]")
 _BRACKET = re.compile(r"[(){}]")
 _FLAGS = {"F": "FIN", "S": "SYN", "R": "RST", "P": "PSH", ".": "ACK", "U": "URG", "E": "ECE", "C": "CWR", "N": "NS"}
-_DEEPEST = 16
+_MAX_DEPTH = 16
 # A part and its trailing comma, with brackets up to three deep. This covers most lines, but can take quadratic time on long ones.
 _INSIDE = r"[^(){}]*"
 _DEEPER = _INSIDE + r"(?:\(" + _INSIDE + r"\)" + _INSIDE + r")*"
@@ -38,9 +38,9 @@ _USUAL_LENGTH = 2000
 _KEYS_IN_A_ROW = re.compile(r"(?<![0-9a-z_])([a-z_][0-9a-z_]*\([^(){}]*(?:\([^(){}]*\)[^(){}]*)*)\)(?:,|\Z)")
 _PAIR_INSIDE = re.compile(r"[a-z_]*\([^()]*\([^()]*\)[^()]*\Z")
 # The number of parsed texts to cache per kind.
-_REMEMBERED = 4096
-_LONGEST_REMEMBERED = 200
-_LONGEST_REST = 60
+_CACHE_SIZE = 4096
+_MAX_CACHED_LENGTH = 200
+_MAX_REST_LENGTH = 60
 
 
 def _number(text):
@@ -115,16 +115,16 @@ def _parts(text):
 def _unusual_parts(text):
     """Like _parts(), for arbitrary text."""
     parts, depth, start = [], 0, 0
-    for found in _DELIMITER.finditer(text):
-        what = found.group()
-        if what in "({":
+    for match in _DELIMITER.finditer(text):
+        delimiter = match.group()
+        if delimiter in "({":
             depth += 1
-        elif what in ")}":
+        elif delimiter in ")}":
             depth -= 1
         elif depth == 0:
-            parts.append(text[start : found.start()])
-            start = found.end()
-        if not 0 <= depth <= _DEEPEST:
+            parts.append(text[start : match.start()])
+            start = match.end()
+        if not 0 <= depth <= _MAX_DEPTH:
             raise ValueError("brackets do not fit")
     if depth:
         raise ValueError("brackets do not fit")
@@ -132,7 +132,7 @@ def _unusual_parts(text):
     return [part.strip() for part in parts if part.strip()]
 
 
-class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has no annotations
+class _Cache(dict):  # type: ignore[type-arg]  # Python 2.7 has no annotations
     """A cache of parsed texts. Flows share its values, so do not modify them."""
 
     def __init__(self, read):
@@ -141,8 +141,8 @@ class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has no annotations
 
     def __missing__(self, text):
         value = self.read(text)
-        if len(text) <= _LONGEST_REMEMBERED:
-            if len(self) >= _REMEMBERED:
+        if len(text) <= _MAX_CACHED_LENGTH:
+            if len(self) >= _CACHE_SIZE:
                 self.clear()
             self[text] = value
         return value
@@ -152,20 +152,20 @@ class _Known(dict):  # type: ignore[type-arg]  # Python 2.7 has no annotations
 
 
 def _texts_of_keys(text):
-    found = text.split("),")
-    found[-1] = found[-1][:-1]
+    texts = text.split("),")
+    texts[-1] = texts[-1][:-1]
     if text.endswith(")") and "{" not in text and "}" not in text:
         # With one bracket in each this is all; but for flags(...) at the end of a tunnel.
-        more = [one for one in found if ")" in one]
-        if text.count("(") == len(found) + len(more) and all(_PAIR_INSIDE.match(one) for one in more):
-            return found
-    found = _KEYS_IN_A_ROW.findall(text) if len(text) <= _USUAL_LENGTH else []
-    if sum([len(one) for one in found]) + 2 * len(found) - 1 == len(text):
-        return found
-    return [_whole(part) for part in _parts(text)]
+        nested = [key_text for key_text in texts if ")" in key_text]
+        if text.count("(") == len(texts) + len(nested) and all(_PAIR_INSIDE.match(key_text) for key_text in nested):
+            return texts
+    texts = _KEYS_IN_A_ROW.findall(text) if len(text) <= _USUAL_LENGTH else []
+    if sum([len(key_text) for key_text in texts]) + 2 * len(texts) - 1 == len(text):
+        return texts
+    return [_without_last_bracket(part) for part in _parts(text)]
 
 
-def _whole(text):
+def _without_last_bracket(text):
     if not text.endswith(")"):
         raise ValueError("not a key")
     return text[:-1]
@@ -173,12 +173,12 @@ def _whole(text):
 
 def _keys(text):
     """Keys, their masks (None where there is none), and the texts of keys that could not be read."""
-    unread, before = [], _known_keys.get
-    pairs = [before(one) or _new_key(one, unread) for one in _texts_of_keys(text)]
+    unread, cached = [], _cached_keys.get
+    pairs = [cached(key_text) or _new_key(key_text, unread) for key_text in _texts_of_keys(text)]
     return [key for key, _mask in pairs], [mask for _key, mask in pairs], unread
 
 
-def _all_of(text):
+def _readable_keys(text):
     """Keys and masks in a text that nearly all flows of a port have, all of which can be read."""
     keys, masks, unread = _keys(text.rstrip(","))
     if unread:
@@ -196,44 +196,44 @@ def _usual_flow(
 ):  # fmt: skip
     """Build a flow from the groups of _USUAL; unmatched groups are None."""
     unread = []
-    keys, masks = _known_rows[head] if head else ([], [])
+    keys, masks = _cached_key_lists[head] if head else ([], [])
     if tun_id is not None:
         key, mask = _tunnel_key(tun_id, tunnel)
         keys, masks = keys + [key], masks + [mask]  # noqa: RUF005 (Python 2.7)
-    some, its = _known_rows[port]
-    key, mask = _known_keys[ethertype]
-    keys = keys + some + [{"key": "Ethernet", "src": src_mac, "dst": dst_mac}, key]
-    masks = masks + its + [_known_masks["eth", src_mac_mask, dst_mac_mask, None], mask]
+    more_keys, more_masks = _cached_key_lists[port]
+    key, mask = _cached_keys[ethertype]
+    keys = keys + more_keys + [{"key": "Ethernet", "src": src_mac, "dst": dst_mac}, key]
+    masks = masks + more_masks + [_cached_masks["eth", src_mac_mask, dst_mac_mask, None], mask]
     if src is not None:
         pton(inet, src)
         pton(inet, dst)
         key = {"key": "IPv4", "src": src, "dst": dst}
-        key.update(_known_keys["ipv4(" + network][0])
+        key.update(_cached_keys["ipv4(" + network][0])
         keys.append(key)
-        masks.append(_known_masks["ipv4", src_mask, dst_mask, network])
+        masks.append(_cached_masks["ipv4", src_mask, dst_mask, network])
         if transport is not None:
             keys.append({"key": _KEYS[transport][0], "src": int(src_port), "dst": int(dst_port)})
-            masks.append(_known_masks[transport, src_port_mask, dst_port_mask, None])
+            masks.append(_cached_masks[transport, src_port_mask, dst_port_mask, None])
     if rest is not None:
-        if len(rest) <= _LONGEST_REST:
-            some, its = _known_rows[rest]
+        if len(rest) <= _MAX_REST_LENGTH:
+            more_keys, more_masks = _cached_key_lists[rest]
         else:
-            some, its, unread = _keys(rest)
-        keys += some
-        masks += its
+            more_keys, more_masks, unread = _keys(rest)
+        keys += more_keys
+        masks += more_masks
     return _flow(keys, masks, unread, packets, size, used, flags, actions)
 
 
 def _read_mask(name_and_texts):
     """The mask of a key, from its name, the masks of its first two fields (None where there is none), and the text of the others."""
     name, src, dst, others = name_and_texts
-    called, fields = _KEYS[name]
-    mask = {"key": called}
+    result_name, fields = _KEYS[name]
+    mask = {"key": result_name}
     for field, text in (("src", src), ("dst", dst)):
         if text is not None:
             mask[field] = fields[field][1](text)
     if others is not None:
-        mask.update(_known_keys[name + "(" + others][1] or {})
+        mask.update(_cached_keys[name + "(" + others][1] or {})
     return mask if len(mask) > 1 else None
 
 
@@ -242,7 +242,7 @@ def _new_key(text, unread):
     if not bracket:
         raise ValueError("not a key")
     try:
-        return _CHANGING[name](text, inside) if name in _CHANGING else _known_keys[text]
+        return _UNCACHED_KEYS[name](text, inside) if name in _UNCACHED_KEYS else _cached_keys[text]
     except (ValueError, KeyError, TypeError):
         unread.append(text + ")")
         return {"key": name, "value": inside}, None
@@ -251,7 +251,7 @@ def _new_key(text, unread):
 def _key(text):
     """One key and its mask, from the text of them."""
     name, _bracket, inside = text.partition("(")
-    return _CHANGING[name](text, inside) if name in _CHANGING else _known_keys[text]
+    return _UNCACHED_KEYS[name](text, inside) if name in _UNCACHED_KEYS else _cached_keys[text]
 
 
 def _read_key(text):
@@ -265,52 +265,52 @@ def _read_key(text):
         return {"key": "VLAN", "tci": _tci(inside)}, None
     if name not in _KEYS:
         return {"key": name, "value": inside}, None
-    called, fields = _KEYS[name]
+    result_name, fields = _KEYS[name]
     bare = "" in fields
-    key, mask = {"key": called}, {"key": called}
+    key, mask = {"key": result_name}, {"key": result_name}
     for part in _parts(inside):
         field, equals, text = ("", "", part) if bare else part.partition("=")
-        value, slash, its_mask = text.partition("/")
+        value, slash, mask_text = text.partition("/")
         if field in fields:
-            into, read = fields[field]
-            key[into] = read(value)
+            result_field, read = fields[field]
+            key[result_field] = read(value)
             if slash:
-                mask[into] = read(its_mask)
+                mask[result_field] = read(mask_text)
         else:
             # geneve({...}), flags(df|key): kept as text
             key[field.partition("(")[0]] = text if equals else field.partition("(")[2].rstrip(")")
     return key, (mask if len(mask) > 1 else None)
 
 
-_known_keys = _Known(_read_key)
+_cached_keys = _Cache(_read_key)
 
 
-def _pair(name, first, second, value, read):
+def _pair_parser(name, first, second, value, read):
     """Return a parser for keys that start with two rarely repeated values of this pattern.
 
     The rest of the key is usually cached. Other keys take the slow path.
     """
-    called = _KEYS[name][0]
+    result_name = _KEYS[name][0]
     value += "(?:/" + value + "|)"
     match = re.compile(first + "=" + value + "," + second + "=" + value + r"(?:,(.*)|)\Z").match
     begin = name + "("
 
     def read_key(text, inside):
-        found = match(inside)
-        if found is None:
-            return _known_keys[text]
-        one, one_mask, two, two_mask, rest = found.groups()
-        key, mask = {"key": called, first: read(one), second: read(two)}, None
-        if one_mask is not None:
-            mask = {"key": called, first: read(one_mask)}
-        if two_mask is not None:
-            mask = mask or {"key": called}
-            mask[second] = read(two_mask)
+        values = match(inside)
+        if values is None:
+            return _cached_keys[text]
+        first_value, first_mask, second_value, second_mask, rest = values.groups()
+        key, mask = {"key": result_name, first: read(first_value), second: read(second_value)}, None
+        if first_mask is not None:
+            mask = {"key": result_name, first: read(first_mask)}
+        if second_mask is not None:
+            mask = mask or {"key": result_name}
+            mask[second] = read(second_mask)
         if rest is not None:
-            more, its_masks = _known_keys[begin + rest]
-            key.update(more)
-            if its_masks is not None:
-                mask = dict(mask, **its_masks) if mask else its_masks
+            other_fields, other_masks = _cached_keys[begin + rest]
+            key.update(other_fields)
+            if other_masks is not None:
+                mask = dict(mask, **other_masks) if mask else other_masks
         return key, mask
 
     return read_key
@@ -318,30 +318,30 @@ def _pair(name, first, second, value, read):
 
 def _tunnel(text, inside):
     """Parse a tunnel key. The endpoints are cached, and the ID is not."""
-    found = _TUNNEL.match(inside)
-    if found is None:
-        return _known_keys[text]
-    return _tunnel_key(*found.groups())
+    match = _TUNNEL.match(inside)
+    if match is None:
+        return _cached_keys[text]
+    return _tunnel_key(*match.groups())
 
 
 def _tunnel_key(number, rest):
     key = {"key": "Tunnel", "tun_id": int(number, 0)}
-    more, mask = _known_keys["tunnel(" + rest]
-    key.update(more)
+    other_fields, mask = _cached_keys["tunnel(" + rest]
+    key.update(other_fields)
     return key, mask
 
 
 def _arp(text, inside):
     """Parse an ARP key. Only the operation is cached."""
-    found = _ARP.match(inside)
-    if found is None:
-        return _known_keys[text]
-    sip, sip_mask, tip, tip_mask, operation, sha, sha_mask, tha, tha_mask = found.groups()
+    match = _ARP.match(inside)
+    if match is None:
+        return _cached_keys[text]
+    sip, sip_mask, tip, tip_mask, operation, sha, sha_mask, tha, tha_mask = match.groups()
     key = {"key": "ARP", "sip": v.quick_ipv4(sip), "tip": v.quick_ipv4(tip), "sha": sha, "tha": tha}
-    more, its_mask = _known_keys["arp(" + operation]
-    key.update(more)
+    other_fields, operation_mask = _cached_keys["arp(" + operation]
+    key.update(other_fields)
     masks = (("sip", sip_mask and v.ipv4(sip_mask)), ("tip", tip_mask and v.ipv4(tip_mask)), ("sha", sha_mask), ("tha", tha_mask))
-    mask = dict([one for one in masks if one[1] is not None], **(its_mask or {}))
+    mask = dict([(field, bits) for field, bits in masks if bits is not None], **(operation_mask or {}))
     return key, dict(mask, key="ARP") if mask else None
 
 
@@ -361,14 +361,14 @@ _ARP = re.compile(
 )
 _TUNNEL = re.compile(r"tun_id=" + _NUMBER + r",(.*)\Z")
 # Parsers for keys that rarely repeat.
-_CHANGING = {
-    "eth": _pair("eth", "src", "dst", v.MAC_TEXT, str),
-    "ipv4": _pair("ipv4", "src", "dst", "([^,/]*)", v.quick_ipv4),
-    "ipv6": _pair("ipv6", "src", "dst", "([^,/]*)", v.any_ipv6),
+_UNCACHED_KEYS = {
+    "eth": _pair_parser("eth", "src", "dst", v.MAC_TEXT, str),
+    "ipv4": _pair_parser("ipv4", "src", "dst", "([^,/]*)", v.quick_ipv4),
+    "ipv6": _pair_parser("ipv6", "src", "dst", "([^,/]*)", v.any_ipv6),
     "arp": _arp,
-    "tcp": _pair("tcp", "src", "dst", _NUMBER, _number),
-    "udp": _pair("udp", "src", "dst", _NUMBER, _number),
-    "sctp": _pair("sctp", "src", "dst", _NUMBER, _number),
+    "tcp": _pair_parser("tcp", "src", "dst", _NUMBER, _number),
+    "udp": _pair_parser("udp", "src", "dst", _NUMBER, _number),
+    "sctp": _pair_parser("sctp", "src", "dst", _NUMBER, _number),
     "tunnel": _tunnel,
     "encap": _encap,
 }
@@ -392,14 +392,14 @@ _USUAL = re.compile(
 )
 # What most flows to another host do.
 _SENT = re.compile(r"set\(tunnel\(tun_id=" + _NUMBER + r",([^(){}]{1,200}(?:\([^(){}]{1,100}\)|))\)\),(.*)\Z")
-_known_rows = _Known(_all_of)
-_known_masks = _Known(_read_mask)
+_cached_key_lists = _Cache(_readable_keys)
+_cached_masks = _Cache(_read_mask)
 
 
 def _tci(text):
     fields = dict(part.partition("=")[0::2] for part in _parts(text))
-    value = {name: _number(one.partition("/")[0]) for name, one in fields.items()}
-    return value["tci"] if "tci" in value else value.get("vid", 0) | value.get("pcp", 0) << 13
+    values = {name: _number(printed.partition("/")[0]) for name, printed in fields.items()}
+    return values["tci"] if "tci" in values else values.get("vid", 0) | values.get("pcp", 0) << 13
 
 
 def _action(text):
@@ -416,12 +416,12 @@ def _action(text):
 
 def _actions(text):
     """Return the parsed actions and the texts that could not be parsed."""
-    done, unread = [], []
-    found = _SENT.match(text)
-    if found is not None:
-        number, tunnel, rest = found.groups()
+    actions, unread = [], []
+    match = _SENT.match(text)
+    if match is not None:
+        number, tunnel, rest = match.groups()
         try:
-            done, text = [{"action": "SetKey", "key": _tunnel_key(number, tunnel)[0]}], rest
+            actions, text = [{"action": "SetKey", "key": _tunnel_key(number, tunnel)[0]}], rest
         except (ValueError, KeyError, TypeError):
             pass  # found out below
     while "(" in text and " " not in text and len(text) <= _USUAL_LENGTH:
@@ -431,12 +431,12 @@ def _actions(text):
             head, _comma, rest = text.partition(")),")
             if not head.startswith("set(") or head.count("(") != head.count(")") + 2 or "{" in head:
                 break
-            done.append(_read_action(head + "))", unread))
+            actions.append(_read_action(head + "))", unread))
         elif head:
-            done.append(_read_action(head, unread))
+            actions.append(_read_action(head, unread))
         text = rest
-    more, unread_more = _known_actions[text]
-    return done + more, unread + unread_more
+    more, unread_more = _cached_actions[text]
+    return actions + more, unread + unread_more
 
 
 def _read_actions(text):
@@ -447,7 +447,7 @@ def _read_actions(text):
         # The end of this line is missing, and it goes on with the next one.
         raise ValueError("not actions")
     unread = []
-    return [_read_action(one, unread) for one in (_parts(text) if text not in ("drop", "") else ())], unread
+    return [_read_action(action, unread) for action in (_parts(text) if text not in ("drop", "") else ())], unread
 
 
 def _read_action(text, unread):
@@ -459,7 +459,7 @@ def _read_action(text, unread):
         return {"action": name, "text": inside[:-1]}
 
 
-_known_actions = _Known(_read_actions)
+_cached_actions = _Cache(_read_actions)
 
 
 def _tcp_flags(text):
@@ -467,12 +467,12 @@ def _tcp_flags(text):
     return v.flag_bits(names), names
 
 
-_known_tcp_flags = _Known(_tcp_flags)
+_cached_tcp_flags = _Cache(_tcp_flags)
 
 
 def _flow(keys, masks, unread, packets, size, used, flags, actions):
     actions, unread_actions = _actions(actions)
-    flags, names = _known_tcp_flags[flags or ""]
+    flags, names = _cached_tcp_flags[flags or ""]
     return {
         "keys": keys,
         "masks_per_key": masks,
@@ -492,16 +492,16 @@ def _flow(keys, masks, unread, packets, size, used, flags, actions):
 
 def flow(line):
     """Parse the flow in a line. Raises ValueError if there is none."""
-    found = _USUAL.match(line.decode("utf-8", "replace"))
-    if found is not None:
+    match = _USUAL.match(line.decode("utf-8", "replace"))
+    if match is not None:
         try:
-            return _usual_flow(*found.groups())
+            return _usual_flow(*match.groups())
         except (ValueError, KeyError, TypeError, socket.error):
             pass  # parse each key to find the invalid one
-    found = _LINE.match(line)
-    if found is None:
+    match = _LINE.match(line)
+    if match is None:
         raise ValueError("not a flow")
-    groups = [None if one is None else one.decode("utf-8", "replace") for one in found.groups()]
+    groups = [None if group is None else group.decode("utf-8", "replace") for group in match.groups()]
     try:
         keys, masks, unread = _keys(groups[0])
         return _flow(keys, masks, unread, *groups[1:])
@@ -518,7 +518,7 @@ def flows(data):
 
 
 class Reader:
-    """Takes regions of lines, hands each flow to `sink(row, line)`."""
+    """Reads regions of lines, and passes each flow to `sink(row, line)`."""
 
     def __init__(self, sink, unknown):
         self.sink = sink
@@ -526,23 +526,23 @@ class Reader:
         self.flows = 0
         self.layout = None
 
-    def take(self, data, match=None):
+    def read(self, data, match=None):
         """Read complete lines. If there is a filter, only the filter inspects the flows."""
         for line in data.split(b"\n"):
             try:
-                one = flow(line)
+                parsed = flow(line)
             except ValueError:
                 if not _HEADING.match(line):
                     self.unknown.add(line)
                 continue
             self.flows += 1
-            if one["unknown"]:
+            if parsed["unknown"]:
                 self.unknown.flows += 1
-                for text in one["unknown"]:
+                for text in parsed["unknown"]:
                     self.unknown.add(text.encode("utf-8"))
-            view = View(one)
+            view = View(parsed)
             if not match or match.accepts(view):
-                self.sink(row(one, view), line)
+                self.sink(row(parsed, view), line)
 
     def end(self, rest):
         """Handle the text after the last newline; returns True if there is none."""

@@ -38,8 +38,8 @@ _DATAPATH = re.compile(r"[A-Za-z0-9_.][A-Za-z0-9_.@-]{0,63}\Z")
 _FLOWS = re.compile(br"^\s*Flows\s*:?\s*([0-9]{1,12})\s*$", re.IGNORECASE | re.MULTILINE)
 _ANSI = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
 _GZIP = b"\x1f\x8b"
-_MOST_ERRORS = 4096
-_MOST_SHOWN = 1 << 20
+_MAX_ERROR_BYTES = 4096
+_MAX_SHOW_BYTES = 1 << 20
 
 
 class SourceError(Exception):
@@ -140,7 +140,7 @@ class Command:
     def errors(self):
         """The last line of the command's standard error."""
         self._errors.seek(0, os.SEEK_END)
-        self._errors.seek(max(0, self._errors.tell() - _MOST_ERRORS))
+        self._errors.seek(max(0, self._errors.tell() - _MAX_ERROR_BYTES))
         return last_line(self._errors.read())
 
 
@@ -160,16 +160,16 @@ def show(argv, seconds):
     """Run a command with short output. Returns its output, or its error message if it failed, and its exit code."""
     command = Command(argv, seconds)
     try:
-        said = command.read(_MOST_SHOWN)
+        output = command.read(_MAX_SHOW_BYTES)
     finally:
         code = command.close()
-    return code, said, command.reason or command.errors() or last_line(said) or "exit code %s" % code
+    return code, output, command.reason or command.errors() or last_line(output) or "exit code %s" % code
 
 
-def number_of_flows(said):
+def number_of_flows(output):
     """The flow count in the output of `show`, or None."""
-    found = _FLOWS.search(said)
-    return int(found.group(1)) if found else None
+    match = _FLOWS.search(output)
+    return int(match.group(1)) if match else None
 
 
 class File:
@@ -185,7 +185,7 @@ class File:
             self._file.seek(0)
         except (IOError, OSError) as problem:
             raise SourceError("cannot read %s: %s" % (path, problem.strerror or problem))
-        self._packed = _Unpacked(self._file) if packed else None
+        self._packed = _Decompressed(self._file) if packed else None
 
     def read(self, size):
         """Read at most `size` bytes. A damaged file ends early, without losing the data before the damage."""
@@ -202,7 +202,7 @@ class File:
         self._file.close()
 
 
-class _Unpacked:
+class _Decompressed:
     """Decompresses a gzip file. gzip.open() would lose the last block of a truncated file."""
 
     def __init__(self, packed):

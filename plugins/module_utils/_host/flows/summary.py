@@ -8,6 +8,8 @@ Runs on managed hosts, on Python 2.7 and 3.6 and newer.
 
 from __future__ import absolute_import, division, print_function
 
+from collections import defaultdict
+
 from . import chunks, fast_reader, layouts, ovs
 from .flow_fields import View
 from .flow_fields import row as typed_row
@@ -21,7 +23,7 @@ CHUNK = 1 << 16
 # The read size with a filter, when most data is only searched.
 SEARCHED = 1 << 18
 # The number of totals that the fast path caches before flushing them to the Tally.
-_REMEMBERED = 4096
+_MAX_CACHED_SUMS = 4096
 # The number of flows between flushes. Totals are floats, which parse twice as fast as integers. With the digits that layouts.py allows,
 # this many stay below 2 ** 53 and are exact.
 _SUMMED = 1 << 16
@@ -61,7 +63,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     source = chunks.Regions(stream, size or (SEARCHED if match else CHUNK))
     for kind, data, start, end in source:
         run.layout = source.layout
-        run.take(kind, data, start, end)
+        run.read(kind, data, start, end)
     return run.result(keep)
 
 
@@ -74,7 +76,7 @@ class _Sums:
         self.flows = self.unused = 0
         self.packets = self.size = 0.0
 
-    def whole(self):
+    def totals(self):
         """Flows, packets, bytes."""
         return self.flows, int(self.packets), int(self.size)
 
@@ -85,150 +87,158 @@ class _Run:
     def __init__(self, top, match):
         self.layout = None
         self.match = match
-        self.most = top
+        self.limit = top
         self.tally = Tally()
         self.top = Top(0 if match else top)
         self.unknown = Unknown()
-        self.reader = Reader(self._sink, self.unknown)
-        self.ovs = ovs.Reader(self._sink, self.unknown)
-        self.fast = 0  # flows that did not pass through a reader of lines
+        self.reader = Reader(self._add_flow, self.unknown)
+        self.ovs = ovs.Reader(self._add_flow, self.unknown)
+        self.fast_flows = 0  # flows that did not pass through a reader of lines
         self.matches = []  # flows that show the wanted values
         self.wildcard_matches = []  # flows whose mask only lets them through
         self.by_wildcard = 0
         self.masked = False  # masks came after flows without any
-        self.whole = True  # the dump ends where a flow ends
-        self.by_match = {}
-        self.by_actions = {}
-        self.by_drop = {}
+        self.ends_between_flows = True  # the dump ends where a flow ends
+        self.by_match = defaultdict(_Sums)
+        self.by_actions = defaultdict(_Sums)
+        self.by_drop = defaultdict(_Sums)
         self.summed = 0  # flows in these three
 
-    def take(self, kind, data, start, end):
-        """One region, data[start:end]."""
+    def read(self, kind, data, start, end):
+        """Read one region, data[start:end]."""
         if kind == chunks.LONG:
             self.unknown.add(data[start:end])
         elif kind == chunks.REST:
             cut = data.rfind(b"\n", start, end) + 1 or start
-            self._lines(data[start:cut])
+            self._read_lines(data[start:cut])
             rest = data[cut:end]
-            self.whole = self.ovs.end(rest) if self.layout == layouts.OVS else self.reader.end(rest, self.fast)
+            self.ends_between_flows = self.ovs.end(rest) if self.layout == layouts.OVS else self.reader.end(rest, self.fast_flows)
         elif kind == chunks.LINES or data.find(b"\x1b", start, end) >= 0:
-            self._lines(data[start:end])
+            self._read_lines(data[start:end])
         elif self.match:
             self._search(data, start, end)
         else:
             self._count(data, start, end)
 
-    def _lines(self, data):
+    def _read_lines(self, data):
         if self.layout == layouts.OVS:
-            self.ovs.take(data, self.match)
+            self.ovs.read(data, self.match)
             return
         start, end = 0, data.find(b"\n") + 1
         while end:
-            self.reader.take(data[start:end])
+            self.reader.read(data[start:end])
             start, end = end, data.find(b"\n", end) + 1
 
-    def _sink(self, row, text):
+    def _add_flow(self, row, text):
         """A flow from a reader of lines."""
         if not self.match:
             self.tally.add(row)
-            self.top.offer(row[7], text)
+            self.top.offer(row.size, text)
         elif text is not None:
-            self._judge(text)
+            self._add_matching(text)
 
-    def _judge(self, text):
-        for flow in self._typed(text):
+    def _add_matching(self, text):
+        for flow in self._parse(text):
             view = View(flow)
             if self.match.accepts(view):
                 self.tally.add(typed_row(flow, view))
                 is_shown = self.match.is_shown_by(view)
                 self.by_wildcard += not is_shown
                 kept = self.matches if is_shown else self.wildcard_matches
-                if len(kept) < self.most:
+                if len(kept) < self.limit:
                     kept.append(flow)
 
-    def _typed(self, text):
+    def _parse(self, text):
         return ovs.flows(text) if self.layout == layouts.OVS else fast_reader.flows(text)
 
-    def _count(self, data, start, end):  # noqa: PLR0912, PLR0915 (each function that it called would cost as much as all that is done here for a flow)
-        """Sum the flows in a region. This is the hot loop."""
+    def _count(self, data, start, end):
+        """Sum the flows in a region."""
         if self.layout == layouts.OLD and data.find(layouts.MASK_LINE, start, end) >= 0:
             self.masked = True
         pattern = layouts.FLOWS[layouts.MASKED if self.layout == layouts.OLD and self.masked else self.layout]
-        by_match, by_actions, by_drop, reader, number = self.by_match, self.by_actions, self.by_drop, self.reader, float
-        least = number(self.top.least)
-        large = False
-        pending = reader.flow is not None
-        found = pattern.findall(data, start, end)
-        lines = 0
-        for one, two, kind, inside, peer, port, packets, size, used, line in found:
-            if line:
-                lines += 1
-                reader.take(line)
-                pending = True
-                continue
-            if pending:
-                reader.close()
-                pending = False
-            # One string is a faster key than a tuple of three.
-            key = (one, two, inside or kind) if two or inside or kind else one
-            try:
-                matched = by_match[key]
-            except KeyError:
-                matched = by_match[key] = _Sums()
-            if port:
-                key = (peer, port) if peer else port
-                try:
-                    acted = by_actions[key]
-                except KeyError:
-                    acted = by_actions[key] = _Sums()
-            else:
-                try:
-                    acted = by_drop[one, two]
-                except KeyError:
-                    acted = by_drop[one, two] = _Sums()
-            matched.flows += 1
-            acted.flows += 1
-            if not used:
-                matched.unused += 1
-            if packets:
-                many, total = number(packets), number(size)
-                matched.packets += many
-                matched.size += total
-                acted.packets += many
-                acted.size += total
-                if total > least:
-                    large = True
-        self.fast += len(found) - lines
-        if not reader.always_ends and lines < len(found):
-            reader.always_ends = self.layout != layouts.OLD or layouts.USED_LINE.search(data, start, end) is not None
-        if large:
-            self._offer(pattern.finditer(data, start, end))
-        self.summed += len(found)
-        if len(by_match) > _REMEMBERED or len(by_actions) > _REMEMBERED or self.summed > _SUMMED:
-            self._remember_no_more()
+        flows_and_lines = pattern.findall(data, start, end)
+        line_count, has_top_flow = self._sum(flows_and_lines)
+        flow_count = len(flows_and_lines) - line_count
+        self.fast_flows += flow_count
+        if flow_count:
+            self._note_last_used_lines(data, start, end)
+        if has_top_flow:
+            self._offer_top_flows(pattern.finditer(data, start, end))
+        self.summed += len(flows_and_lines)
+        if len(self.by_match) > _MAX_CACHED_SUMS or len(self.by_actions) > _MAX_CACHED_SUMS or self.summed > _SUMMED:
+            self._flush()
 
-    def _offer(self, flows):
+    def _sum(self, flows_and_lines):
+        """Sum the matches of a pattern of layouts.FLOWS, and pass the lines between them to the line reader.
+
+        Returns the number of such lines, and whether a flow is large enough to be a top flow. This is the hot loop: a function call
+        would cost as much as all that is done here for a flow.
+        """
+        by_match, by_actions, by_drop, reader, number = self.by_match, self.by_actions, self.by_drop, self.reader, float
+        top_threshold = number(self.top.least)
+        has_top_flow = False
+        reader_has_flow = reader.flow is not None
+        line_count = 0
+        # first and second are the input port and the tunnel source, in the layout's order.
+        for first, second, ethertype, inner_ethertype, peer, out_port, packets, size, used, line in flows_and_lines:
+            if line:
+                line_count += 1
+                reader.read(line)
+                reader_has_flow = True
+                continue
+            if reader_has_flow:
+                reader.close()
+                reader_has_flow = False
+            # One string is a faster key than a tuple.
+            match_key = (first, second, inner_ethertype or ethertype) if second or inner_ethertype or ethertype else first
+            match_sums = by_match[match_key]
+            if out_port:
+                action_key = (peer, out_port) if peer else out_port
+                action_sums = by_actions[action_key]
+            else:
+                action_sums = by_drop[first, second]
+            match_sums.flows += 1
+            action_sums.flows += 1
+            if not used:
+                match_sums.unused += 1
+            if packets:
+                packet_count = number(packets)
+                byte_count = number(size)
+                match_sums.packets += packet_count
+                match_sums.size += byte_count
+                action_sums.packets += packet_count
+                action_sums.size += byte_count
+                if byte_count > top_threshold:
+                    has_top_flow = True
+        return line_count, has_top_flow
+
+    def _note_last_used_lines(self, data, start, end):
+        """Tell the line reader if flows that it did not see end with their time of last use."""
+        if not self.reader.always_ends:
+            self.reader.always_ends = self.layout != layouts.OLD or layouts.USED_LINE.search(data, start, end) is not None
+
+    def _offer_top_flows(self, flows):
         """Look for new top flows in a region. This is rarely needed after the first few regions."""
         top = self.top
         for flow in flows:
-            size = flow.group(8)
+            size = flow.group(layouts.BYTES_GROUP)
             if size and int(size) > top.least:
                 top.offer(int(size), flow.group())
 
-    def _remember_no_more(self):
+    def _flush(self):
         """Flush the fast path's totals to the tally."""
         tally = self.tally
         port_first = self.layout == layouts.NEW
         for key, sums in self.by_match.items():
-            one, two, kind = key if isinstance(key, tuple) else (key, b"", b"")
-            port, source = (one, two) if port_first else (two, one)
+            first, second, ethertype = key if isinstance(key, tuple) else (key, b"", b"")
+            port, source = (first, second) if port_first else (second, first)
             tally.never_used += sums.unused
-            tally.matched(source.decode("ascii") or None, int(port), _ethertype(kind), *sums.whole())
+            tally.matched(source.decode("ascii") or None, int(port), _ethertype(ethertype), *sums.totals())
         for key, sums in self.by_actions.items():
             peer, port = key if isinstance(key, tuple) else (b"", key)
-            tally.sent([peer.decode("ascii")] if peer else [], [int(port)], *sums.whole())
-        for (one, two), sums in self.by_drop.items():
-            tally.drops.add(int(one if port_first else two), *sums.whole())
+            tally.sent([peer.decode("ascii")] if peer else [], [int(port)], *sums.totals())
+        for (first, second), sums in self.by_drop.items():
+            tally.drops.add(int(first if port_first else second), *sums.totals())
         for table in (self.by_match, self.by_actions, self.by_drop):
             table.clear()
         self.summed = 0
@@ -239,26 +249,25 @@ class _Run:
         # Text before the first "Flow" line continues the line reader's current flow.
         first = start if data.startswith(line[1:], start) else (data.find(line, start, end) + 1 or end)
         if first > start:
-            self._lines(data[start:first])
+            self._read_lines(data[start:first])
         if first == end:
             return
-        reader = self.reader
-        reader.close()
+        self.reader.close()
         heads = layouts.FLOW_HEADS[self.layout]
-        self.fast += data.count(heads, first, end) + data.startswith(heads[1:], first)
-        reader.always_ends = reader.always_ends or self.layout != layouts.OLD or layouts.USED_LINE.search(data, first, end) is not None
-        for begin, stop in self.match.places(data, line, first, end, self.layout):
-            self._judge(data[begin:stop])
+        self.fast_flows += data.count(heads, first, end) + data.startswith(heads[1:], first)
+        self._note_last_used_lines(data, first, end)
+        for begin, stop in self.match.candidates(data, line, first, end, self.layout):
+            self._add_matching(data[begin:stop])
 
     def result(self, keep):
         """The result of reduce()."""
-        self._remember_no_more()
+        self._flush()
         reader = self.ovs if self.layout == layouts.OVS else self.reader
-        seen = self.fast + reader.flows
+        seen = self.fast_flows + reader.flows
         announced = self.reader.announced
-        layout = reader.layout if self.layout is None else layouts.MASKED if self.masked else self.layout
-        complete, note = _completeness(announced, seen, self.whole, self.layout)
-        if self.match and complete is False and self.whole:
+        layout = layouts.MASKED if self.masked else self.layout or reader.layout
+        complete, note = _completeness(announced, seen, self.ends_between_flows, self.layout)
+        if self.match and complete is False and self.ends_between_flows:
             # There a flow is counted by its first two lines.
             note = note.replace("ends early", "ends early or is damaged")
         result = self.tally.result(keep)
@@ -268,10 +277,10 @@ class _Run:
             flows=seen,
             complete=complete,
             note=note,
-            top=[flow for text in self.top.records() if text for flow in list(self._typed(text))[:1]],
+            top=[flow for text in self.top.records() if text for flow in list(self._parse(text))[:1]],
             matched=self.tally.flows if self.match else None,
             matched_by_wildcard=self.by_wildcard if self.match else None,
-            matches=(self.matches + self.wildcard_matches)[: self.most],
+            matches=(self.matches + self.wildcard_matches)[: self.limit],
             unknown_lines=self.unknown.lines,
             unknown_flows=self.unknown.flows,
             unknown=self.unknown.quotes,
@@ -284,11 +293,11 @@ def _ethertype(digits):
     return (int(digits or b"800", 16) & 0xFFFF) or None
 
 
-def _completeness(announced, seen, whole, layout):
+def _completeness(announced, seen, ends_between_flows, layout):
     """Return whether the dump is complete, and an explanatory note."""
-    if not whole and announced is not None and seen >= announced:
+    if not ends_between_flows and announced is not None and seen >= announced:
         return False, "something follows the last flow: %d flows, %d were announced" % (seen, announced)
-    if not whole:
+    if not ends_between_flows:
         return False, "the dump ends inside a flow: %d whole flows%s" % (seen, " of %d" % announced if announced is not None else "")
     if announced is None:
         return (None, "") if layout == layouts.OVS else (False, "the dump does not begin with the number of flows")

@@ -5,11 +5,40 @@
 from __future__ import absolute_import, division, print_function
 
 import heapq
+from collections import namedtuple
 
 __metaclass__ = type
 
 # A host has a few hundred ports and peers. Keys beyond this limit go to "others", to bound memory on hostile input.
 TRACKED = 4096
+
+# One flow, as far as it is summed.
+Row = namedtuple(
+    "Row",
+    [
+        "tunnel_source",  # the peer that it came from, or None
+        "in_port",  # or None
+        "ethertype",  # None if it matches any
+        "peers",  # that it is sent to
+        "outputs",
+        "dropped",
+        "packets",
+        "size",  # in bytes
+        "never_used",
+    ],
+)
+
+
+class _Total:
+    """Flows, packets and bytes."""
+
+    __slots__ = ("flows", "packets", "size")
+
+    def __init__(self):
+        self.flows = self.packets = self.size = 0
+
+    def as_dict(self):
+        return {"flows": self.flows, "packets": self.packets, "bytes": self.size}
 
 
 class Sums:
@@ -17,49 +46,48 @@ class Sums:
 
     def __init__(self, tracked=TRACKED):
         self.entries = {}
-        self.others = [0, 0, 0]
+        self.others = _Total()
         self.tracked = tracked
 
     def add(self, key, flows, packets, size):
         """Add flows, packets and bytes to a key."""
-        entry = self.entries.get(key)
-        if entry is None:
-            if len(self.entries) < self.tracked:
-                self.entries[key] = [flows, packets, size]
-                return
-            entry = self.others
-        entry[0] += flows
-        entry[1] += packets
-        entry[2] += size
+        total = self.entries.get(key)
+        if total is None:
+            total = self.entries.setdefault(key, _Total()) if len(self.entries) < self.tracked else self.others
+        total.flows += flows
+        total.packets += packets
+        total.size += size
 
-    def largest(self, keep, name):
+    def largest(self, keep, describe_key):
         """Return the entries with the most bytes as dictionaries, and the sum of the rest (None if there are no others)."""
         ranked = sorted(self.entries.items(), key=_rank)
-        rest = list(self.others)
-        for _key, entry in ranked[keep:]:
-            for at in range(3):
-                rest[at] += entry[at]
-        return [dict(name(key), **_named(entry)) for key, entry in ranked[:keep]], (_named(rest) if rest[0] else None)
+        largest = [dict(describe_key(key), **total.as_dict()) for key, total in ranked[:keep]]
+        rest = _Total()
+        for total in [self.others] + [total for _key, total in ranked[keep:]]:
+            rest.flows += total.flows
+            rest.packets += total.packets
+            rest.size += total.size
+        return largest, (rest.as_dict() if rest.flows else None)
 
 
-def _rank(item):
-    key, entry = item
+def _rank(entry):
+    key, total = entry
     # Keys of one kind are of one type, but for the missing one and names among numbers.
-    return -entry[2], -entry[0], str(type(key)), key if key is not None else 0
+    return -total.size, -total.flows, str(type(key)), key if key is not None else 0
 
 
-def _named(entry):
-    return {"flows": entry[0], "packets": entry[1], "bytes": entry[2]}
+
+
 
 
 class Top:
     """The k records with the most bytes. Earlier records win ties."""
 
-    def __init__(self, most):
-        self.most = most
+    def __init__(self, limit):
+        self.limit = limit
         self.heap = []
         self.seen = 0
-        self.least = 0 if most > 0 else float("inf")  # bytes that a record must exceed to get in
+        self.least = 0 if limit > 0 else float("inf")  # bytes that a record must exceed to get in
 
     def offer(self, size, record):
         """Keep the record when it is among the largest so far."""
@@ -67,12 +95,12 @@ class Top:
             return
         self.seen += 1
         entry = (size, -self.seen, record)
-        if len(self.heap) < self.most:
+        if len(self.heap) < self.limit:
             heapq.heappush(self.heap, entry)
         else:
             heapq.heapreplace(self.heap, entry)
-        if len(self.heap) == self.most:
-            self.least = self.heap[0][0]
+        if len(self.heap) == self.limit:
+            self.least, _order, _record = self.heap[0]
 
     def records(self):
         """The records, the largest first."""
@@ -80,31 +108,26 @@ class Top:
 
 
 class Tally:
-    """Everything that is summed over the flows of a dump.
+    """Everything that is summed over the flows of a dump."""
 
-    A flow is given as its row: (peer it came from or None, input port or None, EtherType or None, peers that it is sent to,
-    output ports, whether it is dropped, packets, bytes, whether it was never used).
-    """
-
-    def __init__(self, most=TRACKED):
+    def __init__(self, tracked=TRACKED):
         self.flows = 0
         self.packets = 0
         self.size = 0
         self.never_used = 0
-        self.in_ports = Sums(most)
-        self.out_ports = Sums(most)
-        self.peers = Sums(most)
-        self.ethertypes = Sums(most)
-        self.drops = Sums(most)
+        self.in_ports = Sums(tracked)
+        self.out_ports = Sums(tracked)
+        self.peers = Sums(tracked)
+        self.ethertypes = Sums(tracked)
+        self.drops = Sums(tracked)
 
     def add(self, row):
-        """Count one flow."""
-        source, port, ethertype, peers, outputs, dropped, packets, size, never_used = row
-        self.never_used += never_used
-        self.matched(source, port, ethertype, 1, packets, size)
-        self.sent(peers, outputs, 1, packets, size)
-        if dropped:
-            self.drops.add(port, 1, packets, size)
+        """Count one flow, given as a Row."""
+        self.never_used += row.never_used
+        self.matched(row.tunnel_source, row.in_port, row.ethertype, 1, row.packets, row.size)
+        self.sent(row.peers, row.outputs, 1, row.packets, row.size)
+        if row.dropped:
+            self.drops.add(row.in_port, 1, row.packets, row.size)
 
     def matched(self, source, port, ethertype, flows, packets, size):
         """Count flows by what they match."""
@@ -128,13 +151,13 @@ class Tally:
         tables = {
             "in_ports": (self.in_ports, lambda port: {"port": port}),
             "out_ports": (self.out_ports, lambda port: {"port": port}),
-            "tunnel_peers": (self.peers, lambda peer: {"address": peer[0], "direction": peer[1]}),
-            "ethertypes": (self.ethertypes, lambda kind: {"ethertype": None if kind is None else "0x%04x" % kind}),
+            "tunnel_peers": (self.peers, lambda peer: dict(zip(("address", "direction"), peer))),
+            "ethertypes": (self.ethertypes, lambda ethertype: {"ethertype": None if ethertype is None else "0x%04x" % ethertype}),
             "drops": (self.drops, lambda port: {"port": port}),
         }
         result = {"packets": self.packets, "bytes": self.size, "never_used": self.never_used, "others": {}}
-        for table, (sums, name) in tables.items():
-            result[table], rest = sums.largest(keep, name)
+        for table, (sums, describe_key) in tables.items():
+            result[table], rest = sums.largest(keep, describe_key)
             if rest is not None:
                 result["others"][table] = rest
         return result

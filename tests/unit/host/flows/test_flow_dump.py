@@ -126,7 +126,7 @@ def test_both_readers_give_the_same_flows(path):
 def test_usual_flows_take_the_fast_path(monkeypatch):
     """A pattern that matches nothing would be right and slow."""
     taken = []
-    monkeypatch.setattr(summary.Reader, "take", lambda self, line: taken.append(line))
+    monkeypatch.setattr(summary.Reader, "read", lambda self, line: taken.append(line))
     for name in ("2015.06/dump-06.txt", "v5/dump-06.txt"):
         data = (ROOT / "tests" / "golden" / "data" / name).read_bytes()
         for version in (data, without_masks(data)) if name.startswith("2015") else (data,):

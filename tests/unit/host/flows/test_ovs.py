@@ -233,7 +233,7 @@ def test_tags_without_a_number(text) -> None:
 
 
 def test_what_is_remembered_is_bounded() -> None:
-    known = ovs._known_keys
+    known = ovs._cached_keys
     for number in range(5000):
         ovs._key(f"recirc_id({number}")
     ovs._key("recirc_id(" + "1" * 1000)
