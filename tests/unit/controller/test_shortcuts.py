@@ -10,15 +10,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
     _json,
-    ip_addr,
+    _usual,
     ip_link,
     ip_neigh,
     logs,
     midonet_cli,
     mm_dpctl,
-    nstat,
     ping,
-    proc_stat,
     rest_ports,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
@@ -40,25 +38,20 @@ def with_damage(texts: list[str]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize(
-    ("module", "pattern", "read", "item"),
+    ("module", "pattern", "fast_path", "read", "item"),
     [
-        (text, "_WRITTEN_PREAMBLE", text.load, ""),
-        (ping, "_USUAL", ping.parse, "underlay.ping"),
-        (ip_addr, "_USUAL", ip_addr.parse, "underlay.ip_addr"),
-        (ip_link, "_USUAL", ip_link.parse, "underlay.ip_link"),
-        (nstat, "_USUAL", nstat.parse, "underlay.activity:/proc/net/snmp"),
-        (proc_stat, "_USUAL", proc_stat.parse, "underlay.activity:/proc/stat"),
-        (mm_dpctl, "_USUAL", mm_dpctl.parse_show, "overlay.datapath"),
-        (logs, "_USUAL", logs.parse, "zookeeper.log"),
+        (text, "_WRITTEN_PREAMBLE", None, text.load, ""),
+        (_usual, "_PING", _usual.pings, ping.parse, "underlay.ping"),
+        (_usual, "_LINK", _usual.links, ip_link.parse, "underlay.ip_link"),
+        (_usual, "_DATAPATH", _usual.datapath, mm_dpctl.parse_show, "overlay.datapath"),
+        (logs, "_USUAL", None, logs.parse, "zookeeper.log"),
     ],
 )
-def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, item: str) -> None:
-    item, _colon, path = item.partition(":")
+def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, fast_path, read, item: str) -> None:
     recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.item.startswith(item)] if item else EVIDENCE
-    recorded = [files(one)[path] for one in recorded] if path else recorded
     recorded = [one.partition("### tunnels")[0] for one in recorded] if item else recorded
-    assert any(map(getattr(module, "_parse_usual", getattr(module, pattern).search), recorded)), "real hosts never print the usual form"
-    fixtures = sorted((ROOT / "tests/fixtures" / module.__name__.rpartition(".")[2]).rglob("*.txt"))
+    assert any(map(fast_path or getattr(module, pattern).search, recorded)), "real hosts never print the usual form"
+    fixtures = sorted((ROOT / "tests/fixtures" / read.__module__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))
     quickly = list(map(read, texts))
     monkeypatch.setattr(module, pattern, re.compile("(?!)"))

@@ -175,7 +175,8 @@ def denials(text: str) -> str:
 def tool(text: str, context: Context) -> str:
     """The output of a tool that mixes messages into its tables. The messages are treated like a log."""
     return "\n".join(
-        log(line, context) if _CHATTER.search(line) or _LOGIN.search(line) or _errors.complaint(line) else line for line in text.split("\n")
+        log(line, context) if _CHATTER.search(line) or _LOGIN.search(line) or _errors.error_message(line) else line
+        for line in text.split("\n")
     )
 
 

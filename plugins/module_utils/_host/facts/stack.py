@@ -144,7 +144,7 @@ def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, O
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "")
     if not text:
         return None
-    read = evidence.try_take("underlay.activity", nstat.parse(text, tuple(_COUNTERS.values())))
+    read = evidence.try_take("underlay.activity", nstat.parse(text))
     return None if read is None else {name: read.get(counter) for name, counter in _COUNTERS.items()}
 
 

@@ -13,7 +13,7 @@ from typing import List, NamedTuple, Optional, Tuple, Union
 _DELIMITER = re.compile(r"[{}\[\],=]")
 _CLOSER = {"{": "}", "[": "]"}
 # Real texts nest four levels deep (FlowMask[Encap{keys=[IPv4{...}]}]). The limit keeps hostile input linear.
-_DEEPEST = 16
+_MAX_DEPTH = 16
 
 
 class BraceError(ValueError):
@@ -40,7 +40,7 @@ class Node(NamedTuple):
     position: int
 
 
-class _Open:
+class _OpenNode:
     """A node whose closing bracket has not come yet."""
 
     __slots__ = ("closer", "fields", "key", "name", "node", "position", "start")
@@ -72,45 +72,45 @@ class _Open:
 
 def read(text: str, start: int = 0) -> Node:
     """Parse the single node at `start` in linear time. Raises BraceError if the text contains anything else."""
-    node, end = _read(text, start)
+    node, end = _read_node(text, start)
     rest = text[end:]
     if rest.strip():
         raise BraceError("text after the last bracket", end + len(rest) - len(rest.lstrip()))
     return node
 
 
-def _read(text: str, start: int) -> Tuple[Node, int]:
-    stack: List[_Open] = []
+def _read_node(text: str, start: int) -> Tuple[Node, int]:
+    stack: List[_OpenNode] = []
     for match in _DELIMITER.finditer(text, start):
-        at = match.start()
-        what = match.group()
-        if what in _CLOSER:
-            begin = stack[-1].start if stack else start
-            chunk = text[begin:at]
-            if len(stack) >= _DEEPEST:
-                raise BraceError("nested too deep", at)
+        offset = match.start()
+        delimiter = match.group()
+        if delimiter in _CLOSER:
+            name_start = stack[-1].start if stack else start
+            name = text[name_start:offset]
+            if len(stack) >= _MAX_DEPTH:
+                raise BraceError("nested too deep", offset)
             if stack and stack[-1].node is not None:
-                raise BraceError("a bracket after a closing bracket", at)
-            stack.append(_Open(chunk.strip(), begin + len(chunk) - len(chunk.lstrip()), _CLOSER[what], at + 1))
+                raise BraceError("a bracket after a closing bracket", offset)
+            stack.append(_OpenNode(name.strip(), name_start + len(name) - len(name.lstrip()), _CLOSER[delimiter], offset + 1))
             continue
         if not stack:
-            raise BraceError("no opening bracket", at)
-        top = stack[-1]
-        if what == "=":
-            if top.key is None and top.node is None:
-                top.key = text[top.start : at].strip()
-                top.start = at + 1
-        elif what == ",":
-            top.finish_field(text, at, last=False)
-            top.start = at + 1
+            raise BraceError("no opening bracket", offset)
+        current = stack[-1]
+        if delimiter == "=":
+            if current.key is None and current.node is None:
+                current.key = text[current.start : offset].strip()
+                current.start = offset + 1
+        elif delimiter == ",":
+            current.finish_field(text, offset, last=False)
+            current.start = offset + 1
         else:
-            if what != top.closer:
-                raise BraceError("the wrong closing bracket", at)
-            top.finish_field(text, at, last=True)
+            if delimiter != current.closer:
+                raise BraceError("the wrong closing bracket", offset)
+            current.finish_field(text, offset, last=True)
             stack.pop()
-            node = Node(top.name, top.fields, top.position)
+            node = Node(current.name, current.fields, current.position)
             if not stack:
-                return node, at + 1
+                return node, offset + 1
             stack[-1].node = node
-            stack[-1].start = at + 1
+            stack[-1].start = offset + 1
     raise BraceError("a bracket is not closed" if stack else "no bracket", len(text))

@@ -47,7 +47,7 @@ _PROGRAMS = (
     "|mm-dpctl|mm-ctl|mm-trace|mm-meter|mn-conf|midonet-cli|midolman|nodetool|cqlsh|cassandra|zkCli|zkServer|java|python[0-9.]*|perl|ruby"
     "|ovs-vsctl|ovs-ofctl"
 )
-_COMPLAINTS = re.compile(
+_ERRORS = re.compile(
     r"(?:"
     rf"(?i:-?(?:/[\w./+-]{{0,200}}/)?(?:{_PROGRAMS})(?:-(?:legacy|nft)|\.sh)?(?:-(?:save|restore))?(?: v[0-9][\w.()/ -]{{0,40}})?: .*)"
     rf"|(?:.*[:：(\u2018'\"«] ?)?(?i:{REASONS})[.。)]?(?: .*)?"
@@ -76,26 +76,30 @@ _COMPLAINTS = re.compile(
     r")"
 )
 # Harmless lines that may precede the error.
-_CHATTER = re.compile(
+_HARMLESS = re.compile(
     r"(?:bash|sh|-bash|perl|locale|/\S+): warning: .*|Picked up \w+: .*|.*VM warning: .*|WARNING: .*|WARN .*|stdin: is not a tty|mesg: .*"
     r"|sudo: unable to resolve host .*|SLF4J: .*|log4j:WARN .*|\s*|rc=[0-9]+"
 )
-_LONGEST = 300
-_MOST_LINES = 40
+_PYTHON_EXCEPTION = re.compile(r"[A-Za-z_][\w.]*(?:: |$)")
+_MAX_LENGTH = 300
+_MAX_LINES = 40
 TRACEBACK = "Traceback (most recent call last):"
 
 
-def complaint(text: str, prefixes: Sequence[str] = ()) -> Optional[str]:
+def error_message(text: str, prefixes: Sequence[str] = ()) -> Optional[str]:
     """The error message if the text starts with one, otherwise None.
 
     Returns the last line of a Python traceback or the first of a Java stack trace, limited to 300 characters.
 
     prefixes  additional error prefixes for this tool
     """
-    said = [line.strip()[:_LONGEST] for line in text.split("\n", _MOST_LINES)[:_MOST_LINES]]
-    said = [line for line in said if not _CHATTER.fullmatch(line)]
-    if not said:
+    head = [line.strip()[:_MAX_LENGTH] for line in text.split("\n", _MAX_LINES)[:_MAX_LINES]]
+    lines = [line for line in head if not _HARMLESS.fullmatch(line)]
+    if not lines:
         return None
-    if said[0] == TRACEBACK:
-        return next((line for line in reversed(said) if re.match(r"[A-Za-z_][\w.]*(?:: |$)", line)), said[0])
-    return said[0] if _COMPLAINTS.fullmatch(said[0]) or said[0].startswith(tuple(prefixes)) else None
+    first = lines[0]
+    if first == TRACEBACK:
+        return next(filter(_PYTHON_EXCEPTION.match, reversed(lines)), first)
+    if _ERRORS.fullmatch(first) or first.startswith(tuple(prefixes)):
+        return first
+    return None

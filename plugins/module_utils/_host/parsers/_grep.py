@@ -22,7 +22,7 @@ def files(text: str) -> Dict[str, str]:
     """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
     if "\r" in text:
         text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
-    found: Dict[str, List[str]] = {}
+    runs_by_path: Dict[str, List[str]] = {}
     for path, lines in _FILE.findall("\n" + without_codes(text)):
-        found.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
-    return {path: "\n".join(runs) + "\n" for path, runs in found.items()}
+        runs_by_path.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
+    return {path: "\n".join(runs) + "\n" for path, runs in runs_by_path.items()}

@@ -24,25 +24,26 @@ from ._sections import without_codes
 
 _BLANK = re.compile(r"[ \t\r\n]*")
 # Between two members; iproute2 and FRR have released versions that forget the comma, or print two.
-_BETWEEN = re.compile(r"[ \t\r\n,]*")
+_SEPARATOR = re.compile(r"[ \t\r\n,]*")
 _COLON = re.compile(r"[ \t\r\n]*:[ \t\r\n]*")
 # How a document begins, on a line of its own: not like "[detached]" or "{link}" in the text of a tool.
-_START = re.compile(r"^[ \t\ufeff]*(?=\[[ \t]*(?:[\[{\]\"\r]|$)|\{[ \t]*(?:[\"}\r]|$))", re.MULTILINE)
-_WARNINGS = 2000
-_LONGEST_NUMBER = 40
+_DOCUMENT_START = re.compile(r"^[ \t\ufeff]*(?=\[[ \t]*(?:[\[{\]\"\r]|$)|\{[ \t]*(?:[\"}\r]|$))", re.MULTILINE)
+_MAX_PREAMBLE_LENGTH = 2000
+_MAX_NUMBER_LENGTH = 40
 # Real documents nest nine levels deep (nftables rules). The limit keeps hostile input linear.
-_DEEPEST = 40
+_MAX_DEPTH = 40
 # The maximum number of recoveries per document.
-_MOST_DAMAGES = 32
+_MAX_DAMAGES = 32
 _STRING = r'"(?:[^"\\\n]|\\[^\n]){0,200}"'
-_NAME = re.compile(r'\{[^\[\]{}"]{0,8}("(?:[^"\\\n]|\\[^\n]){0,200}")\s*:')
-_NAMED = re.compile(rf"{_STRING}\s*:\s*")
+_OBJECT_START = re.compile(r'\{[^\[\]{}"]{0,8}("(?:[^"\\\n]|\\[^\n]){0,200}")\s*:')
+_MEMBER_NAME = re.compile(rf"{_STRING}\s*:\s*")
 _BRACKET = re.compile(r"[\[\]{}]")
+_LEVEL_CHANGE = {"[": 1, "{": 1, "]": -1, "}": -1}
 _TOKEN = re.compile(rf"{_STRING}|[\[\]{{}}]")
-_LONGEST_RECORD = 20_000
-_SIMPLE = re.compile(rf"{_STRING}\s*:\s*(?:{_STRING}|-?[0-9][0-9.eE+-]{{0,39}}|true|false|null)\s*[,}}]")
+_MAX_RECORD_LENGTH = 20_000
+_SCALAR_MEMBER = re.compile(rf"{_STRING}\s*:\s*(?:{_STRING}|-?[0-9][0-9.eE+-]{{0,39}}|true|false|null)\s*[,}}]")
 _NETWORK = re.compile(r"(?=.{0,5}[0-9:])[0-9A-Fa-f:.]{1,45}(?:/[0-9]{1,3})?")
-_MOST_KINDS = 8
+_MAX_SAMPLES = 8
 _AFTER_A_NUMBER = frozenset(" \t\r\n,]}")
 
 
@@ -51,7 +52,7 @@ class Member(NamedTuple):
 
     name: Optional[str]
     value: Any
-    at: int
+    offset: int
 
 
 class Part(NamedTuple):
@@ -88,8 +89,12 @@ class Text(NamedTuple):
         """Whether everything that was opened was also closed."""
         return all(document.whole for document in self.documents)
 
+    def first_member(self, name: str) -> Any:
+        """A member of the first document; None if there is none."""
+        return get(self.documents[0].part, name) if self.documents else None
 
-class _Repeated(dict):  # type: ignore[type-arg]
+
+class _ObjectWithDuplicates(dict):  # type: ignore[type-arg]
     """An object in which a name comes more than once; all its members are kept."""
 
     __slots__ = ("pairs",)
@@ -98,7 +103,7 @@ class _Repeated(dict):  # type: ignore[type-arg]
 
 def _integer(digits: str) -> Optional[int]:
     """Parse an integer of limited length, because Python needs quadratic time for long ones."""
-    return int(digits) if len(digits) <= _LONGEST_NUMBER else None
+    return int(digits) if len(digits) <= _MAX_NUMBER_LENGTH else None
 
 
 def _fraction(digits: str) -> Optional[float]:
@@ -107,15 +112,16 @@ def _fraction(digits: str) -> Optional[float]:
 
 
 def _object(pairs: List[Tuple[str, Any]]) -> Dict[str, Any]:
-    found = dict(pairs)
-    if len(found) == len(pairs):
-        return found
-    repeated = _Repeated()
+    """Build an object. A name with two conflicting scalar values gets None."""
+    members = dict(pairs)
+    if len(members) == len(pairs):
+        return members
+    merged = _ObjectWithDuplicates()
     for name, value in pairs:
-        same = name not in repeated or repeated[name] == value or isinstance(value, (dict, list))
-        repeated[name] = value if same else None
-    repeated.pairs = pairs
-    return repeated
+        conflicts = name in merged and merged[name] != value and not isinstance(value, (dict, list))
+        merged[name] = None if conflicts else value
+    merged.pairs = pairs
+    return merged
 
 
 _DECODER = json.JSONDecoder(
@@ -125,8 +131,10 @@ _DECODER = json.JSONDecoder(
 
 def is_json(text: str) -> bool:
     """Whether there is a document in the first lines of a text."""
-    head = text[:_WARNINGS]
-    return ("[" in head or "{" in head) and _START.search(without_codes(head) if "\x1b" in head else head) is not None
+    head = text[:_MAX_PREAMBLE_LENGTH]
+    if "[" not in head and "{" not in head:
+        return False
+    return _DOCUMENT_START.search(without_codes(head)) is not None
 
 
 def read(text: str) -> Text:
@@ -134,40 +142,45 @@ def read(text: str) -> Text:
     text = without_codes(text)
     documents: List[Document] = []
     not_read: List[Unread] = []
-    places = Places(text)
-    at = 0
+    positions = Positions(text)
+    offset = 0
     while True:
-        blank = begin = _blank(text, at)
-        # The next document may follow on the same line.
-        if not documents or text[blank : blank + 1] not in ("[", "{"):
-            start = _START.search(text, at)
-            begin = start.end() if start is not None else len(text)
-        if text[blank:begin].strip(" \t\r\n\ufeff"):
-            not_read.append(places.at(blank))
+        next_character = _skip(_BLANK, text, offset)
+        # The first document must start a line; the next may follow on the same one.
+        follows_directly = documents and _opens_container(text, next_character)
+        begin = next_character if follows_directly else _find_document(text, offset)
+        skipped = text[next_character:begin]
+        if skipped.strip(" \t\r\n\ufeff"):
+            not_read.append(positions.at(next_character))
         if begin >= len(text):
-            return Text(text, documents, not_read)
-        document = _document(text, begin)
+            break
+        document = _read_document(text, begin)
         documents.append(document)
-        at = document.end
-        not_read += [places.at(one) for one in document.damages]
+        offset = document.end
+        not_read.extend(map(positions.at, document.damages))
         if not document.closed:
-            not_read.append(places.at(min(at, len(text) - 1)))
-            return Text(text, documents, not_read)
+            not_read.append(positions.at(offset))
+            break
+    return Text(text, documents, not_read)
 
 
 def each_object(text: str) -> Iterator[Dict[str, Any]]:
     """The objects of a flawless list, one at a time, so that a long one is never held in memory. Raises ValueError on any other text."""
-    at, sign = 0, "["
-    while text.startswith(sign, at):
+    offset = 0
+    separator = "["
+    while text.startswith(separator, offset):
+        offset += 1
+        if text.startswith(" ", offset):
+            offset += 1
         try:
-            value, at = _DECODER.raw_decode(text, at + 1 + text.startswith(" ", at + 1))
+            value, offset = _DECODER.raw_decode(text, offset)
         except RecursionError as error:
             raise ValueError("nested too deeply") from error
         if not isinstance(value, dict):
             raise ValueError("not an object")
         yield value
-        sign = ","
-    if not at or text[at:].rstrip("\r\n") != "]" or "\x1b" in text:
+        separator = ","
+    if not offset or text[offset:].rstrip("\r\n") != "]" or "\x1b" in text:
         raise ValueError("not a complete list")
 
 
@@ -176,31 +189,40 @@ def records(text: str) -> Tuple[List[Dict[str, Any]], List[Unread]]:
 
     iproute2 prints empty objects for filtered entries. These are dropped.
     """
-    found = read(text)
-    complete: List[Dict[str, Any]] = []
-    strange: List[Unread] = []
-    places = Places(found.text)
-    for document in found.documents:
+    content = read(text)
+    objects: List[Dict[str, Any]] = []
+    unexpected: List[Unread] = []
+    positions = Positions(content.text)
+    for document in content.documents:
         if not document.part.is_list:
-            strange.append(places.at(document.begin))
+            unexpected.append(positions.at(document.begin))
             continue
         for member in document.part.members:
-            if isinstance(member.value, dict):
-                complete += [member.value] if member.value else []
-            elif not isinstance(member.value, Part):
-                strange.append(places.at(member.at))
-    return complete, sorted([*strange, *found.unread], key=lambda one: (one.line, one.column))
+            if not isinstance(member.value, (dict, Part)):
+                unexpected.append(positions.at(member.offset))
+            elif isinstance(member.value, dict) and member.value:
+                objects.append(member.value)
+    return objects, in_text_order(unexpected + content.unread)
 
 
-def cut_records(found: Text) -> List[Part]:
-    """The objects in the lists of a text that are not complete."""
-    members = [member.value for document in found.documents if document.part.is_list for member in document.part.members]
-    return [value for value in members if isinstance(value, Part) and not value.is_list]
+def in_text_order(not_read: List[Unread]) -> List[Unread]:
+    """Sort positions by line and column."""
+    return sorted(not_read, key=lambda position: (position.line, position.column))
+
+
+def incomplete_records(content: Text) -> Iterator[Part]:
+    """The truncated or damaged objects in the lists of a text."""
+    for document in content.documents:
+        if not document.part.is_list:
+            continue
+        for member in document.part.members:
+            if isinstance(member.value, Part) and not member.value.is_list:
+                yield member.value
 
 
 def items(value: Any) -> Iterator[Tuple[str, Any]]:
     """The members of a complete or partial object, in order and including duplicate names. Empty for other values."""
-    if isinstance(value, _Repeated):
+    if isinstance(value, _ObjectWithDuplicates):
         return iter(value.pairs)
     if isinstance(value, dict):
         return iter(value.items())
@@ -210,10 +232,17 @@ def items(value: Any) -> Iterator[Tuple[str, Any]]:
 
 
 def elements(value: Any) -> List[Any]:
-    """The elements of a list, complete or not, without one that was cut. Nothing for anything else."""
-    if isinstance(value, Part):
-        return [member.value for member in value.members if value.is_list and not isinstance(member.value, Part)]
-    return value if isinstance(value, list) else []
+    """The elements of a complete or partial list, without a truncated one. Empty for other values."""
+    if isinstance(value, list):
+        return value
+    if isinstance(value, Part) and value.is_list:
+        return [member.value for member in value.members if not isinstance(member.value, Part)]
+    return []
+
+
+def objects_in(value: Any) -> List[Dict[str, Any]]:
+    """The complete objects in a complete or partial list."""
+    return [element for element in elements(value) if isinstance(element, dict)]
 
 
 def is_network(name: str) -> bool:
@@ -222,171 +251,191 @@ def is_network(name: str) -> bool:
 
 
 def get(value: Any, name: str) -> Any:
-    """A member of an object, complete or not; None when there is none, or value is no object."""
+    """A member of a complete or partial object; None if it is missing or `value` is not an object."""
     if isinstance(value, dict):
         return value.get(name)
-    return next((found for known, found in items(value) if known == name), None)
-
-
-class Places:
-    """Converts ascending offsets to lines and columns in a single pass."""
-
-    def __init__(self, text: str) -> None:
-        self._text, self._line, self._start, self._seen = text, 1, 0, 0
-
-    def at(self, place: int) -> Unread:
-        """The position of an offset, which may be the end of the text."""
-        place = max(min(place, len(self._text) - 1), 0)
-        self._line += self._text.count("\n", self._seen, place)
-        self._start = max(self._start, self._text.rfind("\n", self._seen, place) + 1)
-        self._seen = place
-        return Unread(self._line, place - self._start + 1, self._text[place : place + 80].split("\n", 1)[0])
-
-
-def place(text: str, at: int) -> Unread:
-    """The position of an offset, which may be the end of the text."""
-    return Places(text).at(at)
-
-
-def _blank(text: str, at: int, pattern: re.Pattern[str] = _BLANK) -> int:
-    match = pattern.match(text, at)
-    return match.end() if match is not None else at
-
-
-def _document(text: str, at: int) -> Document:
-    top = Part(text[at] == "[", [])
-    begin, at = at, at + 1
-    holders: List[Part] = [top]
-    damages: List[int] = []
-    while True:
-        at, name = _fill(text, at, holders[-1])
-        if at < 0:
-            at = -at
-            holders.pop()
-            if not holders:
-                return Document(top, begin, at, True, damages)
-        elif text[at : at + 1] in ("[", "{") and (name is not None or holders[-1].is_list):
-            if len(holders) >= _DEEPEST:
-                return Document(top, begin, at, False, damages)
-            opened = Part(text[at] == "[", [])
-            holders[-1].members.append(Member(name, opened, at))
-            holders.append(opened)
-            at += 1
-        else:
-            _reopen(holders[-1])
-            further = _resume(text, at, holders) if len(damages) < _MOST_DAMAGES else None
-            if further is None:
-                return Document(top, begin, at, False, damages)
-            damages.append(at)
-            at, level = further
-            del holders[level + 1 :]
-
-
-def _resume(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int, int]]:
-    """Find where to resume after a syntax error, and in which open list or object.
-
-    Brackets decide, unless a bracket is the error. In that case, resume at the next scalar member of the same object if no bracket
-    precedes it, or else at the first text that starts like the records already read.
-    """
-    counted = _by_brackets(text, at, holders)
-    if counted is not None:
-        return counted
-    # An object in place of a name may be the next record.
-    after = at if text[at : at + 1] in ("{", "[") else at + 1
-    bracket = _BRACKET.search(text, after)
-    if not holders[-1].is_list and bracket is not None:
-        simple = _SIMPLE.search(text, after, bracket.end())
-        if simple is not None:
-            return simple.start(), len(holders) - 1
-    starts = [_start(text, holder) for holder in holders]
-    distinct = [(level, start) for level, start in enumerate(starts) if start and starts.count(start) == 1]
-    if not distinct:
-        return None
-    found = re.compile("|".join(f"(?P<at_{level}>{start})" for level, start in distinct)).search(text, after)
-    if found is None or found.lastgroup is None:
-        return None
-    return _blank(text, found.start()), int(found.lastgroup[3:])
-
-
-def _by_brackets(text: str, at: int, holders: List[Part]) -> Optional[Tuple[int, int]]:
-    """Find the next member or list entry by counting brackets; None if brackets or quotes are unbalanced."""
-    level = lowest = len(holders) - 1
-    at = _blank(text, at, _NAMED)
-    if text[at : at + 1] in '[]{}":':
-        return None
-    for token in _TOKEN.finditer(text, at, at + _LONGEST_RECORD):
-        sign = token.group()
-        # What was closed and opened again is another list or object.
-        if level == lowest and (_NAME if holders[level].is_list else _NAMED).match(text, token.start()):
-            return token.start(), level
-        level += {"[": 1, "{": 1, "]": -1, "}": -1}.get(sign, 0)
-        lowest = min(lowest, level)
-        if lowest < 0:
-            break
+    for member_name, member_value in items(value):
+        if member_name == name:
+            return member_value
     return None
 
 
-def _reopen(holder: Part) -> None:
-    """Reopen an object that a stray bracket closed, which shows as member names inside a list."""
-    at = len(holder.members) - 1 if holder.is_list else -1
-    while at >= 0 and isinstance(holder.members[at].value, str):
-        at -= 1
-    last = holder.members[at] if 0 <= at < len(holder.members) - 1 else None
-    if last is not None and isinstance(last.value, dict):
-        opened = Part(False, [Member(name, value, last.at) for name, value in items(last.value)])
-        holder.members[at:] = [Member(None, opened, last.at)]
+def is_int(value: Any) -> bool:
+    """Whether a value is an integer. Python counts booleans as integers; JSON does not."""
+    return isinstance(value, int) and not isinstance(value, bool)
 
 
-def _start(text: str, holder: Part) -> Optional[str]:
-    """The expression for how the members of a list or object of records begin; None when it holds something else, or nothing."""
-    kinds: List[str] = []
-    for member in (*holder.members[:_MOST_KINDS], *holder.members[-1:]):
-        if not isinstance(member.value, (dict, list, Part)):
-            return None
-        begin = _blank(text, member.at + 1) if text[member.at] == "[" else member.at
-        first = _NAME.match(text, begin)
-        if first is None:
-            continue
-        kind = r"\{\s*" + re.escape(first.group(1)) + r"\s*:"
-        kind = r"\[\s*" + kind if begin != member.at else kind
-        kind = kind if member.name is None else rf"{_STRING}\s*:\s*{kind}"
-        # Pretty-printed documents show the depth by their indentation.
-        line = text.rfind("\n", max(0, member.at - _WARNINGS), member.at) + 1
-        indent = _blank(text, line) - line
-        if line and _blank(text, line + indent, _BLANK if member.name is None else _NAMED) == member.at:
-            kind = rf"(?<=\n){text[line : line + indent]}{kind}"
-        if kind not in kinds:
-            kinds.append(kind)
-    return "|".join(kinds) or None
+def get_int(record: Dict[str, Any], name: str) -> Optional[int]:
+    """An integer field, or None if it is missing or has another type."""
+    value = record.get(name)
+    return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
-def _fill(text: str, at: int, holder: Part) -> Tuple[int, Optional[str]]:
-    """Read complete members. Returns the negated offset after the closing bracket, or the offset where reading failed and the preceding
-    name.
-    """
-    closer = "]" if holder.is_list else "}"
+def first_int(record: Dict[str, Any], *names: str) -> Optional[int]:
+    """An integer field whose name differs between releases."""
+    return next(filter(is_int, map(record.get, names)), None)
+
+
+def get_bool(record: Dict[str, Any], name: str) -> Optional[bool]:
+    """A boolean field, or None if it is missing or has another type."""
+    value = record.get(name)
+    return value if isinstance(value, bool) else None
+
+
+def is_true(record: Dict[str, Any], *names: str) -> bool:
+    """Whether any of these fields is `true`."""
+    return any(record.get(name) is True for name in names)
+
+
+def get_str(record: Dict[str, Any], name: str) -> Optional[str]:
+    """A string field, or None if it is missing or has another type."""
+    value = record.get(name)
+    return value if isinstance(value, str) else None
+
+
+def get_lower(record: Dict[str, Any], name: str) -> Optional[str]:
+    """A string field in lower case, or None if it is missing, empty or has another type."""
+    value = get_str(record, name)
+    return value.lower() if value else None
+
+
+def get_object(record: Dict[str, Any], name: str) -> Dict[str, Any]:
+    """An object field; empty if it is missing or has another type."""
+    value = record.get(name)
+    return value if isinstance(value, dict) else {}
+
+
+def get_objects(record: Dict[str, Any], name: str) -> List[Dict[str, Any]]:
+    """The objects in a list field."""
+    return objects_in(record.get(name))
+
+
+def get_strings(record: Dict[str, Any], name: str) -> List[str]:
+    """The strings in a list field."""
+    return [element for element in elements(record.get(name)) if isinstance(element, str)]
+
+
+class Positions:
+    """Converts ascending offsets to lines and columns in a single pass."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._line = 1
+        self._line_start = 0
+        self._previous = 0
+
+    def at(self, offset: int) -> Unread:
+        """The position of an offset, which may be the end of the text."""
+        offset = max(min(offset, len(self._text) - 1), 0)
+        self._line += self._text.count("\n", self._previous, offset)
+        self._line_start = max(self._line_start, self._text.rfind("\n", self._previous, offset) + 1)
+        self._previous = offset
+        excerpt = self._text[offset : offset + 80].partition("\n")[0]
+        return Unread(self._line, offset - self._line_start + 1, excerpt)
+
+
+def position(text: str, offset: int) -> Unread:
+    """The position of an offset, which may be the end of the text."""
+    return Positions(text).at(offset)
+
+
+def _skip(pattern: re.Pattern[str], text: str, offset: int) -> int:
+    """The offset after the pattern if it matches there, otherwise the same offset."""
+    match = pattern.match(text, offset)
+    return match.end() if match else offset
+
+
+def _opens_container(text: str, offset: int) -> bool:
+    return text.startswith(("[", "{"), offset)
+
+
+def _find_document(text: str, offset: int) -> int:
+    """The offset of the next document that starts a line, or the end of the text."""
+    start = _DOCUMENT_START.search(text, offset)
+    return start.end() if start else len(text)
+
+
+class _Stop(NamedTuple):
+    """Where reading the members of a list or object stopped."""
+
+    offset: int
+    closed: bool = False  # the offset is just after the closing bracket
+    name: Optional[str] = None  # of the member whose value could not be read
+
+
+class _ResumePoint(NamedTuple):
+    """Where to continue after a syntax error, and the index of the open list or object that continues there."""
+
+    offset: int
+    level: int
+
+
+def _read_document(text: str, begin: int) -> Document:
+    """Read a document member by member, and descend into the members that do not decode as a whole."""
+    root = Part(text[begin] == "[", [])
+    open_parts = [root]
+    damages: List[int] = []
+    offset = begin + 1
+    while open_parts:
+        current = open_parts[-1]
+        stop = _read_members(text, offset, current)
+        offset = stop.offset
+        expects_value = current.is_list or stop.name is not None
+        if stop.closed:
+            open_parts.pop()
+        elif expects_value and _opens_container(text, offset):
+            if len(open_parts) >= _MAX_DEPTH:
+                break
+            child = Part(text[offset] == "[", [])
+            current.members.append(Member(stop.name, child, offset))
+            open_parts.append(child)
+            offset += 1
+        else:
+            _reopen_last_object(current)
+            resume = _find_resume_point(text, offset, open_parts) if len(damages) < _MAX_DAMAGES else None
+            if resume is None:
+                break
+            damages.append(offset)
+            offset = resume.offset
+            del open_parts[resume.level + 1 :]
+    return Document(root, begin, end=offset, closed=not open_parts, damages=damages)
+
+
+def _read_members(text: str, offset: int, container: Part) -> _Stop:
+    """Add complete members to a list or object, up to its closing bracket or the first member that does not decode."""
+    closer = "]" if container.is_list else "}"
     while True:
-        at = _blank(text, at, _BETWEEN if holder.members else _BLANK)
-        if text[at : at + 1] == closer:
-            return -(at + 1), None
-        name, begin = None, at
-        if not holder.is_list:
-            named = _value(text, at) if text[at : at + 1] == '"' else None
-            colon = _COLON.match(text, named[1]) if named is not None else None
-            if named is None or colon is None:
-                return at, None
-            name, begin = str(named[0]), colon.end()
-        value = _value(text, begin)
-        if value is None:
-            return begin if text[begin : begin + 1] in ("[", "{") else at, name
-        holder.members.append(Member(name, value[0], begin))
-        at = value[1]
+        offset = _skip(_SEPARATOR if container.members else _BLANK, text, offset)
+        if text.startswith(closer, offset):
+            return _Stop(offset + 1, closed=True)
+        name = None
+        value_start = offset
+        if not container.is_list:
+            label = _decode_name(text, offset)
+            if label is None:
+                return _Stop(offset)
+            name, value_start = label
+        decoded = _decode_value(text, value_start)
+        if decoded is None:
+            return _Stop(value_start if _opens_container(text, value_start) else offset, name=name)
+        value, offset = decoded
+        container.members.append(Member(name, value, value_start))
 
 
-def _value(text: str, at: int) -> Optional[Tuple[Any, int]]:
-    """The complete value that begins there, and the place after it."""
+def _decode_name(text: str, offset: int) -> Optional[Tuple[str, int]]:
+    """The member name at this offset, and the offset after its colon."""
+    decoded = _decode_value(text, offset) if text.startswith('"', offset) else None
+    if decoded is None:
+        return None
+    name, end = decoded
+    colon = _COLON.match(text, end)
+    return (name, colon.end()) if colon else None
+
+
+def _decode_value(text: str, offset: int) -> Optional[Tuple[Any, int]]:
+    """The complete value at this offset, and the offset after it."""
     try:
-        value, end = _DECODER.raw_decode(text, at)
+        value, end = _DECODER.raw_decode(text, offset)
     except (ValueError, RecursionError):
         return None
     # A number may have lost its last digits. Values with a closing delimiter are complete.
@@ -399,40 +448,128 @@ def _value(text: str, at: int) -> Optional[Tuple[Any, int]]:
 
 def _prune(value: Union[Dict[str, Any], List[Any]]) -> None:
     """Empty values that are nested too deeply, so that recursive callers don't overflow the stack."""
-    level: List[Any] = [value]
-    for _depth in range(_DEEPEST):
-        level = [one for outer in level for one in (outer.values() if isinstance(outer, dict) else outer) if isinstance(one, (dict, list))]
-        if not level:
+    containers: List[Any] = [value]
+    for _depth in range(_MAX_DEPTH):
+        containers = _containers_inside(containers)
+        if not containers:
             return
-    for outer in level:
-        outer.clear()
+    for container in containers:
+        container.clear()
 
 
-def number(record: Dict[str, Any], name: str) -> Optional[int]:
-    """An integer field, or None if it is missing or has another type."""
-    value = record.get(name)
-    return value if isinstance(value, int) and not isinstance(value, bool) else None
+def _containers_inside(containers: List[Any]) -> List[Any]:
+    nested = []
+    for container in containers:
+        children = container.values() if isinstance(container, dict) else container
+        nested += [child for child in children if isinstance(child, (dict, list))]
+    return nested
 
 
-def word(record: Dict[str, Any], name: str) -> Optional[str]:
-    """A string field, or None if it is missing or has another type."""
-    value = record.get(name)
-    return value if isinstance(value, str) else None
+def _reopen_last_object(container: Part) -> None:
+    """Reopen an object that a stray bracket closed, which shows as member names (strings) after it in a list."""
+    if not container.is_list:
+        return
+    members = container.members
+    first_name = len(members)
+    while first_name > 0 and isinstance(members[first_name - 1].value, str):
+        first_name -= 1
+    if not 0 < first_name < len(members):
+        return
+    closed_early = members[first_name - 1]
+    if isinstance(closed_early.value, dict):
+        reopened = Part(False, [Member(name, value, closed_early.offset) for name, value in items(closed_early.value)])
+        members[first_name - 1 :] = [Member(None, reopened, closed_early.offset)]
 
 
-def part(record: Dict[str, Any], name: str) -> Dict[str, Any]:
-    """An object inside a record; empty when it is absent or something else."""
-    value = record.get(name)
-    return value if isinstance(value, dict) else {}
+def _find_resume_point(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+    """Find where to resume after a syntax error.
+
+    Brackets decide, unless a bracket is the error. In that case, resume at the next scalar member of the same object if no bracket
+    precedes it, or else at the first text that starts like the records already read.
+    """
+    # An object in place of a name may be the next record.
+    search_from = offset if _opens_container(text, offset) else offset + 1
+    return (
+        _resume_by_brackets(text, offset, open_parts)
+        or _resume_at_scalar_member(text, search_from, open_parts)
+        or _resume_at_similar_record(text, search_from, open_parts)
+    )
 
 
-def parts(record: Dict[str, Any], name: str) -> List[Dict[str, Any]]:
-    """The objects of a list inside a record."""
-    value = record.get(name)
-    return [entry for entry in value if isinstance(entry, dict)] if isinstance(value, list) else []
+def _resume_by_brackets(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+    """Find the next member or list entry by counting brackets; None if brackets or quotes are unbalanced."""
+    level = lowest_level = len(open_parts) - 1
+    offset = _skip(_MEMBER_NAME, text, offset)
+    if offset >= len(text) or text[offset] in '[]{}":':
+        return None
+    for token in _TOKEN.finditer(text, offset, offset + _MAX_RECORD_LENGTH):
+        # What was closed and opened again is another list or object.
+        if level == lowest_level:
+            member_start = _OBJECT_START if open_parts[level].is_list else _MEMBER_NAME
+            if member_start.match(text, token.start()):
+                return _ResumePoint(token.start(), level)
+        level += _LEVEL_CHANGE.get(token.group(), 0)
+        lowest_level = min(lowest_level, level)
+        if lowest_level < 0:
+            break
+    return None
 
 
-def words(record: Dict[str, Any], name: str) -> List[str]:
-    """The texts of a list inside a record."""
-    value = record.get(name)
-    return [entry for entry in value if isinstance(entry, str)] if isinstance(value, list) else []
+def _resume_at_scalar_member(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+    bracket = _BRACKET.search(text, offset)
+    if open_parts[-1].is_list or bracket is None:
+        return None
+    member = _SCALAR_MEMBER.search(text, offset, bracket.end())
+    return _ResumePoint(member.start(), len(open_parts) - 1) if member else None
+
+
+def _resume_at_similar_record(text: str, offset: int, open_parts: List[Part]) -> Optional[_ResumePoint]:
+    patterns = [_record_start_pattern(text, part) for part in open_parts]
+    # A pattern that two levels share does not tell them apart.
+    alternatives = [f"(?P<level_{level}>{pattern})" for level, pattern in enumerate(patterns) if pattern and patterns.count(pattern) == 1]
+    if not alternatives:
+        return None
+    match = re.compile("|".join(alternatives)).search(text, offset)
+    if match is None or match.lastgroup is None:
+        return None
+    level = int(match.lastgroup[len("level_") :])
+    return _ResumePoint(_skip(_BLANK, text, match.start()), level)
+
+
+def _record_start_pattern(text: str, container: Part) -> str:
+    """A regular expression for how the records in a list or object begin; empty if it holds something else, or nothing."""
+    patterns: List[str] = []
+    for member in (*container.members[:_MAX_SAMPLES], *container.members[-1:]):
+        if not isinstance(member.value, (dict, list, Part)):
+            return ""
+        pattern = _member_start_pattern(text, member)
+        if pattern and pattern not in patterns:
+            patterns.append(pattern)
+    return "|".join(patterns)
+
+
+def _member_start_pattern(text: str, member: Member) -> Optional[str]:
+    """A regular expression for members that begin like this one: with the same brackets, first name and indentation."""
+    is_list = text[member.offset] == "["
+    object_offset = _skip(_BLANK, text, member.offset + 1) if is_list else member.offset
+    first_name = _OBJECT_START.match(text, object_offset)
+    if first_name is None:
+        return None
+    pattern = r"\{\s*" + re.escape(first_name.group(1)) + r"\s*:"
+    if is_list:
+        pattern = r"\[\s*" + pattern
+    if member.name is not None:
+        pattern = rf"{_STRING}\s*:\s*{pattern}"
+    # Pretty-printed documents show the depth by their indentation.
+    indentation = _indentation(text, member)
+    return pattern if indentation is None else rf"(?<=\n){indentation}{pattern}"
+
+
+def _indentation(text: str, member: Member) -> Optional[str]:
+    """The white space before a member that starts its line; None if it does not."""
+    line_start = text.rfind("\n", max(0, member.offset - _MAX_PREAMBLE_LENGTH), member.offset) + 1
+    if not line_start:
+        return None
+    indentation_end = _skip(_BLANK, text, line_start)
+    value_start = indentation_end if member.name is None else _skip(_MEMBER_NAME, text, indentation_end)
+    return text[line_start:indentation_end] if value_start == member.offset else None

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import re
-from itertools import count, repeat
-from typing import Callable, List, NamedTuple, Optional, Tuple, TypeVar
+from itertools import count, islice, repeat
+from typing import Callable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
 
-from ._errors import TRACEBACK, complaint
+from ._errors import TRACEBACK, error_message
 from ._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unread
 
 T = TypeVar("T")
@@ -16,7 +16,9 @@ T = TypeVar("T")
 # Colours and cursor movements (CSI), and window titles (OSC). mm-dpctl 5.x colours errors even without a terminal, and interactive
 # midonet-cli toggles bracketed paste around each answer.
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
-_LONGEST_QUOTE = 300
+_MAX_QUOTE_LENGTH = 300
+MAX_ERROR_LENGTH = 300
+_MAX_FOREIGN_LINES = 20
 
 
 class Line(NamedTuple):
@@ -30,14 +32,14 @@ class Line(NamedTuple):
     terminated: bool
 
 
-def plain(text: str) -> str:
+def strip_ansi(text: str) -> str:
     """The text without ANSI codes."""
     return _ANSI.sub("", text) if "\x1b" in text else text
 
 
 def lines(text: str) -> List[Line]:
     """Split at line feeds only (a kernel's port name may hold a form feed), without carriage returns and ANSI codes."""
-    pieces = plain(text).split("\n")
+    pieces = strip_ansi(text).split("\n")
     if "\r" in text:
         pieces = [piece.rstrip("\r") for piece in pieces]
     last = pieces.pop()
@@ -48,59 +50,122 @@ def lines(text: str) -> List[Line]:
     return result
 
 
-def nonblank(text: str) -> List[Tuple[Line, str]]:
+def nonblank(text: str) -> Iterator[Tuple[Line, str]]:
     """Each line that is not blank, together with its stripped text."""
-    return [(line, stripped) for line in lines(text) if (stripped := line.text.strip())]
-
-
-def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
-    """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
-    found, not_read = [], []
-    pieces = plain(text).split("\n")
-    for number, piece in enumerate(pieces, 1):
-        if not (stripped := piece.strip()):
-            continue
-        record = read(stripped) if number < len(pieces) else None
-        if record is None:
-            not_read.append(unread(Line(number, piece.rstrip("\r"), number < len(pieces))))
-        else:
-            found.append(record)
-    return outcome(text, found, bool(found), not_read)
-
-
-def first(text: str) -> List[Line]:
-    """The first non-blank line as a list, or an empty list."""
-    return next(([line] for line in lines(text) if line.text.strip()), [])
+    for line in lines(text):
+        stripped = line.text.strip()
+        if stripped:
+            yield line, stripped
 
 
 def unread(line: Line, column: Optional[int] = None) -> Unread:
     """An unparsed line. The column defaults to its first non-blank character."""
     if column is None:
         column = len(line.text) - len(line.text.lstrip()) + 1
-    return Unread(line.number, column, line.text[:_LONGEST_QUOTE])
+    return Unread(line.number, column, line.text[:_MAX_QUOTE_LENGTH])
 
 
-def outcome(text: str, data: T, anything: bool, not_read: List[Unread], error: Optional[str] = None, cut: bool = False) -> Parsed[T]:
+def first_unread(text: str, limit: int = 1) -> List[Unread]:
+    """The first non-blank lines, marked as unparsed."""
+    return [unread(line) for line, _stripped in islice(nonblank(text), limit)]
+
+
+class Scan:
+    """One pass over a tool's output. It collects what goes wrong on the way, and builds the parser's result."""
+
+    def __init__(self, text: str) -> None:
+        self.text = text
+        self.unread: List[Unread] = []
+        self.error: Optional[str] = None
+        self.truncated = False
+
+    def complete_lines(self, reject_truncated: bool = True) -> Iterator[Tuple[Line, str]]:
+        """Each non-blank line that ends with a newline, together with its stripped text.
+
+        An unterminated last line marks the text as truncated. It also counts as unread, unless reject_truncated is False.
+        """
+        for line in lines(self.text):
+            stripped = line.text.strip()
+            if not stripped:
+                continue
+            if line.terminated:
+                yield line, stripped
+                continue
+            self.truncated = True
+            if reject_truncated:
+                self.reject(line)
+
+    def reject(self, line: Line, column: Optional[int] = None) -> None:
+        """Count a line as unread."""
+        self.unread.append(unread(line, column))
+
+    def reject_all(self) -> None:
+        """Count the text as unread from its start, because it turned out not to be this tool's."""
+        self.unread = first_unread(self.text, _MAX_FOREIGN_LINES)
+
+    def note_error(self, message: str) -> None:
+        """Keep the tool's first error message."""
+        if self.error is None:
+            self.error = message[:MAX_ERROR_LENGTH]
+
+    def result(self, data: T, understood: bool, incomplete: bool = False) -> Parsed[T]:
+        """The parser's result. `incomplete` says that something is missing which the tool always prints."""
+        return outcome(self.text, data, understood, self.unread, self.error, self.truncated or incomplete)
+
+    def table_result(self, rows: List[T], has_heading: bool) -> Parsed[List[T]]:
+        """The result for a table. A heading with nothing below it is a valid empty table."""
+        is_empty_table = has_heading and not self.unread
+        return self.result(rows, understood=bool(rows) or is_empty_table)
+
+
+def each_line(text: str, read: Callable[[str], Optional[T]]) -> Parsed[List[T]]:
+    """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
+    scan = Scan(text)
+    records = []
+    for line, stripped in scan.complete_lines():
+        record = read(stripped)
+        if record is None:
+            scan.reject(line)
+        else:
+            records.append(record)
+    return scan.result(records, understood=bool(records))
+
+
+def list_outcome(text: str, records: List[T], not_read: List[Unread]) -> Parsed[List[T]]:
+    """The result for a JSON list. An empty list is valid if nothing was left unread."""
+    return outcome(text, records, bool(records) or not not_read, not_read)
+
+
+def outcome(
+    text: str, data: T, understood: bool, not_read: List[Unread], error: Optional[str] = None, truncated: bool = False
+) -> Parsed[T]:
     """Build a parser's result and determine its state.
 
-    anything  something was understood besides errors
-    error     the tool's own message; looked for in a text of which nothing was understood, whose lines are then not unread
-    cut       the text ends inside a record, which data therefore does not hold
+    understood  something other than an error message was understood
+    error       the tool's own message
+    truncated   the text ends inside a record, which data therefore does not hold
     """
-    if anything and not not_read and error is None and not cut and text[:1] > " ":
-        return Parsed(OK, data, not_read)
-    if not anything and (error is None or error == TRACEBACK):
-        error = complaint(plain(text)) or error
-        not_read = [] if error else not_read
-    if not plain(text).strip():
-        state = EMPTY
-    elif error is not None and not anything:
-        state = TOOL_ERROR
-    elif not anything:
-        state = NOT_UNDERSTOOD
-        not_read = not_read or [unread(line) for line in first(text)]
-    elif not_read or cut or error is not None:
-        state = PARTIAL
-    else:
-        state = OK
-    return Parsed(state, data, not_read, error)
+    if not understood:
+        return _failure(text, data, not_read, error)
+    if _is_blank(text):
+        return Parsed(EMPTY, data, not_read, error)
+    is_partial = not_read or truncated or error is not None
+    return Parsed(PARTIAL if is_partial else OK, data, not_read, error)
+
+
+def _failure(text: str, data: T, not_read: List[Unread], error: Optional[str]) -> Parsed[T]:
+    """The result for a text of which nothing was understood. If it is a common error message, its lines do not count as unread."""
+    if error in (None, TRACEBACK):
+        error = error_message(strip_ansi(text)) or error
+        if error:
+            not_read = []
+    if _is_blank(text):
+        return Parsed(EMPTY, data, not_read, error)
+    if error is not None:
+        return Parsed(TOOL_ERROR, data, not_read, error)
+    return Parsed(NOT_UNDERSTOOD, data, not_read or first_unread(text))
+
+
+def _is_blank(text: str) -> bool:
+    text = strip_ansi(text)
+    return not text or text.isspace()

@@ -8,7 +8,7 @@ from typing import Any, Callable, Dict, List, TypeVar
 
 T = TypeVar("T")
 
-_MOST_CHARACTERS = 200_000  # of the texts that one function remembers
+_MAX_CHARACTERS = 200_000  # of the texts that one function remembers
 _MEMOS: List[_Memo[Any]] = []
 
 
@@ -22,7 +22,7 @@ class _Memo(Dict[str, T]):
         self._characters = 0
 
     def __missing__(self, text: str) -> T:
-        if self._characters > _MOST_CHARACTERS:
+        if self._characters > _MAX_CHARACTERS:
             for old in list(self)[: len(self) // 2 + 1]:
                 self._characters -= len(old)
                 del self[old]

@@ -15,6 +15,7 @@ _NOISE = re.compile(
     r"(?:at |\.\.\. [0-9]+ more|Caused by: |java\.|javax\.|com\.|org\.)\S.*"
     r"|.*(?:WARNING|WARN|warning): .*|WARN .*|Picked up [_A-Z]+: .*|Xshare.*|-- StackTrace --"
 )
+_DECIMAL = re.compile(r"-?[0-9]{1,15}(?:[.,][0-9]{1,15})?")
 _SIZE = re.compile(r"([0-9]{1,12}(?:[.,][0-9]{1,6})?) (bytes|[KMGTP]i?B)")
 # Cassandra divides by 1024 whether it prints KB or KiB.
 _UNITS = {"bytes": 1, "KB": 1024, "MB": 1024**2, "GB": 1024**3, "TB": 1024**4, "PB": 1024**5}
@@ -28,9 +29,20 @@ def is_noise(text: str) -> bool:
 def size(text: str) -> Optional[int]:
     """Bytes of "91.22 KiB", "866.58 KB", "0 bytes"; None for anything else."""
     match = _SIZE.fullmatch(text.strip())
-    return round(float(match.group(1).replace(",", ".")) * _UNITS[match.group(2).replace("iB", "B")]) if match else None
+    if match is None:
+        return None
+    amount, unit = match.groups()
+    return round(float(amount.replace(",", ".")) * _UNITS[unit.replace("iB", "B")])
 
 
 def decimal(text: str) -> Optional[float]:
     """A decimal number with a point or a comma; None for anything else (NaN, too)."""
-    return float(text.replace(",", ".")) if re.fullmatch(r"-?[0-9]{1,15}(?:[.,][0-9]{1,15})?", text.strip()) else None
+    if not _DECIMAL.fullmatch(text.strip()):
+        return None
+    return float(text.replace(",", "."))
+
+
+def ratio(percent: str) -> Optional[float]:
+    """A percentage without its sign, as a ratio from 0 to 1; None for anything else."""
+    value = decimal(percent)
+    return None if value is None else round(value / 100, 6)

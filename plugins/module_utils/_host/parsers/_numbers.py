@@ -25,7 +25,20 @@ def integer(text: str) -> int:
 
 def maybe_integer(text: str) -> Optional[int]:
     """A decimal number, or None for anything else."""
-    return int(text) if (text.isdigit() and text.isascii() and len(text) <= 20) or _INTEGER.fullmatch(text) else None
+    # Most numbers are plain digits, which are recognised faster without the regular expression.
+    is_unsigned = text.isdigit() and text.isascii() and len(text) <= 20
+    return int(text) if is_unsigned or _INTEGER.fullmatch(text) else None
+
+
+def optional_int(digits: Optional[str]) -> Optional[int]:
+    """The number in an optional group of a regular expression; None if the group did not match."""
+    return int(digits) if digits else None
+
+
+def utc_offset_s(sign: str, hours: str, minutes: str) -> int:
+    """Local time minus UTC in seconds, from the parts of "+0900"."""
+    seconds = (int(hours) * 60 + int(minutes)) * 60
+    return -seconds if sign == "-" else seconds
 
 
 def maybe_integers(text: str) -> Optional[List[int]]:

@@ -9,6 +9,7 @@ from typing import List, Optional, TypedDict
 from ..annotated import Annotated
 
 PROTOCOLS = {"1": "icmp", "4": "ipencap", "6": "tcp", "17": "udp", "47": "gre", "50": "esp", "58": "ipv6-icmp", "132": "sctp"}
+_MAX_RULE_LENGTH = 500
 
 
 class Match(TypedDict):
@@ -55,16 +56,21 @@ class Chain(TypedDict):
 
 
 def match(field: Optional[str], values: List[str], negated: bool = False) -> Match:
-    """A condition, with protocols by name. A masked value may or may not match, so its field is None."""
-    if "***" in " ".join(values):
+    """A condition, with protocols by name. A redacted value may or may not match, so its field is None."""
+    if not values or "***" in " ".join(values):
         field = None
     elif field == "protocol":
         values = [PROTOCOLS.get(value, value.lower()) for value in values]
     elif field in ("in_link", "out_link"):
-        values = [value[:-1] + "+" if value.endswith("*") else value for value in values]
-    return Match(field=field if values else None, one_of=values, negated=negated)
+        values = list(map(_interface_pattern, values))
+    return Match(field=field, one_of=values, negated=negated)
 
 
-def rule(chain: str, text: str) -> Rule:
+def _interface_pattern(name: str) -> str:
+    """nftables writes eth* where iptables writes eth+."""
+    return name[:-1] + "+" if name.endswith("*") else name
+
+
+def new_rule(chain: str, text: str) -> Rule:
     """A rule that matches all packets and does nothing."""
-    return Rule(chain=chain, target=None, goto=False, option=None, matches=[], packets=None, bytes=None, text=text[:500])
+    return Rule(chain=chain, target=None, goto=False, option=None, matches=[], packets=None, bytes=None, text=text[:_MAX_RULE_LENGTH])

@@ -10,69 +10,76 @@ an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that ar
 from __future__ import annotations
 
 import contextlib
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar
 
 from . import _json
-from ._json import number, word
-from ._lines import first, outcome, unread
-from ._parsed import OK, Parsed, Unread
+from ._json import get_int, get_str, get_strings
+from ._lines import first_unread, list_outcome, outcome
+from ._parsed import NOT_UNDERSTOOD, OK, PARTIAL, Parsed, Unread
 
 T = TypeVar("T")
 Record = Dict[str, Any]
 
 
+class _Element(NamedTuple):
+    """A value in a response body. It should be an object."""
+
+    value: Any
+    position: Unread
+
+
 def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:
     """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
     with contextlib.suppress(ValueError):
-        every: List[Any] = list(map(convert, _json.each_object(text)))
-        if len(every) > 1 and None not in every:  # a single object may be an error
-            return Parsed(OK, every)
-    records, not_read = _records(text)
-    said = _error(records)
-    if said is not None:
-        return outcome(text, [], False, [], said)
-    found: List[T] = []
-    strange: List[Unread] = []
-    for record, place in records:
-        one = convert(record) if isinstance(record, dict) else None
-        if one is None:
-            strange.append(place)
+        streamed: List[Any] = list(map(convert, _json.each_object(text)))
+        if len(streamed) > 1 and None not in streamed:  # a single object may be an error
+            return Parsed(OK, streamed)
+    content = _json.read(text)
+    elements = _elements(content)
+    error = _api_error(elements)
+    if error is not None:
+        return outcome(text, [], False, [], error)
+    converted: List[T] = []
+    rejected: List[Unread] = []
+    for element in elements:
+        result = convert(element.value) if isinstance(element.value, dict) else None
+        if result is None:
+            rejected.append(element.position)
         else:
-            found.append(one)
-    not_read = sorted(strange + not_read, key=lambda place: (place.line, place.column))
-    return outcome(text, found, bool(found) or (not not_read and bool(text.strip())), not_read)
+            converted.append(result)
+    return list_outcome(text, converted, _json.in_text_order(rejected + content.unread))
 
 
-def read_one(text: str, convert: Callable[[Record], Optional[T]], nothing: T) -> Parsed[T]:
+def read_one(text: str, convert: Callable[[Record], Optional[T]], default: T) -> Parsed[T]:
     """Convert a body that holds a single object."""
     parsed = read(text, convert)
-    if parsed.state in ("ok", "partial") and len(parsed.data) == 1:
-        return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
-    state = "not_understood" if parsed.state in ("ok", "partial") else parsed.state
-    not_read = parsed.unread or ([unread(line) for line in first(text)] if state == "not_understood" else [])
-    return Parsed(state, nothing, not_read, parsed.error)
+    if parsed.state not in (OK, PARTIAL):
+        return Parsed(parsed.state, default, parsed.unread, parsed.error)
+    if len(parsed.data) != 1:
+        return Parsed(NOT_UNDERSTOOD, default, parsed.unread or first_unread(text), parsed.error)
+    return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
 
 
-def _records(text: str) -> Tuple[List[Tuple[Any, Unread]], List[Unread]]:
-    """Return the body's objects with their positions, and the parts that could not be parsed."""
-    found = _json.read(text)
-    records: List[Tuple[Any, Unread]] = []
-    places = _json.Places(found.text)
-    for document in found.documents:
-        part = document.part
-        if not part.is_list and document.whole:
-            records.append((dict(_json.items(part)), places.at(document.begin)))
-        elif part.is_list:
-            records += [(member.value, places.at(member.at)) for member in part.members if not isinstance(member.value, _json.Part)]
-    return records, found.unread
+def _elements(content: _json.Text) -> List[_Element]:
+    """The body's single object, or the complete elements of its list."""
+    elements: List[_Element] = []
+    positions = _json.Positions(content.text)
+    for document in content.documents:
+        if document.part.is_list:
+            complete = [member for member in document.part.members if not isinstance(member.value, _json.Part)]
+            elements += [_Element(member.value, positions.at(member.offset)) for member in complete]
+        elif document.whole:
+            elements.append(_Element(dict(_json.items(document.part)), positions.at(document.begin)))
+    return elements
 
 
-def _error(records: List[Tuple[Record, Unread]]) -> Optional[str]:
-    """The API's error message."""
-    if len(records) != 1 or not isinstance(records[0][0], dict):
+def _api_error(elements: List[_Element]) -> Optional[str]:
+    """The API's error message, if the body is one."""
+    if len(elements) != 1 or not isinstance(elements[0].value, dict):
         return None
-    record = records[0][0]
-    message, code = word(record, "message"), number(record, "code")
+    record = elements[0].value
+    message = get_str(record, "message")
+    code = get_int(record, "code")
     if message is None or code is None or "id" in record:
         return None
     return f"{code}: {message[:200]}"
@@ -80,28 +87,19 @@ def _error(records: List[Tuple[Record, Unread]]) -> Optional[str]:
 
 def positive(record: Record, name: str) -> Optional[int]:
     """A numeric field; None for 0 and -1, which the API uses for "not set"."""
-    value = number(record, name)
+    value = get_int(record, name)
     return None if value is None or value < 1 else value
 
 
 def addresses(record: Record, name: str) -> List[str]:
     """A list of addresses. Up to 2015.06, host addresses have a leading slash."""
-    return [address.lstrip("/") for address in ids(record, name) or []]
+    return [address.lstrip("/") for address in get_strings(record, name)]
 
 
-def truth(record: Record, name: str) -> Optional[bool]:
-    """A boolean field, or None if it is missing or has another type."""
-    value = record.get(name)
-    return value if isinstance(value, bool) else None
-
-
-def ids(record: Record, name: str) -> Optional[List[str]]:
-    """The texts of a list; None when there is no such list."""
-    value = record.get(name)
-    return [entry for entry in value if isinstance(entry, str)] if isinstance(value, list) else None
-
-
-def prefix(record: Record, address: str, length: str) -> Optional[str]:
+def prefix(record: Record, address_field: str, length_field: str) -> Optional[str]:
     """Combine separate address and prefix length fields into a network."""
-    network, bits = word(record, address), number(record, length)
-    return None if network is None or bits is None else f"{network}/{bits}"
+    address = get_str(record, address_field)
+    length = get_int(record, length_field)
+    if address is None or length is None:
+        return None
+    return f"{address}/{length}"

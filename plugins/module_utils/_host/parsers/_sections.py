@@ -10,7 +10,7 @@ what the second said
 from __future__ import annotations
 
 import re
-from typing import Callable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
+from typing import Callable, Iterable, Iterator, List, NamedTuple, Optional, Tuple, TypeVar
 
 from ._lines import lines
 from ._parsed import Parsed, Unread
@@ -39,21 +39,35 @@ def sections(text: str, is_name: Optional[Callable[[str], bool]] = None) -> List
 
 def spans(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Iterator[Tuple[str, int, int, int]]:
     """Like sections(), without copying: (name, first line, start, end) of each part of a text that has no colour codes."""
-    name, start, first_line = "", 0, 1
-    for match in _HEADER.finditer(text, first) if (first := text.find("#")) >= 0 else ():
-        heading, end = match[1].rstrip(" \t\r"), match.start()
-        if is_name is None or is_name(heading):
-            if name or start < end:
-                yield name, first_line, start, end
-            first_line += text.count("\n", start, end) + 1
-            name, start = heading, min(match.end() + 1, len(text))
+    name = ""
+    start = 0
+    first_line = 1
+    for header in _headers(text):
+        next_name = header[1].rstrip(" \t\r")
+        if is_name is not None and not is_name(next_name):
+            continue
+        end = header.start()
+        if name or start < end:
+            yield name, first_line, start, end
+        first_line += text.count("\n", start, end) + 1
+        name = next_name
+        start = min(header.end() + 1, len(text))
     if name or start < len(text):
         yield name, first_line, start, len(text)
 
 
+def _headers(text: str) -> Iterable[re.Match[str]]:
+    # Most texts have no header, and find() shows that faster than the regular expression.
+    first_hash = text.find("#")
+    return _HEADER.finditer(text, first_hash) if first_hash >= 0 else ()
+
+
 def without_codes(text: str) -> str:
-    """Strip ANSI codes and carriage returns."""
-    return "\n".join(line.text for line in lines(text)) + ("\n" if text.endswith("\n") else "") if "\x1b" in text else text
+    """Strip ANSI codes and, from a text that has any, carriage returns."""
+    if "\x1b" not in text:
+        return text
+    final_newline = "\n" if text.endswith("\n") else ""
+    return "\n".join(line.text for line in lines(text)) + final_newline
 
 
 def placed(parsed: Parsed[T], part: Section) -> Parsed[T]:

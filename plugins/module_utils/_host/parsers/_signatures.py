@@ -146,8 +146,9 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "Exception handling connection, addr",
 )
 
+_ALL_SIGNATURES = (*SIGNATURES, *API, *ZOOKEEPER, *CASSANDRA, *BGPD)
 PHRASES: Tuple[str, ...] = (
-    *(words for table in (SIGNATURES, API, ZOOKEEPER, CASSANDRA, BGPD) for known in table for words in known.words),
+    *(phrase for signature in _ALL_SIGNATURES for phrase in signature.words),
     *BENIGN,
     *BENIGN_API,
     *BENIGN_ZOOKEEPER,
@@ -156,7 +157,7 @@ PHRASES: Tuple[str, ...] = (
 
 def find(message: str, table: Tuple[Signature, ...]) -> Optional[str]:
     """The ID of the first signature whose words all occur in the message."""
-    for known in table:
-        if known.words[0] in message and all(words in message for words in known.words):
-            return known.id
+    for signature in table:
+        if signature.words[0] in message and all(words in message for words in signature.words):
+            return signature.id
     return None

@@ -19,11 +19,11 @@ _ENTITIES = (("&lt;", "<"), ("&gt;", ">"), ("&quot;", '"'), ("&apos;", "'"), ("&
 
 
 class Tag(NamedTuple):
-    """One tag: its name, whether it closes an element or stands alone, its attributes, the text up to the next tag."""
+    """One tag: its name, whether it closes an element or itself, its attributes, the text up to the next tag."""
 
     name: str
     closes: bool
-    alone: bool
+    self_closing: bool
     attributes: Dict[str, str]
     text: str
     line: int
@@ -32,31 +32,44 @@ class Tag(NamedTuple):
 def tags(text: str) -> Iterator[Tag]:
     """Every tag outside of comments."""
     text = _without_comments(without_codes(text).replace("\r", ""))
-    line, counted = 1, 0
+    line = 1
+    previous_start = 0
     for match in _TAG.finditer(text):
-        line, counted = line + text.count("\n", counted, match.start()), match.start()
-        following = text.find("<", match.end())
-        said = text[match.end() : following if following >= 0 else len(text)]
-        rest = match["rest"]
-        attributes = {} if match["end"] else {one[1]: _plain(one[2] if one[2] is not None else one[3]) for one in _ATTRIBUTE.finditer(rest)}
-        yield Tag(match["name"], bool(match["end"]), rest.endswith("/"), attributes, _plain(said.strip()[:4096]), line)
+        line += text.count("\n", previous_start, match.start())
+        previous_start = match.start()
+        next_tag = text.find("<", match.end())
+        if next_tag < 0:
+            next_tag = len(text)
+        closes = bool(match["end"])
+        yield Tag(
+            name=match["name"],
+            closes=closes,
+            self_closing=match["rest"].endswith("/"),
+            attributes={} if closes else _attributes(match["rest"]),
+            text=_unescape(text[match.end() : next_tag].strip()[:4096]),
+            line=line,
+        )
+
+
+def _attributes(text: str) -> Dict[str, str]:
+    return {name: _unescape(double_quoted or single_quoted) for name, double_quoted, single_quoted in _ATTRIBUTE.findall(text)}
 
 
 def _without_comments(text: str) -> str:
     """Blank out comments, keeping line numbers. An unterminated comment runs to the end of the text."""
     parts: List[str] = []
-    at = 0
+    offset = 0
     while True:
-        start = text.find("<!--", at)
+        start = text.find("<!--", offset)
         if start < 0:
-            return "".join([*parts, text[at:]])
-        end = text.find("-->", start + 4)
-        end = len(text) if end < 0 else end + 3
-        parts += [text[at:start], "\n" * text.count("\n", start, end)]
-        at = end
+            return "".join([*parts, text[offset:]])
+        closer = text.find("-->", start + len("<!--"))
+        end = len(text) if closer < 0 else closer + len("-->")
+        parts += [text[offset:start], "\n" * text.count("\n", start, end)]
+        offset = end
 
 
-def _plain(text: str) -> str:
+def _unescape(text: str) -> str:
     for entity, char in _ENTITIES:
         text = text.replace(entity, char)
     return text

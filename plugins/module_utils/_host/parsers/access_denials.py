@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -37,68 +37,87 @@ _FIELD = re.compile(r'\b([a-z_]{1,20})=("[^"]{0,4096}"|[^\s"]{1,4096})')
 _HEX = re.compile(r"(?:[0-9A-F]{2}){2,128}")
 # Other records of the same log, and the frame of ausearch.
 _OTHER = re.compile(r"type=[A-Z0-9_]+(?:\[[0-9]+\])? msg=.*|node=\S+ type=.*|----|time->.*|<no matches>")
-_LONGEST = 8192
+_MAX_LENGTH = 8192
 
 
 def parse(text: str) -> Parsed[List[Denial]]:
     """The denials in log order. Other lines are skipped."""
-    found: List[Denial] = []
-    not_read = []
-    anything = False
-    for line, stripped in nonblank(text):
-        denial = _denial(stripped) if line.terminated and len(stripped) <= _LONGEST else None
+    scan = Scan(text)
+    denials: List[Denial] = []
+    has_other_records = False
+    for line, stripped in scan.complete_lines():
+        denial = _denial(stripped)
         if denial is not None:
-            found.append(denial)
-        elif line.terminated and (
-            _OTHER.fullmatch(stripped) or _APPARMOR.search(stripped) or (_EVENT.search(stripped) and "avc:" not in stripped)
-        ):
-            anything = True
+            denials.append(denial)
+        elif _is_other_record(stripped):
+            has_other_records = True
         else:
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found) or anything, not_read)
+            scan.reject(line)
+    return scan.result(denials, understood=bool(denials) or has_other_records)
 
 
-def _denial(stripped: str) -> Optional[Denial]:
-    avc, apparmor, event = _AVC.search(stripped), _APPARMOR.search(stripped), _EVENT.search(stripped)
-    epoch = float(event.group(1)) if event else None
-    if avc is not None:
-        fields = _fields(stripped[avc.end() :])
-        permissive = fields.get("permissive")
-        return Denial(
-            system="selinux",
-            enforced=None if permissive is None else permissive == "0",
-            epoch_s=epoch,
-            pid=maybe_integer(fields.get("pid", "")),
-            command=fields.get("comm"),
-            action=avc.group(1),
-            subject=fields.get("scontext"),
-            object=fields.get("path") or fields.get("name") or fields.get("capability") or fields.get("dest"),
-            object_class=fields.get("tclass"),
-        )
-    if apparmor is not None and apparmor.group(1) in ("DENIED", "ALLOWED", "KILLED"):
-        fields = _fields(stripped[apparmor.end() :])
-        return Denial(
-            system="apparmor",
-            enforced=apparmor.group(1) != "ALLOWED",
-            epoch_s=epoch,
-            pid=maybe_integer(fields.get("pid", "")),
-            command=fields.get("comm"),
-            action=fields.get("operation", ""),
-            subject=fields.get("profile"),
-            object=fields.get("name") or fields.get("capname"),
-            object_class=None,
-        )
-    return None
+def _is_other_record(record: str) -> bool:
+    if _OTHER.fullmatch(record) or _APPARMOR.search(record):
+        return True
+    return _EVENT.search(record) is not None and "avc:" not in record
 
 
-def _fields(stripped: str) -> Dict[str, str]:
+def _denial(record: str) -> Optional[Denial]:
+    if len(record) > _MAX_LENGTH:
+        return None
+    return _selinux_denial(record) or _apparmor_denial(record)
+
+
+def _selinux_denial(record: str) -> Optional[Denial]:
+    avc = _AVC.search(record)
+    if avc is None:
+        return None
+    fields = _fields(record[avc.end() :])
+    permissive = fields.get("permissive")
+    return Denial(
+        system="selinux",
+        enforced=None if permissive is None else permissive == "0",
+        epoch_s=_epoch_s(record),
+        pid=maybe_integer(fields.get("pid", "")),
+        command=fields.get("comm"),
+        action=avc.group(1),
+        subject=fields.get("scontext"),
+        object=fields.get("path") or fields.get("name") or fields.get("capability") or fields.get("dest"),
+        object_class=fields.get("tclass"),
+    )
+
+
+def _apparmor_denial(record: str) -> Optional[Denial]:
+    verdict = _APPARMOR.search(record)
+    if verdict is None or verdict.group(1) not in ("DENIED", "ALLOWED", "KILLED"):
+        return None
+    fields = _fields(record[verdict.end() :])
+    return Denial(
+        system="apparmor",
+        enforced=verdict.group(1) != "ALLOWED",
+        epoch_s=_epoch_s(record),
+        pid=maybe_integer(fields.get("pid", "")),
+        command=fields.get("comm"),
+        action=fields.get("operation", ""),
+        subject=fields.get("profile"),
+        object=fields.get("name") or fields.get("capname"),
+        object_class=None,
+    )
+
+
+def _epoch_s(record: str) -> Optional[float]:
+    event = _EVENT.search(record)
+    return float(event.group(1)) if event else None
+
+
+def _fields(text: str) -> Dict[str, str]:
     """name=value and name="value"; the kernel writes a value with blanks or quotes in it as hexadecimal digits."""
-    found: Dict[str, str] = {}
-    for name, value in _FIELD.findall(stripped):
+    fields: Dict[str, str] = {}
+    for name, value in _FIELD.findall(text):
         if value.startswith('"'):
-            found.setdefault(name, value[1:-1])
+            fields.setdefault(name, value[1:-1])
         elif name in ("comm", "name", "path", "profile") and _HEX.fullmatch(value):
-            found.setdefault(name, bytes.fromhex(value).decode("utf-8", "replace").replace("\x00", " "))
+            fields.setdefault(name, bytes.fromhex(value).decode("utf-8", "replace").replace("\x00", " "))
         else:
-            found.setdefault(name, value)
-    return found
+            fields.setdefault(name, value)
+    return fields

@@ -8,10 +8,10 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import Any, List, NamedTuple, Optional, TypedDict
 
 from . import _json
-from ._lines import nonblank, outcome, unread
+from ._lines import MAX_ERROR_LENGTH, Line, Scan, outcome
 from ._parsed import Parsed
 
 
@@ -42,67 +42,93 @@ class Status(TypedDict):
 _SYSFS = re.compile(r"(\S.{0,400}) \((enforce|complain|kill|unconfined|prompt|mixed)\)")
 _MODULE = re.compile(r"apparmor (?:module is|filesystem is) (not )?(loaded|mounted)\.?")
 _COUNT = re.compile(r"[0-9]+ (profiles|processes) (?:are|have) (?:in )?(\S+)( mode)?.*")
-_NOT_TOLD = "You do not have enough privilege"
+_NO_PRIVILEGE = "You do not have enough privilege"
 _PROCESS = re.compile(r"(\S.{0,400}?) \(([0-9]{1,10})\)(?: (\S.*))?")
+
+
+class _Listing(NamedTuple):
+    """The list that aa-status prints below a line like "3 profiles are in enforce mode."."""
+
+    kind: str  # profiles or processes
+    mode: Optional[str]  # None for a total, which has no list
 
 
 def parse(text: str) -> Parsed[Status]:
     """Any of the three forms; Y or N alone is /sys/module/apparmor/parameters/enabled."""
-    if _json.is_json(text):
-        return _parse_json(text)
-    data = Status(enabled=None, profiles=[], processes=[])
-    not_read = []
-    error: Optional[str] = None
-    kind, mode = "", ""
-    for line, stripped in nonblank(text):
-        if not line.terminated:
-            not_read.append(unread(line))
-        elif stripped.startswith(_NOT_TOLD):
-            error = stripped[:300]
+    return _parse_json(text) if _json.is_json(text) else _parse_text(text)
+
+
+def _parse_text(text: str) -> Parsed[Status]:
+    scan = Scan(text)
+    status = Status(enabled=None, profiles=[], processes=[])
+    listing: Optional[_Listing] = None
+    for line, stripped in scan.complete_lines():
+        if stripped.startswith(_NO_PRIVILEGE):
+            scan.error = stripped[:MAX_ERROR_LENGTH]
         elif stripped in ("Y", "N"):
-            data["enabled"] = stripped == "Y"
+            status["enabled"] = stripped == "Y"
         elif module := _MODULE.fullmatch(stripped):
-            data["enabled"] = not module.group(1)
+            status["enabled"] = module.group(1) is None
         elif count := _COUNT.fullmatch(stripped):
-            data["enabled"], kind = True, count.group(1)
-            mode = count.group(2) if count.group(3) or count.group(2) == "unconfined" else ""
-        elif kind and mode and line.text[0].isspace():
-            if not _listed(data, kind, mode, stripped):
-                not_read.append(unread(line))
-        elif not kind and (sysfs := _SYSFS.fullmatch(stripped)):
-            data["enabled"] = True
-            data["profiles"].append(Profile(name=sysfs.group(1), mode=sysfs.group(2)))
-        else:
-            not_read.append(unread(line))
-    return outcome(text, data, data["enabled"] is not None, not_read, error)
+            status["enabled"] = True
+            listing = _listing(count)
+        elif not _add_entry(status, listing, line):
+            scan.reject(line)
+    return scan.result(status, understood=status["enabled"] is not None)
 
 
-def _listed(data: Status, kind: str, mode: str, stripped: str) -> bool:
-    if kind == "profiles":
-        data["profiles"].append(Profile(name=stripped, mode=mode))
+def _listing(count: re.Match[str]) -> _Listing:
+    kind, word, mode_suffix = count.groups()
+    names_mode = mode_suffix or word == "unconfined"
+    return _Listing(kind, word if names_mode else None)
+
+
+def _add_entry(status: Status, listing: Optional[_Listing], line: Line) -> bool:
+    """Add the profile or process on a line. Returns False if there is none."""
+    entry = line.text.strip()
+    if listing is None:
+        return _add_sysfs_profile(status, entry)
+    if listing.mode is None or not line.text[0].isspace():
+        return False
+    if listing.kind == "profiles":
+        status["profiles"].append(Profile(name=entry, mode=listing.mode))
         return True
-    process = _PROCESS.fullmatch(stripped)
+    process = _PROCESS.fullmatch(entry)
     if process is None:
         return False
-    command = process.group(1)
-    data["processes"].append(Confined(pid=int(process.group(2)), command=command, profile=process.group(3) or command, mode=mode))
+    command, pid, profile = process.groups()
+    status["processes"].append(Confined(pid=int(pid), command=command, profile=profile or command, mode=listing.mode))
+    return True
+
+
+def _add_sysfs_profile(status: Status, entry: str) -> bool:
+    profile = _SYSFS.fullmatch(entry)
+    if profile is None:
+        return False
+    name, mode = profile.groups()
+    status["enabled"] = True
+    status["profiles"].append(Profile(name=name, mode=mode))
     return True
 
 
 def _parse_json(text: str) -> Parsed[Status]:
-    data = Status(enabled=None, profiles=[], processes=[])
-    found = _json.read(text)
-    loaded = found.documents[0].part if found.documents else None
-    profiles = _json.get(loaded, "profiles")
-    data["profiles"] = [Profile(name=name, mode=mode) for name, mode in _json.items(profiles) if isinstance(mode, str)]
-    for command, entries in _json.items(_json.get(loaded, "processes")):
-        for entry in _json.elements(entries):
-            pid = str(entry.get("pid", "")) if isinstance(entry, dict) else ""
-            if re.fullmatch("[0-9]{1,10}", pid):
-                data["processes"].append(
-                    Confined(pid=int(pid), command=command, profile=_json.word(entry, "profile"), mode=_json.word(entry, "status"))
-                )
+    content = _json.read(text)
+    modes = content.first_member("profiles")
+    profiles = [Profile(name=name, mode=mode) for name, mode in _json.items(modes) if isinstance(mode, str)]
+    processes = _json_processes(content.first_member("processes"))
     # In a truncated list, the profiles read so far are still valid.
-    understood = bool(data["profiles"]) or isinstance(profiles, dict)
-    data["enabled"] = True if understood else None
-    return outcome(text, data, understood, found.unread or [_json.place(found.text, 0)] if not understood else found.unread)
+    if profiles or isinstance(modes, dict):
+        return outcome(text, Status(enabled=True, profiles=profiles, processes=processes), True, content.unread)
+    not_read = content.unread or [_json.position(content.text, 0)]
+    return outcome(text, Status(enabled=None, profiles=[], processes=processes), False, not_read)
+
+
+def _json_processes(entries_by_command: Any) -> List[Confined]:
+    processes = []
+    for command, entries in _json.items(entries_by_command):
+        for entry in _json.objects_in(entries):
+            pid = str(entry.get("pid", ""))
+            if re.fullmatch("[0-9]{1,10}", pid):
+                profile = _json.get_str(entry, "profile")
+                processes.append(Confined(pid=int(pid), command=command, profile=profile, mode=_json.get_str(entry, "status")))
+    return processes

@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._errors import complaint
-from ._lines import nonblank, outcome, unread
+from ._errors import error_message
+from ._lines import Scan, outcome
 from ._parsed import Parsed
 
 
@@ -52,35 +52,38 @@ _UNITS = {"msec": 1e-3, "usec": 1e-6, "sec": 1.0}
 
 def parse(text: str) -> Parsed[List[Probe]]:
     """The runs in the order of the text."""
+    scan = Scan(text)
     probes: List[Probe] = []
-    not_read = []
-    for line, stripped in nonblank(text):
+    for line, stripped in scan.complete_lines():
         start = _START.fullmatch(stripped)
-        if start and line.terminated:
-            probes.append(Probe(address=start.group(1), source=start.group(2), link=start.group(3), replies=[], sent=None, received=None))
-        elif not (line.terminated and probes and _of_probe(probes[-1], stripped)):
-            not_read.append(unread(line))
-    error = None if probes else complaint(text, ("arping: ", "Interface "))
-    return outcome(text, probes, bool(probes), [] if error else not_read, error)
+        if start:
+            address, source, link = start.groups()
+            probes.append(Probe(address=address, source=source, link=link, replies=[], sent=None, received=None))
+        elif not probes or not _update_probe(probes[-1], stripped):
+            scan.reject(line)
+    error = None if probes else error_message(text, ("arping: ", "Interface "))
+    if error:
+        return outcome(text, probes, False, [], error)
+    return scan.result(probes, understood=bool(probes))
 
 
-def _of_probe(probe: Probe, stripped: str) -> bool:
-    reply, habets = _REPLY.fullmatch(stripped), _REPLY_HABETS.fullmatch(stripped)
-    sent, received, summary = _SENT.fullmatch(stripped), _RECEIVED.fullmatch(stripped), _SUMMARY.fullmatch(stripped)
-    if reply:
-        rtt = _seconds((reply.group(3) or "")[:-2], 1e-3) if (reply.group(3) or "").endswith("ms") else None
-        probe["replies"].append(Reply(address=reply.group(1), mac=reply.group(2).lower(), rtt_s=rtt))
-    elif habets:
-        rtt = _seconds(habets.group(3), _UNITS[habets.group(4)])
-        probe["replies"].append(Reply(address=habets.group(2), mac=habets.group(1).lower(), rtt_s=rtt))
-    elif sent:
+def _update_probe(probe: Probe, line: str) -> bool:
+    """Read a reply or a total. Returns False if the line is not recognised."""
+    if reply := _REPLY.fullmatch(line):
+        address, mac, timing = reply.groups("")
+        rtt = _seconds(timing[: -len("ms")], _UNITS["msec"]) if timing.endswith("ms") else None
+        probe["replies"].append(Reply(address=address, mac=mac.lower(), rtt_s=rtt))
+    elif reply := _REPLY_HABETS.fullmatch(line):
+        mac, address, time, unit = reply.groups()
+        probe["replies"].append(Reply(address=address, mac=mac.lower(), rtt_s=_seconds(time, _UNITS[unit])))
+    elif sent := _SENT.fullmatch(line):
         probe["sent"] = int(sent.group(1))
-    elif received:
+    elif received := _RECEIVED.fullmatch(line):
         probe["received"] = int(received.group(1))
-    elif summary:
-        probe["sent"], probe["received"] = int(summary.group(1)), int(summary.group(2))
+    elif summary := _SUMMARY.fullmatch(line):
+        probe["sent"], probe["received"] = map(int, summary.groups())
     else:
-        return _NOTES.fullmatch(stripped) is not None
+        return _NOTES.fullmatch(line) is not None
     return True
 
 

@@ -17,7 +17,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed, blank
 
@@ -52,6 +52,9 @@ _FIELD = re.compile(r"([A-Za-z0-9][A-Za-z0-9_ ./()-]{1,60}):(?: +(.*))?")
 _HEADINGS = re.compile(
     r"802\.3ad info|Active Aggregator Info:|details (?:actor|partner) lacp pdu:|(?:ARP|NS IPv6) .*|bond \S{1,64} has no active aggregator"
 )
+_ACTOR_DETAILS = "details actor lacp pdu:"
+_PARTNER_DETAILS = "details partner lacp pdu:"
+_DUPLEX = {"full": "Full", "half": "Half"}
 _SPEED = re.compile(r"([0-9]{1,7}) ?Mbps")
 _NONE = ("None", "")
 _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
@@ -59,34 +62,31 @@ _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
 
 def parse(text: str) -> Parsed[List[Bond]]:
     """The bonds in order. Their names are not in the files."""
+    scan = Scan(text)
     bonds: List[Bond] = []
-    not_read = []
-    part = ""
+    heading = ""
     for line, stripped in nonblank(text):
+        field = _FIELD.fullmatch(stripped)
         if _TITLE.fullmatch(stripped):
             bonds.append(Bond(mode=None, up=None, active=None, aggregator=None, partner_mac=None, members=[]))
-            part = ""
-            continue
-        field = _FIELD.fullmatch(stripped)
-        if _HEADINGS.fullmatch(stripped) and bonds:
-            part = stripped if stripped.startswith("details") else ""
-        elif field is None or not bonds or not line.terminated:
-            not_read.append(unread(line))
-        elif field.group(1) == "Slave Interface":
-            bonds[-1]["members"].append(_member(field.group(2) or ""))
-            part = ""
-        elif bonds[-1]["members"]:
-            _of_member(bonds[-1]["members"][-1], field.group(1), field.group(2) or "", part)
+            heading = ""
+        elif bonds and _HEADINGS.fullmatch(stripped):
+            heading = stripped
+        elif bonds and field and line.terminated:
+            name, value = field.groups("")
+            if name == "Slave Interface":
+                bonds[-1]["members"].append({**blank(Member), "name": value})
+                heading = ""
+            elif bonds[-1]["members"]:
+                _update_member(bonds[-1]["members"][-1], name, value, heading)
+            else:
+                _update_bond(bonds[-1], name, value)
         else:
-            _of_bond(bonds[-1], field.group(1), field.group(2) or "")
-    return outcome(text, bonds, bool(bonds), not_read)
+            scan.reject(line)
+    return scan.result(bonds, understood=bool(bonds))
 
 
-def _member(name: str) -> Member:
-    return {**blank(Member), "name": name}
-
-
-def _of_bond(bond: Bond, name: str, value: str) -> None:
+def _update_bond(bond: Bond, name: str, value: str) -> None:
     if name == "Bonding Mode":
         bond["mode"] = value
     elif name == "MII Status":
@@ -99,23 +99,31 @@ def _of_bond(bond: Bond, name: str, value: str) -> None:
         bond["partner_mac"] = value.lower()
 
 
-def _of_member(member: Member, name: str, value: str, part: str) -> None:
+def _update_member(member: Member, name: str, value: str, heading: str) -> None:
     if name == "MII Status":
         # "going down" and "going back" are transitional states.
         member["up"] = value == "up"
     elif name == "Speed":
-        speed = _SPEED.fullmatch(value)
-        member["speed_mbps"] = int(speed.group(1)) if speed else None
+        member["speed_mbps"] = _speed_mbps(value)
     elif name == "Duplex":
-        member["duplex"] = value.capitalize() if value in ("full", "half") else None
+        member["duplex"] = _DUPLEX.get(value)
     elif name == "Link Failure Count":
         member["failures"] = maybe_integer(value)
     elif name == "Permanent HW addr":
         member["mac"] = value.lower() or None
     elif name == "Aggregator ID":
         member["aggregator"] = maybe_integer(value)
-    elif name == "system mac address" and "partner" in part:
+    elif name == "system mac address" and heading == _PARTNER_DETAILS:
         member["partner_mac"] = value.lower() or None
-    elif name == "port state" and "actor" in part:
-        state = maybe_integer(value)
-        member["distributing"] = None if state is None else bool(state & _DISTRIBUTING)
+    elif name == "port state" and heading == _ACTOR_DETAILS:
+        member["distributing"] = _is_distributing(value)
+
+
+def _speed_mbps(text: str) -> Optional[int]:
+    speed = _SPEED.fullmatch(text)
+    return int(speed.group(1)) if speed else None
+
+
+def _is_distributing(port_state: str) -> Optional[bool]:
+    bits = maybe_integer(port_state)
+    return None if bits is None else bool(bits & _DISTRIBUTING)

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import List, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Line, Scan
 from ._parsed import Parsed
 
 
@@ -31,19 +31,25 @@ _BRIDGE = re.compile(r"(\S{1,64})\s+[0-9a-f]{4}\.[0-9a-f]{12}\s+(yes|no)(?:\s+(\
 
 def parse(text: str) -> Parsed[List[Bridge]]:
     """The bridges in order. An unterminated last line is rejected."""
-    found: List[Bridge] = []
-    not_read = []
-    heading = False
-    for line, stripped in nonblank(text):
-        bridge = _BRIDGE.fullmatch(stripped)
-        if not line.terminated:
-            not_read.append(unread(line))
-        elif _HEADING.fullmatch(stripped):
-            heading = True
-        elif bridge is not None and heading:
-            found.append(Bridge(name=bridge.group(1), stp=bridge.group(2) == "yes", ports=[bridge.group(3)] if bridge.group(3) else []))
-        elif found and line.text[0].isspace() and " " not in stripped and "\t" not in stripped:
-            found[-1]["ports"].append(stripped)
+    scan = Scan(text)
+    bridges: List[Bridge] = []
+    has_heading = False
+    for line, stripped in scan.complete_lines():
+        row = _BRIDGE.fullmatch(stripped)
+        if _HEADING.fullmatch(stripped):
+            has_heading = True
+        elif row and has_heading:
+            name, stp, first_port = row.groups()
+            ports = [first_port] if first_port else []
+            bridges.append(Bridge(name=name, stp=stp == "yes", ports=ports))
+        elif bridges and _is_further_port(line):
+            bridges[-1]["ports"].append(stripped)
         else:
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found) or (heading and not not_read), not_read)
+            scan.reject(line)
+    return scan.table_result(bridges, has_heading)
+
+
+def _is_further_port(line: Line) -> bool:
+    """Whether the line is one indented word."""
+    word = line.text.strip()
+    return line.text[0].isspace() and " " not in word and "\t" not in word

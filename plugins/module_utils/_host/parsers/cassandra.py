@@ -13,10 +13,11 @@ UN  127.0.0.1  103.36 KB  256     100.0%            12345678-1234-1234-1234-1234
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, List, Optional, Tuple
 
-from ._lines import nonblank, outcome, unread
-from ._parsed import Parsed, Unread
+from . import _nodetool
+from ._lines import Scan
+from ._parsed import Parsed
 
 Node = Dict[str, Any]
 
@@ -28,12 +29,12 @@ _OTHER = re.compile(
 _ERROR = re.compile(r"nodetool: |error: |Error: |.*Connection refused|.*command not found|.*ConnectException|-- StackTrace --")
 _STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: |java\.|javax\.|com\.|org\.)\S*")
 _ROW = re.compile(r"([UD?])([NLJMS?])\s+(\S+)\s+(.*)")
-_LOAD = re.compile(r"(?:([0-9]{1,12}(?:[.,][0-9]{1,6})?) (bytes|[KMGTP]i?B)|(\?|[0-9]{1,3}\?))\s+")
+_LOAD = re.compile(r"([0-9]{1,12}(?:[.,][0-9]{1,6})? (?:bytes|[KMGTP]i?B))\s")
+_OWNS = re.compile(r"([0-9]{1,3}(?:[.,][0-9]{1,4})?)%")
 _TOKEN = re.compile(r"-?[0-9]{1,40}")
 # A node that joined while this one was away has none yet.
 _HOST_ID = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|(?<=\s)null(?=\s)")
-# Cassandra divides by 1024 whether it prints KB or KiB.
-_UNITS = {"bytes": 1, "KB": 1024, "MB": 1024**2, "GB": 1024**3, "TB": 1024**4, "PB": 1024**5}
+
 _UP = {"U": True, "D": False, "?": None}
 _STATE = {"N": "normal", "L": "leaving", "J": "joining", "M": "moving", "S": "stopped", "?": None}
 
@@ -44,45 +45,48 @@ def parse_status(text: str) -> Parsed[List[Node]]:
     Data: [{address, datacenter, rack, up (True, False, None: "?"), state (normal, leaving, joining, moving, stopped or None),
     load_bytes (None when the node does not tell), owns_ratio (0 to 1, None when meaningless), host_id}].
     """
+    scan = Scan(text)
     nodes: List[Node] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
     datacenter: Optional[str] = None
-    cut = heading = False
-    for line, stripped in nonblank(text):
-        named = _DATACENTER.fullmatch(stripped)
-        row = _ROW.fullmatch(stripped)
-        if not line.terminated:
-            cut = True
-        elif named:
-            datacenter, heading = named.group(1), True
-        elif row:
-            nodes.append(_node(row.group(1), row.group(2), row.group(3), row.group(4), datacenter))
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        in_stack_trace = scan.error and _STACK.match(stripped)
+        if heading := _DATACENTER.fullmatch(stripped):
+            datacenter = heading.group(1)
+        elif row := _ROW.fullmatch(stripped):
+            nodes.append(_node(row, datacenter))
         elif _ERROR.match(stripped):
-            error = error or stripped[:300]
-        elif not _OTHER.fullmatch(stripped) and not (error and _STACK.match(stripped)):
-            not_read.append(unread(line))
-    return outcome(text, nodes, bool(nodes) or (heading and error is None), not_read, error, cut or (heading and not nodes))
+            scan.note_error(stripped)
+        elif not in_stack_trace and not _OTHER.fullmatch(stripped):
+            scan.reject(line)
+    if nodes:
+        return scan.result(nodes, understood=True)
+    return scan.result(nodes, understood=datacenter is not None and scan.error is None, incomplete=True)
 
 
-def _node(up: str, state: str, address: str, rest: str, datacenter: Optional[str]) -> Node:
+def _node(row: re.Match[str], datacenter: Optional[str]) -> Node:
+    up, state, address, rest = row.groups()
     load = _LOAD.match(rest)
-    size: Optional[int] = None
-    if load and load.group(1):
-        size = round(float(load.group(1).replace(",", ".")) * _UNITS[load.group(2).replace("iB", "B")])
-    host_id = _HOST_ID.search(rest)
-    tail = rest[host_id.end() :].split() if host_id else []
-    if len(tail) > 1 and _TOKEN.fullmatch(tail[0]):
-        # Without virtual nodes, the token is printed between the host ID and the rack.
-        del tail[0]
-    owns = re.search(r"([0-9]{1,3}(?:[.,][0-9]{1,4})?)%", rest)
+    owns = _OWNS.search(rest)
+    host_id, rack = _host_id_and_rack(rest)
     return {
         "address": address,
         "datacenter": datacenter,
-        "rack": " ".join(tail) or None,
+        "rack": rack,
         "up": _UP[up],
         "state": _STATE[state],
-        "load_bytes": size,
-        "owns_ratio": round(float(owns.group(1).replace(",", ".")) / 100, 6) if owns else None,
-        "host_id": host_id.group(0).lower() if host_id and "-" in host_id.group(0) else None,
+        "load_bytes": _nodetool.size(load.group(1)) if load else None,
+        "owns_ratio": _nodetool.ratio(owns.group(1)) if owns else None,
+        "host_id": host_id,
     }
+
+
+def _host_id_and_rack(columns: str) -> Tuple[Optional[str], Optional[str]]:
+    match = _HOST_ID.search(columns)
+    if match is None:
+        return None, None
+    host_id = None if match.group() == "null" else match.group().lower()
+    rack_words = columns[match.end() :].split()
+    if len(rack_words) > 1 and _TOKEN.fullmatch(rack_words[0]):
+        # Without virtual nodes, the token is printed between the host ID and the rack.
+        del rack_words[0]
+    return host_id, " ".join(rack_words) or None

@@ -9,11 +9,12 @@ a line. The seeds are somewhere under seed_provider, as ``- seeds: "10.0.0.1,10.
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, Optional
 
-from . import _numbers as n
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import Scan, nonblank
+from ._numbers import maybe_integer
+from ._parsed import Parsed
+from ._strings import split_commas
 
 Config = Dict[str, Any]
 
@@ -21,7 +22,7 @@ _TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
 _SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
 _INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
 _DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
-WANTED = (
+_WANTED = (
     "cluster_name",
     "listen_address",
     "listen_interface",
@@ -33,7 +34,7 @@ WANTED = (
     "start_native_transport",
     "endpoint_snitch",
 )
-_KNOWN = frozenset((*WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory", "storage_port"))
+_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory", "storage_port"))
 _NULLS = ("", "~", "null", "Null", "NULL")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
@@ -43,70 +44,85 @@ def parse_config(text: str) -> Parsed[Config]:
     broadcast_rpc_address, native_transport_port, start_native_transport, endpoint_snitch. Absent settings are None:
     the defaults differ between versions.
     """
+    scan = Scan(text)
     settings: Dict[str, str] = {}
     seeds: Optional[str] = None
-    not_read: List[Unread] = []
-    top: Optional[str] = None
-    cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        if not stripped or stripped.startswith("#") or _DOCUMENT.fullmatch(line.text):
+    current_key: Optional[str] = None
+    for line, stripped in nonblank(text):
+        if stripped.startswith("#") or _DOCUMENT.fullmatch(line.text):
             continue
-        found = _TOP.fullmatch(line.text)
-        if not line.terminated and (top == "seed_provider" or found is None or found.group(1) in WANTED):
+        setting = _TOP.fullmatch(line.text)
+        if not line.terminated and _may_hold_wanted_value(setting, current_key):
             # A missing final newline is legal, but the last value may then be truncated.
-            cut = True
-        elif found:
-            top = found.group(1)
-            settings[top] = scalar(found.group(2) or "")
-        elif (line.text[0].isspace() or line.text[0] in "-]}") and _INDENTED.fullmatch(line.text) and top is not None:
-            inner = _SEEDS.fullmatch(stripped)
-            if top == "seed_provider" and inner:
-                seeds = scalar(inner.group(1))
-        else:
-            not_read.append(unread(line))
-    known = _KNOWN.intersection(settings)
-    if not known:
+            scan.truncated = True
+        elif setting:
+            current_key, value = setting.groups("")
+            settings[current_key] = _scalar(value)
+        elif current_key is None or not _is_nested(line.text):
+            scan.reject(line)
+        elif current_key == "seed_provider" and (seed_list := _SEEDS.fullmatch(stripped)):
+            seeds = _scalar(seed_list.group(1))
+    if _KNOWN.isdisjoint(settings):
         # Any line with a colon looks like a setting, so this may not be Cassandra's file.
-        settings, not_read = {}, [unread(line) for line in lines(text) if line.text.strip()][:20]
-    return outcome(text, _config(settings, seeds), bool(known), not_read, cut=cut)
+        scan.reject_all()
+        return scan.result(_config({}, seeds), understood=False)
+    return scan.result(_config(settings, seeds), understood=True)
+
+
+def _may_hold_wanted_value(setting: Optional[re.Match[str]], current_key: Optional[str]) -> bool:
+    return current_key == "seed_provider" or setting is None or setting.group(1) in _WANTED
+
+
+def _is_nested(line: str) -> bool:
+    """Whether a line continues the value of the setting above it."""
+    is_indented = line[0].isspace() or line[0] in "-]}"
+    return is_indented and _INDENTED.fullmatch(line) is not None
 
 
 def _config(settings: Dict[str, str], seeds: Optional[str]) -> Config:
-    def word(name: str) -> Optional[str]:
+    def string(name: str) -> Optional[str]:
         value = settings.get(name, "")
         return None if value in _NULLS else value
 
     return {
-        "cluster_name": word("cluster_name"),
-        "seeds": None if seeds is None else [_without_port(seed.strip()) for seed in seeds.split(",") if seed.strip()],
-        "listen_address": word("listen_address"),
-        "listen_interface": word("listen_interface"),
-        "broadcast_address": word("broadcast_address"),
-        "rpc_address": word("rpc_address"),
-        "rpc_interface": word("rpc_interface"),
-        "broadcast_rpc_address": word("broadcast_rpc_address"),
-        "native_transport_port": n.maybe_integer(settings.get("native_transport_port", "")),
+        "cluster_name": string("cluster_name"),
+        "seeds": None if seeds is None else list(map(_without_port, split_commas(seeds))),
+        "listen_address": string("listen_address"),
+        "listen_interface": string("listen_interface"),
+        "broadcast_address": string("broadcast_address"),
+        "rpc_address": string("rpc_address"),
+        "rpc_interface": string("rpc_interface"),
+        "broadcast_rpc_address": string("broadcast_rpc_address"),
+        "native_transport_port": maybe_integer(settings.get("native_transport_port", "")),
         "start_native_transport": _BOOLEANS.get(settings.get("start_native_transport", "").lower()),
-        "endpoint_snitch": word("endpoint_snitch"),
+        "endpoint_snitch": string("endpoint_snitch"),
     }
 
 
-def scalar(text: str) -> str:
+def _scalar(text: str) -> str:
     """A plain or quoted value without its comment: ``'Test Cluster'  # the default`` is ``Test Cluster``."""
     text = text.strip()
-    quote = text[:1]
-    if quote in ("'", '"'):
-        end = text.find(quote, 1)
-        while quote == "'" and end >= 0 and text[end + 1 : end + 2] == "'":
-            end = text.find(quote, end + 2)
-        inner = text[1:end] if end > 0 else text[1:]
-        return inner.replace("''", "'") if quote == "'" else inner
-    comment = text.find(" #")
-    return (text[:comment] if comment >= 0 else text).strip()
+    if text.startswith('"'):
+        return text[1:].partition('"')[0]
+    if text.startswith("'"):
+        return _single_quoted(text)
+    return text.partition(" #")[0].strip()
+
+
+def _single_quoted(text: str) -> str:
+    """The value between single quotes, in which two quotes stand for one."""
+    end = text.find("'", 1)
+    while end >= 0 and text.startswith("''", end):
+        end = text.find("'", end + 2)
+    if end < 0:
+        end = len(text)
+    return text[1:end].replace("''", "'")
 
 
 def _without_port(seed: str) -> str:
     """4.0 and newer accept ``10.0.0.1:7000``."""
     host, colon, port = seed.rpartition(":")
-    return host.strip("[]") if colon and port.isdigit() and (":" not in host or host.startswith("[")) else seed
+    is_bare_ipv6 = ":" in host and not host.startswith("[")
+    if not colon or not port.isdigit() or is_bare_ipv6:
+        return seed
+    return host.strip("[]")

@@ -11,9 +11,9 @@ Leap status     : Normal
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, Tuple, TypedDict
+from typing import Dict, Optional, Tuple, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -54,54 +54,64 @@ _CSV_FIELDS = 14
 
 def parse_tracking(text: str) -> Parsed[Tracking]:
     """Parse `tracking` output, in human-readable or CSV (-c) form."""
-    found: Dict[str, str] = {}
-    not_read = []
+    scan = Scan(text)
+    fields: Dict[str, str] = {}
     for line, stripped in nonblank(text):
         name, colon, value = stripped.partition(":")
         if line.terminated and colon and name.strip() in _FIELDS:
-            found.setdefault(name.strip(), value.strip())
-        elif stripped.count(",") == _CSV_FIELDS - 1 and not found:
-            found.update(_from_csv(stripped.split(",")))
+            fields.setdefault(name.strip(), value.strip())
+        elif stripped.count(",") == _CSV_FIELDS - 1 and not fields:
+            fields = _from_csv(stripped)
         else:
-            not_read.append(unread(line))
-    reference, source = _reference(found.get("Reference ID"))
-    leap = found.get("Leap status")
-    data = Tracking(
-        reference_id=reference,
+            scan.reject(line)
+    reference_id, source = _reference(fields.get("Reference ID", ""))
+    leap_status = fields.get("Leap status")
+    tracking = Tracking(
+        reference_id=reference_id,
         source=source,
-        stratum=maybe_integer(found.get("Stratum", "")),
-        offset_s=_offset(found.get("System time")),
-        leap_status=leap,
-        synced=_synced(reference, leap),
+        stratum=maybe_integer(fields.get("Stratum", "")),
+        offset_s=_offset_s(fields.get("System time", "")),
+        leap_status=leap_status,
+        synced=_is_synced(reference_id, leap_status),
     )
-    return outcome(text, data, bool(found), not_read)
+    return scan.result(tracking, understood=bool(fields))
 
 
-def _from_csv(fields: List[str]) -> Dict[str, str]:
+def _from_csv(line: str) -> Dict[str, str]:
     """Convert CSV output to the human-readable fields. Its offset has the opposite sign: positive means slow."""
-    found = {"Reference ID": f"{fields[0]} ({fields[1]})", "Stratum": fields[2], "Leap status": fields[13]}
-    if _DECIMAL.fullmatch(fields[4]):
-        found["System time"] = f"{fields[4].lstrip('+-')} seconds {'fast' if fields[4].startswith('-') else 'slow'} of NTP time"
-    return found
+    reference_id, source, stratum, _reference_time, offset, *_statistics, leap_status = line.split(",")
+    fields = {"Reference ID": f"{reference_id} ({source})", "Stratum": stratum, "Leap status": leap_status}
+    if _DECIMAL.fullmatch(offset):
+        direction = "fast" if offset.startswith("-") else "slow"
+        fields["System time"] = f"{offset.lstrip('+-')} seconds {direction} of NTP time"
+    return fields
 
 
-def _reference(text: Optional[str]) -> Tuple[Optional[str], Optional[str]]:
-    match = _REFERENCE.fullmatch(text or "")
+def _reference(text: str) -> Tuple[Optional[str], Optional[str]]:
+    """The reference ID and the source's name."""
+    match = _REFERENCE.fullmatch(text)
     if match is None:
         return None, None
-    reference = match.group(1).upper()
-    return reference, None if reference in _NO_SOURCE else (match.group(2) or None)
+    reference_id = match.group(1).upper()
+    if reference_id in _NO_SOURCE:
+        return reference_id, None
+    return reference_id, match.group(2) or None
 
 
-def _offset(text: Optional[str]) -> Optional[float]:
-    match = _SYSTEM_TIME.fullmatch(text or "")
+def _offset_s(system_time: str) -> Optional[float]:
+    match = _SYSTEM_TIME.fullmatch(system_time)
     if match is None:
         return None
     seconds = float(match.group(1))
-    return seconds if match.group(2) == "fast" or not seconds else -seconds
+    is_behind = match.group(2) == "slow" and seconds > 0
+    return -seconds if is_behind else seconds
 
 
-def _synced(reference: Optional[str], leap: Optional[str]) -> Optional[bool]:
-    if reference in _NO_SOURCE or (leap is not None and leap.lower().startswith("not sync")):
+def _is_synced(reference_id: Optional[str], leap_status: Optional[str]) -> Optional[bool]:
+    if reference_id in _NO_SOURCE:
         return False
-    return True if reference is not None and leap is not None else None
+    if leap_status is None:
+        return None
+    if leap_status.lower().startswith("not sync"):
+        return False
+    return None if reference_id is None else True

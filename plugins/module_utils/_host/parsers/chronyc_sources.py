@@ -10,9 +10,9 @@ MS Name/IP address         Stratum Poll Reach LastRx Last sample
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import List, NamedTuple, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -47,81 +47,90 @@ _HEADING = re.compile(
 _AGES = {"m": 60, "h": 3600, "d": 86400, "y": 31557600}
 _UNITS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, **_AGES}
 _FLOAT = re.compile(r"[+-]?[0-9]{1,12}(?:\.[0-9]{1,12})?")
-_CSV = 10
+_CSV_FIELDS = 10
+_CSV_NEVER = 2**32 - 1  # the age of a source that has never answered
+
+
+class _Row(NamedTuple):
+    """The columns that both forms print alike."""
+
+    kind: str
+    state: str
+    name: str
+    stratum: str
+    poll: str  # log2 of seconds
+    reach: str  # octal
 
 
 def parse(text: str) -> Parsed[List[Source]]:
     """The sources in the tool's order."""
-    found: List[Source] = []
-    not_read = []
-    heading = False
-    for line in lines(text):
-        said = line.text.rstrip()
-        if not said:
-            continue
-        source = (_plain(said.strip()) or _csv(said.strip().split(","))) if line.terminated else None
-        if source is not None:
-            found.append(source)
-        elif _HEADING.fullmatch(said):
-            heading = heading or said.startswith(("MS ", "210 "))
-        else:
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found) or (heading and not not_read), not_read)
+    scan = Scan(text)
+    sources: List[Source] = []
+    has_heading = False
+    for line, stripped in nonblank(text):
+        source = _from_table(stripped) or _from_csv(stripped)
+        if source and line.terminated:
+            sources.append(source)
+        elif not _HEADING.fullmatch(line.text.rstrip()):
+            scan.reject(line)
+        elif line.text.startswith(("MS ", "210 ")):
+            has_heading = True
+    return scan.table_result(sources, has_heading)
 
 
-def _plain(said: str) -> Optional[Source]:
-    match = _LINE.fullmatch(said)
+def _from_table(line: str) -> Optional[Source]:
+    match = _LINE.fullmatch(line)
     if match is None:
         return None
-    kind, state, name, stratum, poll, reach, age, _adjusted, measured, error = match.groups()
     # The first number is the offset as corrected since; the one in brackets is what was measured.
-    return _source(kind, state, name, stratum, poll, reach, _age(age), _time(measured), _time(error))
+    *columns, age, _adjusted, measured, error = match.groups()
+    return _source(_Row(*columns), _age_s(age), _seconds(measured), _seconds(error))
 
 
-def _csv(fields: List[str]) -> Optional[Source]:
-    if len(fields) != _CSV or fields[0] not in _KINDS or fields[1] not in _STATES or not re.fullmatch("[0-7]{1,3}", fields[5]):
+def _from_csv(line: str) -> Optional[Source]:
+    fields = line.split(",")
+    if len(fields) != _CSV_FIELDS:
         return None
-    if maybe_integer(fields[4]) is None or not -32 <= int(fields[4]) <= 32 or not all(_FLOAT.fullmatch(field) for field in fields[7:]):
+    *columns, age, adjusted, measured, error = fields
+    row = _Row(*columns)
+    if not _is_valid(row) or not all(map(_FLOAT.fullmatch, (adjusted, measured, error))):
         return None
-    age = maybe_integer(fields[6])
-    kind, state, name, stratum, poll, reach = fields[:6]
-    return _source(
-        kind, state, name, stratum, poll, reach, age if age is None or age < 4294967295 else None, float(fields[8]), float(fields[9])
-    )
+    age_s = maybe_integer(age)
+    if age_s is not None and age_s >= _CSV_NEVER:
+        age_s = None
+    return _source(row, age_s, float(measured), float(error))
 
 
-def _source(
-    kind: str,
-    state: str,
-    name: str,
-    stratum: str,
-    poll: str,
-    reach: str,
-    age: Optional[int],
-    measured: Optional[float],
-    error: Optional[float],
-) -> Source:
-    heard = int(reach, 8) > 0 or age is not None
+def _is_valid(row: _Row) -> bool:
+    poll = maybe_integer(row.poll)
+    if poll is None or abs(poll) > 32:
+        return False
+    return row.kind in _KINDS and row.state in _STATES and re.fullmatch("[0-7]{1,3}", row.reach) is not None
+
+
+def _source(row: _Row, age_s: Optional[int], offset_s: float, error_s: float) -> Source:
+    reach = int(row.reach, 8)
+    has_answered = reach > 0 or age_s is not None
     return Source(
-        kind=_KINDS[kind],
-        state=_STATES[state],
-        name=name,
-        stratum=maybe_integer(stratum) or None,
-        poll_s=2.0 ** int(poll),
-        reach=int(reach, 8),
-        last_rx_s=age,
-        offset_s=measured if heard else None,
-        error_s=error if heard else None,
+        kind=_KINDS[row.kind],
+        state=_STATES[row.state],
+        name=row.name,
+        stratum=maybe_integer(row.stratum) or None,
+        poll_s=2.0 ** int(row.poll),
+        reach=reach,
+        last_rx_s=age_s,
+        offset_s=offset_s if has_answered else None,
+        error_s=error_s if has_answered else None,
     )
 
 
-def _age(text: str) -> Optional[int]:
+def _age_s(text: str) -> Optional[int]:
     if text == "-":
         return None
-    unit = _AGES.get(text[-1], 0)
-    return int(text[:-1]) * unit if unit else int(text)
+    unit_s = _AGES.get(text[-1])
+    return int(text[:-1]) * unit_s if unit_s else int(text)
 
 
-def _time(text: str) -> float:
+def _seconds(text: str) -> float:
     unit = text.lstrip("+-.0123456789")
-    return round(float(text[: len(text) - len(unit)]) * _UNITS[unit], 12)
+    return round(float(text[: -len(unit)]) * _UNITS[unit], 12)

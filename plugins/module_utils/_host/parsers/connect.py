@@ -9,10 +9,10 @@ connect 10.20.0.13 2181 refused Connection refused
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Optional
 
-from ._lines import nonblank, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import Scan, nonblank
+from ._parsed import Parsed
 
 RESULTS = ("open", "refused", "timeout", "unreachable", "unresolved", "no_tool")
 _LINE = re.compile(r"connect (\S+) ([0-9]{1,5}) ([a-z_]+)(?: (.*))?")
@@ -20,16 +20,24 @@ _LINE = re.compile(r"connect (\S+) ([0-9]{1,5}) ([a-z_]+)(?: (.*))?")
 
 def parse(text: str) -> Parsed[List[Dict[str, Any]]]:
     """Data: [{host, port, result (one of RESULTS), detail}], in the order in which they were tried."""
-    found: List[Dict[str, Any]] = []
-    not_read: List[Unread] = []
-    cut = False
+    scan = Scan(text)
+    attempts: List[Dict[str, Any]] = []
     for line, stripped in nonblank(text):
-        attempt = _LINE.fullmatch(stripped)
-        if attempt and attempt.group(3) in RESULTS:
-            host, port, result, detail = attempt.groups()
-            found.append({"host": host, "port": int(port), "result": result, "detail": (detail or "")[:300]})
-        elif not line.terminated:
-            cut = True
+        attempt = _attempt(stripped)
+        if attempt:
+            attempts.append(attempt)
+        elif line.terminated:
+            scan.reject(line)
         else:
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found), not_read, cut=cut)
+            scan.truncated = True
+    return scan.result(attempts, understood=bool(attempts))
+
+
+def _attempt(line: str) -> Optional[Dict[str, Any]]:
+    match = _LINE.fullmatch(line)
+    if match is None:
+        return None
+    host, port, result, detail = match.groups("")
+    if result not in RESULTS:
+        return None
+    return {"host": host, "port": int(port), "result": result, "detail": detail[:300]}

@@ -14,8 +14,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
-from ._numbers import maybe_integer
+from ._lines import Scan
 from ._parsed import Parsed, blank
 
 
@@ -28,35 +27,36 @@ class Table(TypedDict):
 
 _SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_([a-z0-9_]{1,40})(?: ?= ?|:)\s*([0-9]{1,18})")
 _OTHER_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_[a-z0-9_]{1,40}(?: ?= ?|:).*")
-_SETTINGS = {"count": "count", "max": "limit"}
+_COUNT = re.compile(r"[0-9]{1,20}")
 _HEX = re.compile(r"[0-9a-f]{8,16}")
 _PER_CPU = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
 
 
 def parse(text: str) -> Parsed[Table]:
     """Any of the forms, alone or together."""
-    data = blank(Table)
-    anything = False
-    not_read = []
+    scan = Scan(text)
+    table = blank(Table)
+    understood = False
     heading: List[str] = []
-    for line, stripped in nonblank(text):
+    for line, stripped in scan.complete_lines():
         words = stripped.split()
-        setting = _SETTING.fullmatch(stripped)
-        understood = line.terminated
-        if not line.terminated:
-            pass
-        elif setting:
-            if setting.group(1) in _SETTINGS:
-                data[_SETTINGS[setting.group(1)]] = int(setting.group(2))  # type: ignore[literal-required]
+        if setting := _SETTING.fullmatch(stripped):
+            _apply_setting(table, *setting.groups())
         elif words[0] == "entries" and "insert_failed" in words:
             heading = words
-        elif heading and len(words) == len(heading) and all(_HEX.fullmatch(word) for word in words):
-            data["count"] = int(words[0], 16)  # every processor's line has the same number
-        elif len(words) == 1 and maybe_integer(stripped) is not None and not stripped.startswith("-"):
-            data["count"] = int(stripped)
-        else:
-            understood = bool(_OTHER_SETTING.fullmatch(stripped) or _PER_CPU.fullmatch(stripped))
-        anything = anything or understood
-        if not understood:
-            not_read.append(unread(line))
-    return outcome(text, data, anything, not_read)
+        elif len(words) == len(heading) and all(map(_HEX.fullmatch, words)):
+            table["count"] = int(words[0], 16)  # every processor's line has the same number
+        elif _COUNT.fullmatch(stripped):
+            table["count"] = int(stripped)
+        elif not _OTHER_SETTING.fullmatch(stripped) and not _PER_CPU.fullmatch(stripped):
+            scan.reject(line)
+            continue
+        understood = True
+    return scan.result(table, understood)
+
+
+def _apply_setting(table: Table, name: str, value: str) -> None:
+    if name == "count":
+        table["count"] = int(value)
+    elif name == "max":
+        table["limit"] = int(value)

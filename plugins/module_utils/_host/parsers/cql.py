@@ -11,19 +11,27 @@ from __future__ import annotations
 
 import re
 import struct
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
-from ._lines import outcome
+from ._lines import MAX_ERROR_LENGTH, outcome
 from ._parsed import EMPTY, OK, PARTIAL, Parsed, Unread
 
 Answer = Dict[str, Any]
 
 _OPCODES = {0x00: "error", 0x02: "ready", 0x03: "authenticate", 0x06: "supported"}
 _RESPONSE = 0x80
-_NEWEST = 6
+_NEWEST_VERSION = 6
+_MAX_BODY_BYTES = 256 * 1024**2  # by the protocol
 _VERSION = re.compile(r"([0-9]{1,2})/v[0-9]{1,2}")
-_GREATEST = re.compile(r"lowest supported version is ([0-9]{1,2}) and the greatest is ([0-9]{1,2})")
-_SUPPORTED = re.compile(r"supported versions are \(([^)]{0,200})\)")
+_VERSION_RANGE = re.compile(r"lowest supported version is ([0-9]{1,2}) and the greatest is ([0-9]{1,2})")
+_VERSION_LIST = re.compile(r"supported versions are \(([^)]{0,200})\)")
+
+
+class _Header(NamedTuple):
+    version: int
+    opcode: str
+    length: int
+    body_length: int
 
 
 def parse_frame(text: str) -> Parsed[Answer]:
@@ -43,80 +51,91 @@ def parse_frame(text: str) -> Parsed[Answer]:
     }
     if not text.strip():
         return Parsed(EMPTY, data)
-    raw = _bytes(text)
+    raw = _to_bytes(text)
     header = _header(raw)
     if header is None:
         return outcome(text, data, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
-    version, opcode, size, start = header
-    body = raw[start : start + size]
-    data.update(answers=True, protocol=version, opcode=_OPCODES[opcode])
-    whole = len(body) == size
+    body = raw[header.length : header.length + header.body_length]
+    data.update(answers=True, protocol=header.version, opcode=header.opcode)
+    complete = len(body) == header.body_length
     try:
-        if data["opcode"] == "supported":
-            _supported(body, data)
-        elif data["opcode"] == "error":
-            _error(body, data)
+        if header.opcode == "supported":
+            _read_supported(body, data)
+        elif header.opcode == "error":
+            _read_error(body, data)
     except (IndexError, struct.error):
-        whole = False
-    return Parsed(OK if whole else PARTIAL, data)
+        complete = False
+    return Parsed(OK if complete else PARTIAL, data)
 
 
-def _bytes(text: str) -> bytes:
+def _to_bytes(text: str) -> bytes:
     try:
         return text.encode("utf-8", "surrogateescape")
     except UnicodeEncodeError:  # surrogates that no byte was decoded to
         return text.encode("utf-8", "replace")
 
 
-def _header(raw: bytes) -> Optional[Tuple[int, int, int, int]]:
-    """(version, opcode, length of the body, where the body starts); None when this is no CQL response."""
-    version = raw[0] & 0x7F
-    if not raw[0] & _RESPONSE or not 1 <= version <= _NEWEST:
+def _header(raw: bytes) -> Optional[_Header]:
+    """The frame's header; None if this is not a CQL response."""
+    version = raw[0] & ~_RESPONSE
+    if not raw[0] & _RESPONSE or not 1 <= version <= _NEWEST_VERSION:
         return None
     # Versions 1 and 2 have a stream number of one byte instead of two.
-    start = 8 if version <= 2 else 9
-    if len(raw) < start:
+    length = 8 if version <= 2 else 9
+    if len(raw) < length:
         return None
-    opcode = raw[start - 5]
-    size = int(struct.unpack(">I", raw[start - 4 : start])[0])
-    # The protocol allows 256 MB.
-    return (version, opcode, size, start) if opcode in _OPCODES and size <= 1 << 28 else None
+    opcode, body_length = struct.unpack(">BI", raw[length - 5 : length])
+    if opcode not in _OPCODES or body_length > _MAX_BODY_BYTES:
+        return None
+    return _Header(version, _OPCODES[opcode], length, body_length)
 
 
-def _string(body: bytes, at: int) -> Tuple[str, int]:
-    size = struct.unpack_from(">H", body, at)[0]
-    if at + 2 + size > len(body):
+def _read_short(body: bytes, offset: int) -> Tuple[int, int]:
+    """A 16-bit number, and the offset after it."""
+    return struct.unpack_from(">H", body, offset)[0], offset + 2
+
+
+def _read_string(body: bytes, offset: int) -> Tuple[str, int]:
+    """A string that is preceded by its length, and the offset after it."""
+    length, start = _read_short(body, offset)
+    end = start + length
+    if end > len(body):
         raise IndexError("the frame ends inside a string")
-    return body[at + 2 : at + 2 + size].decode("utf-8", "replace"), at + 2 + size
+    return body[start:end].decode("utf-8", "replace"), end
 
 
-def _supported(body: bytes, data: Answer) -> None:
+def _read_string_list(body: bytes, offset: int) -> Tuple[List[str], int]:
+    """Strings that are preceded by their count, and the offset after them."""
+    count, offset = _read_short(body, offset)
+    values = []
+    for _index in range(count):
+        value, offset = _read_string(body, offset)
+        values.append(value)
+    return values, offset
+
+
+def _read_supported(body: bytes, data: Answer) -> None:
     """A string multimap: CQL_VERSION, COMPRESSION and, since 2.2, PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
-    count = struct.unpack_from(">H", body, 0)[0]
-    at = 2
-    for _entry in range(count):
-        name, at = _string(body, at)
-        values: List[str] = []
-        size = struct.unpack_from(">H", body, at)[0]
-        at += 2
-        for _value in range(size):
-            value, at = _string(body, at)
-            values.append(value)
+    count, offset = _read_short(body, 0)
+    for _index in range(count):
+        name, offset = _read_string(body, offset)
+        values, offset = _read_string_list(body, offset)
         if name == "CQL_VERSION":
             data["cql_versions"] = values
         elif name == "COMPRESSION":
             data["compression"] = values
         elif name == "PROTOCOL_VERSIONS":
-            data["native_versions"] = [int(found.group(1)) for found in map(_VERSION.match, values) if found]
+            data["native_versions"] = [int(version.group(1)) for version in map(_VERSION.match, values) if version]
 
 
-def _error(body: bytes, data: Answer) -> None:
+def _read_error(body: bytes, data: Answer) -> None:
+    """An error code and a message, which may name the protocol versions that the server speaks."""
     data["error_code"] = struct.unpack_from(">I", body, 0)[0]
-    data["error_message"] = _string(body, 4)[0][:300]
-    bounds = _GREATEST.search(data["error_message"])
-    named = _SUPPORTED.search(data["error_message"])
-    if bounds:
-        low, high = int(bounds.group(1)), int(bounds.group(2))
-        data["native_versions"] = list(range(low, high + 1))
-    elif named:
-        data["native_versions"] = [int(found.group(1)) for found in _VERSION.finditer(named.group(1))]
+    message, _end = _read_string(body, 4)
+    message = message[:MAX_ERROR_LENGTH]
+    data["error_message"] = message
+    if version_range := _VERSION_RANGE.search(message):
+        lowest, highest = map(int, version_range.groups())
+        data["native_versions"] = list(range(lowest, highest + 1))
+    elif version_list := _VERSION_LIST.search(message):
+        data["native_versions"] = list(map(int, _VERSION.findall(version_list.group(1))))

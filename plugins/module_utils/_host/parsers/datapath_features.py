@@ -41,4 +41,5 @@ def _entry(line: str) -> Optional[Entry]:
     datapath = _DATAPATH.fullmatch(line)
     if datapath is None:
         return None
-    return Entry(missing=None, name=datapath[1], features=int(datapath[2]), has_masks_cache=datapath[3] == "yes")
+    name, features, masks_cache = datapath.groups()
+    return Entry(missing=None, name=name, features=int(features), has_masks_cache=masks_cache == "yes")

@@ -12,8 +12,9 @@ import re
 from datetime import datetime
 from typing import Optional, TypedDict
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed
+from ._lines import Scan, nonblank
+from ._numbers import utc_offset_s
+from ._parsed import Parsed, blank
 
 
 class Clock(TypedDict):
@@ -26,7 +27,7 @@ class Clock(TypedDict):
 
 _CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
 # The default format in English locales. Only these zone names are unambiguous.
-_BY_NAME = re.compile(
+_MONTH_FIRST = re.compile(
     r"[A-Z][a-z]{2} +([A-Z][a-z]{2}) +([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4}) ([0-9]{4})"
 )
 # The day before the month, as newer C libraries have it in English, and the standards' forms (date -R, date -Is).
@@ -42,47 +43,61 @@ _UTC = ("UTC", "GMT")
 
 def parse(text: str) -> Parsed[Clock]:
     """The first line that reads like a clock."""
+    scan = Scan(text)
     clock: Optional[Clock] = None
-    not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        match = _CLOCK.fullmatch(said)
-        # An unterminated line is usable once it reaches the third word.
-        if match is not None and clock is None and (line.terminated or match.group(5)):
-            offset = (int(match.group(3)) * 60 + int(match.group(4))) * 60
-            clock = Clock(epoch_s=int(match.group(1)), utc_offset_s=-offset if match.group(2) == "-" else offset, timezone=match.group(5))
-        elif clock is None and line.terminated and _by_name(said) is not None:
-            clock = _by_name(said)
-        elif said:
-            not_read.append(unread(line))
-    data = clock or Clock(epoch_s=None, utc_offset_s=None, timezone=None)
-    return outcome(text, data, clock is not None, not_read)
+    for line, stripped in nonblank(text):
+        if clock is None:
+            clock = _clock(stripped, line.terminated)
+            if clock is not None:
+                continue
+        scan.reject(line)
+    return scan.result(clock or blank(Clock), understood=clock is not None)
 
 
-def _by_name(said: str) -> Optional[Clock]:
-    month_first, day_first, iso = _BY_NAME.fullmatch(said), _DAY_FIRST.fullmatch(said), _ISO.fullmatch(said)
-    if month_first is not None:
-        month, day, time, half, zone, year = month_first.groups()
-    elif day_first is not None:
-        day, month, year, time, half, zone = day_first.groups()
-    elif iso is not None:
-        return _moment(f"{iso.group(1)} {iso.group(2)}", "%Y-%m-%d %H:%M:%S", iso.group(3).replace("Z", "+00:00"))
+def _clock(line: str, terminated: bool) -> Optional[Clock]:
+    match = _CLOCK.fullmatch(line)
+    if match is None:
+        return _from_date(line) if terminated else None
+    epoch, sign, hours, minutes, zone = match.groups()
+    # An unterminated line is usable once it reaches the third word.
+    if not terminated and not zone:
+        return None
+    return Clock(epoch_s=int(epoch), utc_offset_s=utc_offset_s(sign, hours, minutes), timezone=zone)
+
+
+def _from_date(line: str) -> Optional[Clock]:
+    if month_first := _MONTH_FIRST.fullmatch(line):
+        month, day, time, am_or_pm, zone, year = month_first.groups()
+    elif day_first := _DAY_FIRST.fullmatch(line):
+        day, month, year, time, am_or_pm, zone = day_first.groups()
+    elif iso := _ISO.fullmatch(line):
+        date, time, zone = iso.groups()
+        return _from_local_time(f"{date} {time}", "%Y-%m-%d %H:%M:%S", zone.replace("Z", "+00:00"))
     else:
-        other = _ANY_LANGUAGE.fullmatch(said)
-        return None if other is None else Clock(epoch_s=None, utc_offset_s=0 if other.group(1) in _UTC else None, timezone=other.group(1))
-    form = "%Y %b %d %I:%M:%S %p" if half else "%Y %b %d %H:%M:%S"
-    return _moment(" ".join(word for word in (year, month, day, time, half) if word), form, zone)
+        return _from_localised_date(line)
+    if am_or_pm:
+        return _from_local_time(f"{year} {month} {day} {time} {am_or_pm}", "%Y %b %d %I:%M:%S %p", zone)
+    return _from_local_time(f"{year} {month} {day} {time}", "%Y %b %d %H:%M:%S", zone)
 
 
-def _moment(said: str, form: str, zone: str) -> Optional[Clock]:
+def _from_localised_date(line: str) -> Optional[Clock]:
+    match = _ANY_LANGUAGE.fullmatch(line)
+    if match is None:
+        return None
+    zone = match.group(1)
+    return Clock(epoch_s=None, utc_offset_s=0 if zone in _UTC else None, timezone=zone)
+
+
+def _from_local_time(local_time: str, time_format: str, zone: str) -> Optional[Clock]:
     """Interpret a date's fields. The epoch time is only known if the zone is numeric or clearly UTC."""
     try:
-        moment = datetime.strptime(f"{said} +0000", f"{form} %z")
+        local_s = int(datetime.strptime(f"{local_time} +0000", f"{time_format} %z").timestamp())
     except ValueError:
         return None
+    if zone in _UTC:
+        return Clock(epoch_s=local_s, utc_offset_s=0, timezone=zone)
     offset = _OFFSET.fullmatch(zone)
-    if offset is None and zone not in _UTC:
+    if offset is None:
         return Clock(epoch_s=None, utc_offset_s=None, timezone=zone)
-    seconds = (int(offset.group(2)) * 60 + int(offset.group(3))) * 60 if offset else 0
-    seconds = -seconds if zone.startswith("-") else seconds
-    return Clock(epoch_s=int(moment.timestamp()) - seconds, utc_offset_s=seconds, timezone=zone if offset is None else None)
+    offset_s = utc_offset_s(*offset.groups())
+    return Clock(epoch_s=local_s - offset_s, utc_offset_s=offset_s, timezone=None)

@@ -12,10 +12,10 @@ The heading may be in any language. Without -P, a long device name gets its own 
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import List, NamedTuple, Optional, TypedDict
 
-from ._errors import complaint
-from ._lines import Line, nonblank, outcome, unread
+from ._errors import error_message
+from ._lines import Line, Scan, unread
 from ._memo import memoised
 from ._numbers import maybe_integer
 from ._parsed import Parsed
@@ -35,87 +35,113 @@ class FileSystem(TypedDict):
 
 # From the end of the device to the start of the mount point: three sizes and a percentage.
 _SIZES = r"\s+(-?[0-9]{1,20}|-|[0-9]{1,7}(?:[.,][0-9]{1,2})?[KMGTPEZY])" * 3 + r"\s+(-|[0-9]{1,4}%)\s+(?=\S)"
-_ROW, _TYPED_ROW = re.compile(rf"(?<=\S){_SIZES}"), re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
+_ROW = re.compile(rf"(?<=\S){_SIZES}")
+_TYPED_ROW = re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
 _HUMAN = re.compile(r"([0-9]{1,7}(?:[.,][0-9]{1,2})?)([KMGTPEZY])")
 _TYPE = re.compile(r"\S+(?: de \S+)? +(?:Type|Typ|Tipo)\b")
 _ROUNDED = 0.0100001  # by how much a percentage may be above the numbers beside it
 _BLOCKS = re.compile(r"(?:^|\s)([0-9]{1,7})(K)?-")
 
 
+class _Layout(NamedTuple):
+    """What the heading says about the rows below it."""
+
+    block_bytes: Optional[int] = None
+    has_type: bool = False
+    counts_inodes: bool = False
+
+
 def parse(text: str) -> Parsed[List[FileSystem]]:
     """The file systems in the tool's order."""
-    found: List[FileSystem] = []
-    not_read = []
-    block_bytes: Optional[int] = None
+    scan = Scan(text)
+    filesystems: List[FileSystem] = []
     heading: Optional[Line] = None
-    typed = False
-    device = ""  # a name that stood on a line of its own
-    for line, _stripped in nonblank(text):
-        said = device + line.text if device and line.text[0].isspace() else line.text
-        entry = _entry(said, block_bytes, typed) if line.terminated else None
-        if entry is not None and heading is not None and "node" in heading.text.lower():
-            entry["block_bytes"] = None
-        device = ""
-        if entry is not None:
-            found.append(entry)
-        elif heading is None and line.terminated and _is_heading(line.text):
-            heading, block_bytes, typed = line, _unit(line.text), _TYPE.match(line.text) is not None
-        elif line.terminated and heading and len(line.text.split()) == 1:
-            device = line.text.strip()
+    layout = _Layout()
+    wrapped_device = ""  # a name that stood on a line of its own
+    for line, stripped in scan.complete_lines():
+        row = wrapped_device + line.text if line.text[0].isspace() else line.text
+        wrapped_device = ""
+        filesystem = _filesystem(row, layout)
+        if filesystem is not None:
+            filesystems.append(filesystem)
+        elif heading is None and _is_heading(line.text):
+            heading = line
+            layout = _layout(line.text)
+        elif heading is not None and len(stripped.split()) == 1:
+            wrapped_device = stripped
         else:
-            not_read.append(unread(line))
-    if not found and heading is not None and "%" not in heading.text and not heading.text.startswith("Filesystem"):
-        # Any line of five words could be a heading in some language.
-        not_read.insert(0, unread(heading))
-    return outcome(text, found, bool(found), not_read)
+            scan.reject(line)
+    if not filesystems and heading is not None and not _is_certainly_heading(heading.text):
+        scan.unread.insert(0, unread(heading))
+    return scan.result(filesystems, understood=bool(filesystems))
 
 
 @memoised
 def _is_heading(line: str) -> bool:
-    """The heading is the line with the unit or the names of columns and without numbers: it has at least five words."""
+    """Whether a line may be the heading: it has at least five words and no percentage, and is not an error message."""
     words = line.split()
-    return len(words) >= 5 and complaint(line) is None and not any(word.endswith("%") and word[:-1].isdecimal() for word in words)
+    has_percentage = any(word.endswith("%") and word[:-1].isdecimal() for word in words)
+    return len(words) >= 5 and not has_percentage and error_message(line) is None
 
 
-def _unit(heading: str) -> Optional[int]:
+def _is_certainly_heading(line: str) -> bool:
+    """Any line of five words could be a heading in some language, so one without rows must look more familiar."""
+    return "%" in line or line.startswith("Filesystem")
+
+
+def _layout(heading: str) -> _Layout:
+    return _Layout(block_bytes=_block_bytes(heading), has_type=_TYPE.match(heading) is not None, counts_inodes="node" in heading.lower())
+
+
+def _block_bytes(heading: str) -> Optional[int]:
     match = _BLOCKS.search(heading)
     if match is None:
         return None
-    return int(match.group(1)) * (1024 if match.group(2) else 1)
+    size, in_kibibytes = match.groups()
+    return int(size) * 1024 if in_kibibytes else int(size)
 
 
-def _entry(line: str, block_bytes: Optional[int], typed: bool) -> Optional[FileSystem]:
+def _filesystem(line: str, layout: _Layout) -> Optional[FileSystem]:
     """Read a line from its percentage outwards, because both names may hold blanks."""
-    row = (_TYPED_ROW if typed else _ROW).search(line)
+    pattern = _TYPED_ROW if layout.has_type else _ROW
+    row = pattern.search(line)
     if row is None:
         return None
-    numbers = row.group(1, 2, 3)
-    rounded = "".join(numbers).isupper()
-    total, used, available = map(_size, numbers) if rounded or "-" in numbers else map(int, numbers)
+    *sizes, percentage = row.groups()
+    total, used, available = map(_size, sizes)
+    is_human_readable = "".join(sizes).isupper()
+    block_bytes = 1 if is_human_readable else layout.block_bytes
     return {
         "device": line[: row.start()].lstrip(),
         "mount": line[row.end() :].rstrip(),
         "total": total,
         "used": used,
         "available": available,
-        "used_ratio": _ratio(used, available, row[4]),
-        "block_bytes": 1 if rounded else block_bytes,
+        "used_ratio": _used_ratio(used, available, percentage),
+        "block_bytes": None if layout.counts_inodes else block_bytes,
     }
 
 
 def _size(text: str) -> Optional[int]:
-    """Convert a human-readable size to bytes."""
+    """A number as printed, or the bytes of a human-readable size; None for "-"."""
+    if text.isdigit():
+        return int(text)
     match = _HUMAN.fullmatch(text)
     if match is None:
         return maybe_integer(text)
-    return round(float(match.group(1).replace(",", ".")) * float(1024 ** ("KMGTPEZY".index(match.group(2)) + 1)))
+    amount, unit = match.groups()
+    unit_bytes = float(1024 ** ("KMGTPEZY".index(unit) + 1))
+    return round(float(amount.replace(",", ".")) * unit_bytes)
 
 
-def _ratio(used: Optional[int], available: Optional[int], percent: str) -> Optional[float]:
+def _used_ratio(used: Optional[int], available: Optional[int], percentage: str) -> Optional[float]:
     """Calculate usage from the sizes, because df rounds its percentage up. If the two conflict, use the higher one."""
-    # Like df, exclude the space reserved for root. Available is negative if root has used some of it.
-    if used is None or available is None or used < 0 or used + max(available, 0) == 0:
+    if used is None or available is None or used < 0:
         return None
-    counted = round(used / (used + max(available, 0)), 6)
-    told = 0.0 if percent == "-" else min(int(percent[:-1]), 100) / 100
-    return told if told - counted > _ROUNDED else counted
+    # Like df, exclude the space reserved for root. Available is negative if root has used some of it.
+    usable = used + max(available, 0)
+    if usable == 0:
+        return None
+    calculated = round(used / usable, 6)
+    printed = 0.0 if percentage == "-" else min(int(percentage[:-1]), 100) / 100
+    return printed if printed - calculated > _ROUNDED else calculated

@@ -17,12 +17,11 @@ Releases before 3.3 call the last heading "Offload parameters for eth1:". What f
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, Tuple, TypedDict
+from typing import Callable, Dict, List, Optional, Tuple, TypedDict
 
-from ._lines import Line, nonblank, outcome, unread
+from ._lines import Line, Scan, nonblank
 from ._memo import memoised
-from ._numbers import maybe_integer
-from ._parsed import Parsed, blank
+from ._parsed import TOOL_ERROR, Parsed, blank
 
 
 class Feature(TypedDict):
@@ -70,72 +69,86 @@ _NOTES = re.compile(
     r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
 )
 
-_heading, _note = memoised(_HEADING.fullmatch), memoised(_NOTES.fullmatch)
+_match_heading = memoised(_HEADING.fullmatch)
+_match_note = memoised(_NOTES.fullmatch)
 
 
 def parse(text: str) -> Parsed[List[Device]]:
     """The interfaces in the order of the text."""
-    found: List[Device] = []
-    not_read = []
-    part = ""  # settings, statistics, features
-    complaint: Optional[str] = None
-    anything = False
+    scan = Scan(text)
+    reader = _Reader()
     for line, stripped in nonblank(text):
-        heading = _heading(stripped)
-        if heading:
-            part = "settings" if heading.group(1) == "Settings" else "features"
-            _device(found, heading.group(2), part == "settings")
-            anything = True
+        if not reader.read(line, stripped):
+            scan.reject(line)
+    if reader.notes and not reader.devices and not scan.unread:
+        return Parsed(TOOL_ERROR, [], [], reader.notes[0][:200])
+    return scan.result(reader.devices, understood=bool(reader.devices))
+
+
+class _Reader:
+    """Reads the sections of each interface line by line."""
+
+    def __init__(self) -> None:
+        self.devices: List[Device] = []
+        self.notes: List[str] = []
+        self._read_in_section: Optional[Callable[[Device, str], bool]] = None
+
+    def read(self, line: Line, stripped: str) -> bool:
+        """Read a non-blank line. Returns False if it is not recognised."""
+        if heading := _match_heading(stripped):
+            self._start_named_section(*heading.groups())
         elif stripped in _STATISTICS:
-            part, anything = "statistics", True
-            _device(found, None, False)
-        elif _note(stripped):
-            complaint = complaint or stripped[:200]
-        elif stripped.startswith("driver: ") and line.terminated and not line.text[0].isspace():
-            part, anything = "driver", True
-            _device(found, None, False)["driver"] = stripped[8:].strip() or None
-        elif not (line.terminated and part and _read(found[-1], part, line, stripped)):
-            not_read.append(unread(line))
-    parsed = outcome(text, found, anything, not_read)
-    if not anything and complaint and not not_read:
-        return Parsed("tool_error", found, [], complaint)
-    return parsed
+            self._start_section(_read_counter)
+        elif _match_note(stripped):
+            self.notes.append(stripped)
+        elif not line.terminated:
+            return False
+        else:
+            # The driver's section has no heading.
+            if line.text.rstrip().startswith("driver: "):
+                self._start_section(_read_driver_field)
+            return self._read_in_section is not None and self._read_in_section(self.devices[-1], line.text)
+        return True
+
+    def _start_named_section(self, title: str, name: str) -> None:
+        is_same_device = self.devices and title != "Settings" and self.devices[-1]["name"] in (None, name)
+        if not is_same_device:
+            self.devices.append(_new_device())
+        self.devices[-1]["name"] = name
+        self._read_in_section = _read_setting if title == "Settings" else _read_feature
+
+    def _start_section(self, read_line: Callable[[Device, str], bool]) -> None:
+        if not self.devices:
+            self.devices.append(_new_device())
+        self._read_in_section = read_line
 
 
-def _device(found: List[Device], name: Optional[str], anew: bool) -> Device:
-    """The interface named in a heading."""
-    if not found or anew or (name is not None and found[-1]["name"] not in (None, name)):
-        found.append(_nothing(name))
-    if name is not None:
-        found[-1]["name"] = name
-    return found[-1]
+def _new_device() -> Device:
+    return {**blank(Device), "statistics": {}, "features": {}}
 
 
-def _nothing(name: Optional[str]) -> Device:
-    return {**blank(Device), "name": name, "statistics": {}, "features": {}}
+def _read_counter(device: Device, line: str) -> bool:
+    counter = _COUNTER.fullmatch(line.strip())
+    if counter is None:
+        return False
+    name, value = counter.groups()
+    device["statistics"][name] = int(value)
+    return True
 
 
-def _read(device: Device, part: str, line: Line, stripped: str) -> bool:
-    """Parse a line in a section. Returns False if it is not recognised."""
-    if part == "statistics":
-        counter = _COUNTER.fullmatch(stripped)
-        if counter:
-            device["statistics"][counter.group(1)] = int(counter.group(2))
-        return counter is not None
-    if part == "features":
-        feature = _feature(stripped)
-        if feature:
-            device["features"][feature[0]] = feature[1]
-        return feature is not None
-    if part == "driver":
-        name, colon, value = stripped.partition(":")
-        if name in _DRIVER:
-            device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
-        return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
-    setting = _SETTING.fullmatch(stripped)
-    if setting is None:
-        return _CONTINUED.fullmatch(line.text) is not None
-    _setting(device, setting.group(1), setting.group(2).strip())
+def _read_driver_field(device: Device, line: str) -> bool:
+    name, colon, value = line.strip().partition(":")
+    if name in _DRIVER:
+        device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
+    return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
+
+
+def _read_feature(device: Device, line: str) -> bool:
+    named_feature = _feature(line.strip())
+    if named_feature is None:
+        return False
+    name, feature = named_feature
+    device["features"][name] = feature
     return True
 
 
@@ -145,15 +158,19 @@ def _feature(stripped: str) -> Optional[Tuple[str, Feature]]:
     if match is None:
         return None
     name, state, remark = match.groups("")
-    requested = _REQUESTED.search(remark)
-    return name, Feature(on=state == "on", fixed="[fixed]" in remark, requested=requested.group(1) == "on" if requested else None)
+    request = _REQUESTED.search(remark)
+    requested = request.group(1) == "on" if request else None
+    return name, Feature(on=state == "on", fixed="[fixed]" in remark, requested=requested)
 
 
-def _setting(device: Device, name: str, value: str) -> None:
+def _read_setting(device: Device, line: str) -> bool:
+    setting = _SETTING.fullmatch(line.strip())
+    if setting is None:
+        return _CONTINUED.fullmatch(line) is not None
+    name = setting.group(1)
+    value = setting.group(2).strip()
     if name == "Speed":
-        speed = _SPEED.fullmatch(value)
-        # Old drivers report 65535 for "unknown".
-        device["speed_mbps"] = maybe_integer(speed.group(1)) if speed and speed.group(1) != "65535" else None
+        device["speed_mbps"] = _speed_mbps(value)
     elif name == "Duplex":
         device["duplex"] = value if value in ("Full", "Half") else None
     elif name == "Auto-negotiation":
@@ -161,4 +178,13 @@ def _setting(device: Device, name: str, value: str) -> None:
     elif name == "Port":
         device["port"] = value or None
     elif name == "Link detected":
-        device["link_detected"] = {"yes": True, "no": False}.get(value.split(" ", maxsplit=1)[0])
+        device["link_detected"] = {"yes": True, "no": False}.get(value.partition(" ")[0])
+    return True
+
+
+def _speed_mbps(text: str) -> Optional[int]:
+    speed = _SPEED.fullmatch(text)
+    # Old drivers report 65535 for "unknown".
+    if speed is None or speed.group(1) == "65535":
+        return None
+    return int(speed.group(1))

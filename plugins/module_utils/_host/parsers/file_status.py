@@ -13,7 +13,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from . import _logtime
-from ._lines import lines, outcome, unread
+from ._lines import Scan
 from ._parsed import Parsed
 
 
@@ -38,25 +38,20 @@ _FILE = re.compile(r"(-?[0-9]{1,19}) ([0-9]{1,19}) ([0-7]{1,5}) (\S{1,256}) (/.{
 
 
 def parse(text: str) -> Parsed[Files]:
-    """The files in the order of the text. A cut last line is left out."""
-    clock: Optional[_logtime.Now] = None
+    """The files in the order of the text. A truncated last line is left out."""
+    scan = Scan(text)
+    clock, body = _logtime.split_clock(text)
     files: List[File] = []
-    not_read = []
-    cut = False
-    for number, line in enumerate(lines(text)):
-        if number == 0:
-            clock = _logtime.now(line.text)
-            if clock is not None:
-                continue
-        found = _FILE.fullmatch(line.text)
+    for line in body:
         if not line.text.strip():
             continue
-        if found is None:
-            not_read.append(unread(line))
+        match = _FILE.fullmatch(line.text)
+        if match is None:
+            scan.reject(line)
         elif not line.terminated:
-            cut = True
+            scan.truncated = True
         else:
-            modified, size, mode, owner, path = found.groups()
+            modified, size, mode, owner, path = match.groups()
             files.append(File(path=path, modified_s=int(modified), bytes=int(size), mode=mode, owner=owner))
     data = Files(now_s=clock.epoch_s if clock else None, files=files)
-    return outcome(text, data, clock is not None or bool(files) or cut, not_read, cut=cut)
+    return scan.result(data, understood=bool(clock or files or scan.truncated))

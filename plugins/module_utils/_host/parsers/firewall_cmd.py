@@ -21,7 +21,7 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, nonblank, outcome, unread
+from ._lines import Scan, nonblank, outcome
 from ._parsed import Parsed
 
 
@@ -49,7 +49,7 @@ class Firewalld(TypedDict):
 _ZONE = re.compile(r"([\w.-]{1,64})(?: \(((?:active|default|permanent)(?:, (?:active|default|permanent))*)\))?")
 _FIELD = re.compile(r" {2}([a-z][a-z -]{1,40}):(?: (.*))?")
 _LISTS = ("interfaces", "sources", "services", "ports", "protocols")
-_PASSED_OVER = frozenset(
+_IGNORED = frozenset(
     "icmp-block-inversion forward masquerade forward-ports source-ports icmp-blocks summary description version short egress-priority"
     " ingress-priority".split()
 )
@@ -59,41 +59,62 @@ _RULE = re.compile(r"\s+((?:rule |port=)\S.*)")
 
 def parse(text: str) -> Parsed[Firewalld]:
     """The zones in order. An unterminated last line is rejected unless it is the state."""
-    data = Firewalld(running=None, zones=[])
-    not_read = []
-    field = ""
+    scan = Scan(text)
+    reader = _Reader()
     for line, stripped in nonblank(text):
-        zone, named, rule = _ZONE.fullmatch(line.text.rstrip()), _FIELD.fullmatch(line.text.rstrip()), _RULE.fullmatch(line.text.rstrip())
         if stripped in _STATES:
-            data["running"] = _STATES[stripped]
-        elif not line.terminated:
-            not_read.append(unread(line))
-        elif named is not None and data["zones"] and _take(data["zones"][-1], named.group(1), (named.group(2) or "").strip()):
-            field = named.group(1)
-        elif rule is not None and field in ("rich rules", "forward-ports"):
-            data["zones"][-1]["rich_rules"] += [rule.group(1)[:500]] if field == "rich rules" else []
-        elif zone is not None and not line.text[0].isspace():
-            data["running"], field = True, ""
-            data["zones"].append(_new(zone.group(1), "active" in (zone.group(2) or "").split(", ")))
-        else:
-            not_read.append(unread(line))
+            reader.running = _STATES[stripped]
+        elif not line.terminated or not reader.read(line.text.rstrip()):
+            scan.reject(line)
     # A single word is only a zone name if settings follow it.
-    told = any(one["target"] is not None for one in data["zones"])
-    if not told and data["zones"]:
-        first = next(line for line in lines(text) if line.text.strip())
-        return outcome(text, Firewalld(running=None, zones=[]), False, [unread(first)])
-    return outcome(text, data, told or data["running"] is not None, not_read)
+    if reader.zones and all(zone["target"] is None for zone in reader.zones):
+        return outcome(text, Firewalld(running=None, zones=[]), False, [])
+    return scan.result(Firewalld(running=reader.running, zones=reader.zones), understood=reader.running is not None)
 
 
-def _new(name: str, active: bool) -> Zone:
-    return Zone(name=name, active=active, target=None, interfaces=[], sources=[], services=[], ports=[], protocols=[], rich_rules=[])
+class _Reader:
+    """Reads zones line by line."""
 
+    def __init__(self) -> None:
+        self.running: Optional[bool] = None
+        self.zones: List[Zone] = []
+        self._field = ""  # the one that indented rules belong to
 
-def _take(zone: Zone, name: str, value: str) -> bool:
-    if name == "target":
-        zone["target"] = value or None
-    elif name in _LISTS:
-        zone[name] = value.split()  # type: ignore[literal-required]
-    elif name != "rich rules":
-        return name in _PASSED_OVER
-    return True
+    def read(self, line: str) -> bool:
+        """Read a line. Returns False if it is not recognised."""
+        return self._read_field(line) or self._read_rule(line) or self._start_zone(line)
+
+    def _start_zone(self, line: str) -> bool:
+        match = _ZONE.fullmatch(line)
+        if match is None:
+            return False
+        name, marks = match.groups("")
+        active = "active" in marks.split(", ")
+        zone = Zone(name=name, active=active, target=None, interfaces=[], sources=[], services=[], ports=[], protocols=[], rich_rules=[])
+        self.zones.append(zone)
+        self.running = True
+        self._field = ""
+        return True
+
+    def _read_field(self, line: str) -> bool:
+        match = _FIELD.fullmatch(line)
+        if match is None or not self.zones:
+            return False
+        name, value = match.groups("")
+        zone = self.zones[-1]
+        if name == "target":
+            zone["target"] = value.strip() or None
+        elif name in _LISTS:
+            zone[name] = value.split()  # type: ignore[literal-required]
+        elif name != "rich rules" and name not in _IGNORED:
+            return False
+        self._field = name
+        return True
+
+    def _read_rule(self, line: str) -> bool:
+        match = _RULE.fullmatch(line)
+        if match is None:
+            return False
+        if self._field == "rich rules":
+            self.zones[-1]["rich_rules"].append(match.group(1)[:500])
+        return self._field in ("rich rules", "forward-ports")

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import List, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._parsed import Parsed
 
 
@@ -24,19 +24,19 @@ class Entry(TypedDict):
 
 _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,41}(?:%\S{1,16})?")
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
-_KINDS = ("STREAM", "DGRAM", "RAW")
+_SOCKET_TYPES = ("STREAM", "DGRAM", "RAW")
 
 
 def parse(text: str) -> Parsed[List[Entry]]:
     """The entries in the tool's order. A name that does not resolve prints nothing (and gives exit code 2)."""
-    found: List[Entry] = []
-    not_read = []
-    for line, stripped in nonblank(text):
-        words = stripped.split()
-        kind = len(words) > 1 and words[1] in _KINDS
-        names = words[2:] if kind else words[1:]
-        if not line.terminated or not _ADDRESS.fullmatch(words[0]) or not all(_NAME.fullmatch(name) for name in names) or len(words) < 2:
-            not_read.append(unread(line))
-        elif not kind or (words[1] == "STREAM"):
-            found.append(Entry(address=words[0], names=names))
-    return outcome(text, found, bool(found), not_read)
+    scan = Scan(text)
+    entries: List[Entry] = []
+    for line, stripped in scan.complete_lines():
+        address, *names = stripped.split()
+        if not names or not _ADDRESS.fullmatch(address) or not all(map(_NAME.fullmatch, names)):
+            scan.reject(line)
+        elif names[0] not in _SOCKET_TYPES:
+            entries.append(Entry(address=address, names=names))
+        elif names[0] == "STREAM":  # ahosts repeats each address for every socket type
+            entries.append(Entry(address=address, names=names[1:]))
+    return scan.result(entries, understood=bool(entries))

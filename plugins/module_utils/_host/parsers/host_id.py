@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Optional
 
-from ._lines import lines, outcome, unread
+from ._lines import Scan, nonblank
 from ._parsed import Parsed
 
 _UUID = re.compile(r"host_uuid\s*[=:]\s*([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})")
@@ -19,13 +19,12 @@ _UUID = re.compile(r"host_uuid\s*[=:]\s*([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0
 
 def parse(text: str) -> Parsed[Optional[str]]:
     """The UUID in lower case; the last one counts, as in any properties file."""
-    found: Optional[str] = None
-    not_read = []
-    for line in lines(text):
-        said = line.text.strip()
-        match = _UUID.fullmatch(said)
+    scan = Scan(text)
+    host_id: Optional[str] = None
+    for line, stripped in nonblank(text):
+        match = _UUID.fullmatch(stripped)
         if match is not None:
-            found = match.group(1).lower()
-        elif said and not said.startswith(("#", "!")):
-            not_read.append(unread(line))
-    return outcome(text, found, found is not None, not_read)
+            host_id = match.group(1).lower()
+        elif not stripped.startswith(("#", "!")):
+            scan.reject(line)
+    return scan.result(host_id, understood=host_id is not None)

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import re
+from itertools import dropwhile, takewhile
 from typing import Any, Dict, List, Optional, Tuple
 
 from . import _json
-from ._lines import Line, lines, outcome, unread
+from ._lines import Line, Scan, lines
 from ._parsed import Parsed, Unread
 
 Response = Dict[str, Any]
@@ -22,62 +23,85 @@ def parse(text: str) -> Parsed[Response]:
     """Data: status (None when this is no HTTP response), server, content_type, body (json, html, text, none, or None when the
     headers are not complete). JSON is what begins like it, and says so in its header or has a member that can be read.
     """
-    every = lines(text)
-    data: Response = {"status": None, "server": None, "content_type": None, "body": None}
-    not_read: List[Unread] = []
-    first = next((index for index, line in enumerate(every) if line.text.strip()), len(every))
-    status = _STATUS.fullmatch(every[first].text.rstrip()) if first < len(every) else None
+    scan = Scan(text)
+    response: Response = {"status": None, "server": None, "content_type": None, "body": None}
+    message = _skip_blank_lines(lines(text))
+    status = _STATUS.fullmatch(message[0].text.rstrip()) if message else None
     if status is None:
-        return outcome(text, data, False, [unread(line) for line in every[first : first + 1]])
-    data["status"] = int(status.group(1))
-    at = first + 1
-    headers: Dict[str, str] = {}
-    name: Optional[str] = None
-    while at < len(every) and every[at].text and every[at].terminated:
-        header = _HEADER.fullmatch(every[at].text)
-        if header:
-            name = header.group(1).lower()
-            headers.setdefault(name, header.group(2).strip())
-        elif name is None or every[at].text[0] not in " \t":
-            not_read.append(unread(every[at]))
-        at += 1
-    data["server"] = headers.get("server")
-    data["content_type"] = headers.get("content-type")
-    complete = at < len(every) and not every[at].text
-    if complete:
-        data["body"], said = _body(every[at + 1 :], headers)
-        if said is not None and said.unread:
-            # Count from the body's first non-blank line.
-            begin = next(line.number for line in every[at + 1 :] if line.text.strip())
-            not_read += [Unread(place.line + begin - 1, place.column, place.text) for place in said.unread]
-    return outcome(text, data, True, not_read, cut=not complete)
+        return scan.result(response, understood=False)
+    header_lines = list(takewhile(_is_in_header, message[1:]))
+    headers = _read_headers(header_lines, scan)
+    response.update(status=int(status.group(1)), server=headers.get("server"), content_type=headers.get("content-type"))
+    rest = message[1 + len(header_lines) :]
+    # An empty line ends the headers.
+    if not rest or rest[0].text:
+        return scan.result(response, understood=True, incomplete=True)
+    response["body"] = _read_body(rest[1:], headers, scan)
+    return scan.result(response, understood=True)
 
 
 def split(text: str) -> Tuple[Optional[int], str, int]:
     """Split a response into (status, raw body, the body's first line number). Returns (None, text, 1) if it is not HTTP."""
-    at, line = 0, 1
     status = _STATUS.match(text[:300])
     if status is None:
         return None, text, 1
-    while at < len(text):
-        end = text.find("\n", at)
-        end = len(text) if end < 0 else end
-        blank = not text[at:end].strip("\r")
-        at, line = end + 1, line + 1
-        if blank:
+    offset = 0
+    line_number = 1
+    while offset < len(text):
+        end = text.find("\n", offset)
+        if end < 0:
+            end = len(text)
+        ends_headers = not text[offset:end].strip("\r")
+        offset = end + 1
+        line_number += 1
+        if ends_headers:
             break
-    return int(status.group(1)), text[at:], line
+    return int(status.group(1)), text[offset:], line_number
 
 
-def _body(rest: List[Line], headers: Dict[str, str]) -> Tuple[str, Optional[_json.Text]]:
-    """Return the body's type and, for JSON, as much of it as could be parsed."""
-    if headers.get("transfer-encoding", "").lower() == "chunked" and rest and _CHUNK.fullmatch(rest[0].text.strip()):
-        rest = rest[1:]
-    text = "\n".join(line.text for line in rest).strip()
-    kind = headers.get("content-type", "").lower()
-    if not text:
-        return "none", None
-    found = _json.read(text) if text[0] in "{[" else None
-    if found is not None and ("json" in kind or any(one.whole or one.part.members for one in found.documents)):
-        return "json", found
-    return ("html" if "html" in kind or text[:1] == "<" else "text"), None
+def _skip_blank_lines(message: List[Line]) -> List[Line]:
+    return list(dropwhile(lambda line: not line.text.strip(), message))
+
+
+def _is_in_header(line: Line) -> bool:
+    return bool(line.text) and line.terminated
+
+
+def _read_headers(header_lines: List[Line], scan: Scan) -> Dict[str, str]:
+    """The first value of each header, by its name in lower case. Indented lines continue a value and are skipped."""
+    headers: Dict[str, str] = {}
+    for line in header_lines:
+        header = _HEADER.fullmatch(line.text)
+        if header:
+            name, value = header.groups()
+            headers.setdefault(name.lower(), value.strip())
+        elif not headers or line.text[0] not in " \t":
+            scan.reject(line)
+    return headers
+
+
+def _body_text(body_lines: List[Line], headers: Dict[str, str]) -> str:
+    """The body without the size of its first chunk."""
+    is_chunked = headers.get("transfer-encoding", "").lower() == "chunked"
+    if is_chunked and body_lines and _CHUNK.fullmatch(body_lines[0].text.strip()):
+        body_lines = body_lines[1:]
+    return "\n".join(line.text for line in body_lines).strip()
+
+
+def _read_body(body_lines: List[Line], headers: Dict[str, str], scan: Scan) -> str:
+    """Return the body's type. The parts of a JSON body that do not parse are counted as unread."""
+    body = _body_text(body_lines, headers)
+    if not body:
+        return "none"
+    content_type = headers.get("content-type", "").lower()
+    if body[0] in "{[":
+        content = _json.read(body)
+        if "json" in content_type or _has_readable_document(content):
+            lines_before = _skip_blank_lines(body_lines)[0].number - 1
+            scan.unread += [Unread(lines_before + position.line, position.column, position.text) for position in content.unread]
+            return "json"
+    return "html" if "html" in content_type or body.startswith("<") else "text"
+
+
+def _has_readable_document(content: _json.Text) -> bool:
+    return any(document.whole or document.part.members for document in content.documents)

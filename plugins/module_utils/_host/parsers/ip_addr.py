@@ -15,9 +15,9 @@ import re
 from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
-from . import _json, ip_link
-from ._lines import nonblank, outcome, unread
-from ._parsed import OK, Parsed
+from . import _interface, _json
+from ._lines import Scan, list_outcome
+from ._parsed import Parsed
 
 
 class Address(TypedDict):
@@ -35,97 +35,97 @@ _OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
 # With -o: one address, its interface before it, and a backslash where the line was folded.
 _FOLDED = re.compile(r"[0-9]{1,10}: +(\S{1,64}) +(inet6? .*)")
-# An interface, an address, or the rest of a text that is unusual.
-_USUAL = re.compile(
-    r"[0-9]{1,9}: ([\w.-]+)(?:@[\w.-]+)?: <[\w,-]*> .*\n    link/\w.*\n(?:    altname .*\n)*"
-    r"|    (inet6?) ([0-9a-f:.]{2,45})/([0-9]{1,3}) (?:brd [0-9.]+ )?scope ([a-z]+)(?: .*)?\n(?:       valid_lft .*\n)?|((?s:.+))"
-)
+_ADDRESS_BITS = {"inet": 32, "inet6": 128}
+_PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
 
 
 def parse(text: str) -> Parsed[List[Address]]:
     """The addresses in the tool's order."""
-    return _parse_usual(text) or (_parse_json(text) if _json.is_json(text) else _parse_plain(text))
-
-
-def _parse_usual(text: str) -> Optional[Parsed[List[Address]]]:
-    """Read the usual output several times as fast as _parse_plain(); None for anything else."""
-    found: List[Address] = []
-    link = ""
-    for name, family, address, length, scope, other in _USUAL.findall(text):
-        link = name or link
-        if other or not link or (family and int(length) > (32 if family == "inet" else 128)):
-            return None
-        if family:
-            found.append({"link": link, "family": family, "address": address, "prefix_length": int(length), "scope": scope})
-    return Parsed(OK, found) if found and "\x1b" not in text else None
+    return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
 
 
 def _parse_plain(text: str) -> Parsed[List[Address]]:
-    found: List[Address] = []
-    not_read = []
-    link: Optional[str] = None
-    for line, _stripped in nonblank(text):
-        if not line.terminated:
-            not_read.append(unread(line))
-            break
-        if link is not None and ip_link.is_broken_off(line.text):
-            continue
-        if not line.text[0].isspace():
-            folded = _FOLDED.fullmatch(line.text)
-            one = _address(folded.group(1), folded.group(2).split("\\", 1)[0].split()) if folded else None
-            if one is not None:
-                found.append(one)
-                continue
-            head = ip_link.header(line.text)
-            link = head.name if head else None
-            if link is None:
-                not_read.append(unread(line))
-            continue
-        words = line.text.split()
-        address = _address(link, words) if link and words[0] in ("inet", "inet6") else None
+    scan = Scan(text)
+    reader = _Reader()
+    for line, _stripped in scan.complete_lines():
+        if not reader.read(line.text):
+            scan.reject(line)
+    return scan.result(reader.addresses, understood=bool(reader.addresses) or reader.link is not None)
+
+
+class _Reader:
+    """Reads addresses line by line."""
+
+    def __init__(self) -> None:
+        self.addresses: List[Address] = []
+        self.link: Optional[str] = None  # the interface that indented lines belong to
+
+    def read(self, line: str) -> bool:
+        """Read a non-blank line. Returns False if it is not recognised."""
+        if not line[0].isspace():
+            return self._read_unindented(line)
+        if self.link is None:
+            return False
+        words = line.split()
+        if words[0] in _ADDRESS_BITS:
+            return bool(self.link) and self._add_address(self.link, words)
+        return _OTHER.match(line) is not None or _interface.is_detail(line)
+
+    def _read_unindented(self, line: str) -> bool:
+        if self.link is not None and _interface.is_broken_off(line):
+            return True
+        folded = _FOLDED.fullmatch(line)
+        if folded:
+            link, rest = folded.groups()
+            if self._add_address(link, rest.partition("\\")[0].split()):
+                return True
+        header = _interface.from_header(line)
+        self.link = header["name"] if header else None
+        return header is not None
+
+    def _add_address(self, link: str, words: List[str]) -> bool:
+        address = _address(link, words)
         if address is not None:
-            found.append(address)
-        elif link is None or words[0] in ("inet", "inet6") or not (_OTHER.match(line.text) or ip_link.is_detail(line.text)):
-            not_read.append(unread(line))
-    understood = bool(found) or link is not None
-    return outcome(text, found, understood, not_read)
+            self.addresses.append(address)
+        return address is not None
 
 
 def _address(link: str, words: List[str]) -> Optional[Address]:
     """Read "inet 10.0.0.4/24 …" or "inet 10.0.0.4 peer 10.0.0.5/32 …", where the prefix is the peer's."""
     if len(words) < 2:
         return None
-    with_prefix = words[3] if len(words) > 3 and words[2] == "peer" else words[1]
-    address = words[1].partition("/")[0]
-    prefix = with_prefix.partition("/")[2]
-    length = int(prefix) if prefix.isdecimal() and prefix.isascii() and len(prefix) <= 3 else None
-    if not _ADDRESS.fullmatch(address) or length is None or length > (32 if words[0] == "inet" else 128):
+    family, local, *options = words
+    address, _slash, length = local.partition("/")
+    if len(options) > 1 and options[0] == "peer":
+        length = options[1].partition("/")[2]
+    if not _ADDRESS.fullmatch(address) or not _PREFIX_LENGTH.fullmatch(length) or int(length) > _ADDRESS_BITS[family]:
         return None
-    scope = words[words.index("scope") + 1] if "scope" in words[:-1] else None
-    return Address(link=link, family=words[0], address=address.lower(), prefix_length=length, scope=scope)
+    scope = options[options.index("scope") + 1] if "scope" in options[:-1] else None
+    return Address(link=link, family=family, address=address.lower(), prefix_length=int(length), scope=scope)
 
 
 def _parse_json(text: str) -> Parsed[List[Address]]:
-    found, not_read = _json.records(text)
-    addresses = [entry for record in found for info in _json.parts(record, "addr_info") for entry in _from_json(record, info)]
+    records, not_read = _json.records(text)
     # An interface's name precedes its addresses, so it survives truncation.
-    for cut in _json.cut_records(_json.read(text)):
-        for info in _json.elements(_json.get(cut, "addr_info")):
-            addresses += _from_json({"ifname": _json.get(cut, "ifname")}, info) if isinstance(info, dict) else []
-    return outcome(text, addresses, bool(addresses) or not not_read, not_read)
+    interfaces = [*records, *_json.incomplete_records(_json.read(text))]
+    addresses: List[Address] = []
+    for interface in interfaces:
+        link = _json.get(interface, "ifname")
+        if isinstance(link, str):
+            entries = _json.objects_in(_json.get(interface, "addr_info"))
+            addresses.extend(filter(None, (_from_json(link, entry) for entry in entries)))
+    return list_outcome(text, addresses, not_read)
 
 
-def _from_json(record: Dict[str, Any], info: Dict[str, Any]) -> List[Address]:
-    """The address in an entry; empty if there is none."""
-    link, family, address = _json.word(record, "ifname"), _json.word(info, "family"), _json.word(info, "local")
-    if link is None or address is None or family not in ("inet", "inet6"):
-        return []
-    return [
-        Address(
-            link=link,
-            family=family,
-            address=address.lower(),
-            prefix_length=_json.number(info, "prefixlen"),
-            scope=_json.word(info, "scope"),
-        )
-    ]
+def _from_json(link: str, entry: Dict[str, Any]) -> Optional[Address]:
+    family = _json.get_str(entry, "family")
+    address = _json.get_str(entry, "local")
+    if address is None or family not in _ADDRESS_BITS:
+        return None
+    return Address(
+        link=link,
+        family=family,
+        address=address.lower(),
+        prefix_length=_json.get_int(entry, "prefixlen"),
+        scope=_json.get_str(entry, "scope"),
+    )

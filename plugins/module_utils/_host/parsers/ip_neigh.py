@@ -13,7 +13,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _json
-from ._lines import each_line, outcome
+from ._lines import each_line, list_outcome
 from ._parsed import Parsed
 
 
@@ -32,32 +32,40 @@ _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-
 
 def parse(text: str) -> Parsed[List[Neighbour]]:
     """The entries in the tool's order."""
-    return _parse_json(text) if _json.is_json(text) else each_line(text, lambda line: _neighbour(line.split()))
+    return _parse_json(text) if _json.is_json(text) else each_line(text, _neighbour)
 
 
-def _neighbour(words: List[str]) -> Optional[Neighbour]:
-    if not _ADDRESS.fullmatch(words[0]):
+def _neighbour(line: str) -> Optional[Neighbour]:
+    address, *words = line.split()
+    if not _ADDRESS.fullmatch(address):
         return None
-    if len(words) == 6 and words[1:4:2] == ["dev", "lladdr"] and words[5] in _STATES:  # most entries
-        return {"address": words[0], "link": words[2], "mac": words[4].lower(), "state": words[5]}
-    after = dict(zip(words[1:-1], words[2:]))
-    states = [word for word in words[1:] if word in _STATES]
-    if "dev" not in after and not states:
+    if len(words) == 5:  # most entries; this is faster than the general case
+        dev, link, lladdr, mac, state = words
+        if dev == "dev" and lladdr == "lladdr" and state in _STATES:
+            return {"address": address, "link": link, "mac": mac.lower(), "state": state}
+    word_after = dict(zip(words, words[1:]))
+    states = [word for word in words if word in _STATES]
+    if "dev" not in word_after and not states:
         return None
-    mac = after.get("lladdr")
-    return Neighbour(address=words[0], link=after.get("dev"), mac=mac.lower() if mac else None, state=states[-1] if states else None)
+    return Neighbour(address=address, link=word_after.get("dev"), mac=word_after.get("lladdr", "").lower() or None, state=_last(states))
+
+
+def _last(states: List[str]) -> Optional[str]:
+    return states[-1] if states else None
 
 
 def _parse_json(text: str) -> Parsed[List[Neighbour]]:
-    found, not_read = _json.records(text)
-    entries = [entry for entry in map(_from_json, found) if entry is not None]
-    return outcome(text, entries, bool(entries) or not not_read, not_read)
+    records, not_read = _json.records(text)
+    return list_outcome(text, list(filter(None, map(_from_json, records))), not_read)
 
 
 def _from_json(record: Dict[str, Any]) -> Optional[Neighbour]:
-    address = _json.word(record, "dst")
-    states = _json.words(record, "state")
+    address = _json.get_str(record, "dst")
     if address is None:
         return None
-    link, mac = _json.word(record, "dev"), _json.word(record, "lladdr")
-    return Neighbour(address=address, link=link, mac=mac.lower() if mac else None, state=states[-1] if states else None)
+    return Neighbour(
+        address=address,
+        link=_json.get_str(record, "dev"),
+        mac=_json.get_lower(record, "lladdr"),
+        state=_last(_json.get_strings(record, "state")),
+    )

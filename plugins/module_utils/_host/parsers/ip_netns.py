@@ -12,8 +12,9 @@ import re
 from typing import List, Optional, TypedDict
 
 from . import _json
-from ._errors import complaint
-from ._lines import each_line, outcome
+from ._errors import error_message
+from ._lines import each_line, list_outcome, outcome
+from ._numbers import optional_int
 from ._parsed import Parsed
 
 
@@ -31,12 +32,22 @@ _LINE = re.compile(r"([^\s:/]{1,255})(?: \(id: ([0-9]{1,10})\))?")
 def parse(text: str) -> Parsed[List[Namespace]]:
     """The namespaces in the tool's order."""
     if _json.is_json(text):
-        records, cut = _json.records(text)
-        known = [Namespace(name=str(record["name"]), id=_json.number(record, "id")) for record in records if _json.word(record, "name")]
-        return outcome(text, known, bool(known) or not cut, cut)
-    return outcome(text, [], False, []) if complaint(text) else each_line(text, _namespace)
+        return _parse_json(text)
+    if error_message(text):
+        return outcome(text, [], False, [])
+    return each_line(text, _namespace)
 
 
 def _namespace(line: str) -> Optional[Namespace]:
     match = _LINE.fullmatch(line)
-    return Namespace(name=match[1], id=int(match[2]) if match[2] else None) if match else None
+    if match is None:
+        return None
+    name, number = match.groups()
+    return Namespace(name=name, id=optional_int(number))
+
+
+def _parse_json(text: str) -> Parsed[List[Namespace]]:
+    records, not_read = _json.records(text)
+    named = [record for record in records if _json.get_str(record, "name")]
+    namespaces = [Namespace(name=record["name"], id=_json.get_int(record, "id")) for record in named]
+    return list_outcome(text, namespaces, not_read)

@@ -13,10 +13,10 @@ blackhole 10.9.0.0/16
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import Any, Dict, List, NamedTuple, Optional, TypedDict
 
 from . import _json
-from ._lines import lines, outcome, unread
+from ._lines import Scan, list_outcome
 from ._numbers import maybe_integer
 from ._parsed import Parsed, blank
 
@@ -40,13 +40,13 @@ _TYPES = frozenset("unicast local broadcast multicast throw unreachable prohibit
 _PREFIX = re.compile(r"(?:[0-9]{1,3}(?:\.[0-9]{1,3}){0,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{0,41})(?:/([0-9]{1,3}))?")
 # Flags. All other keywords take a value.
 _FLAGS = frozenset("onlink linkdown dead pervasive offload rt_offload rt_offload_failed trap rt_trap unresolved notify cache".split())
-_VALUES = frozenset(
+_KEYWORDS = frozenset(
     "via dev proto scope src metric table tos dsfield mtu advmss hoplimit initcwnd initrwnd weight nhid pref realm"
     " realms error window rtt rttvar rto_min ssthresh cwnd reordering expires age users used congctl quickack iif uid"
     " fastopen_no_cookie features from preference".split()
 )
 # Nexthop objects (-d) and cached routes (-s).
-_BESIDE = ("nh_info", "cache")
+_DETAILS = ("nh_info", "cache")
 
 
 def parse(text: str) -> Parsed[List[Route]]:
@@ -54,42 +54,74 @@ def parse(text: str) -> Parsed[List[Route]]:
     return _parse_json(text) if _json.is_json(text) else _parse_plain(text)
 
 
+class _Reading(NamedTuple):
+    """The route on a line, or None if the line is invalid, and the first word that is not known."""
+
+    route: Optional[Route]
+    unknown_word: Optional[str] = None
+
+
+class _Table:
+    """Collects routes, and expands those whose next hops follow on lines of their own."""
+
+    def __init__(self) -> None:
+        self.routes: List[Route] = []
+        self._parent: Optional[Route] = None  # the route that "nexthop" lines belong to
+        self._has_next_hops = False
+
+    def add(self, words: List[str]) -> _Reading:
+        """Add the route or next hop on one line."""
+        if words[0] == "nexthop":
+            return self._add_next_hop(words[1:])
+        reading = _read_route(words)
+        self._parent = reading.route
+        self._has_next_hops = False
+        if reading.route is not None:
+            self.routes.append(reading.route)
+        return reading
+
+    def _add_next_hop(self, words: List[str]) -> _Reading:
+        if self._parent is None:
+            return _Reading(None)
+        reading = _read_attributes({**self._parent, "multipath": True}, words)
+        if reading.route is not None:
+            if not self._has_next_hops:
+                # The route's own line has no gateway and no interface: its next hops stand for it.
+                self.routes.pop()
+            self.routes.append(reading.route)
+        self._has_next_hops = True
+        return reading
+
+
 def _parse_plain(text: str) -> Parsed[List[Route]]:
-    routes: List[Route] = []
-    not_read = []
-    base: Optional[Route] = None  # the route whose next hops follow on lines of their own
-    hops = 0
-    for line in lines(text):
-        if line.text.strip() and not line.terminated:
-            not_read.append(unread(line))
-            break
+    scan = Scan(text)
+    table = _Table()
+    for line, _stripped in scan.complete_lines():
         # -o prints a backslash in place of each newline.
         for part in line.text.split("\\"):
             words = part.split()
-            if words and not (part[0].isspace() and words[0] in _BESIDE):
-                hop = words[0] == "nexthop"
-                route, strange = _words(Route(**base), words[1:]) if hop and base is not None else (None, None) if hop else _route(words)
-                if route is not None:
-                    route["multipath"] = hop
-                    # The route's own line has no gateway and no interface: its next hops stand for it.
-                    routes[len(routes) - (1 if hop and not hops else 0) :] = [route]
-                base, hops = (base, hops + 1) if hop else (route, 0)
-                if route is None or strange is not None:
-                    not_read.append(unread(line, None if strange is None else line.text.index(strange) + 1))
-    return outcome(text, routes, bool(routes), not_read)
+            if not words or (part[0].isspace() and words[0] in _DETAILS):
+                continue
+            reading = table.add(words)
+            if reading.route is None:
+                scan.reject(line)
+            elif reading.unknown_word is not None:
+                scan.reject(line, column=line.text.index(reading.unknown_word) + 1)
+    return scan.result(table.routes, understood=bool(table.routes))
 
 
-def _route(words: List[str]) -> Tuple[Optional[Route], Optional[str]]:
-    kind = words[0] if words[0] in _TYPES else "unicast"
-    rest = words[1:] if words[0] in _TYPES else words
-    destination = _destination(rest[0]) if rest else None
+def _read_route(words: List[str]) -> _Reading:
+    route_type = "unicast"
+    if words[0] in _TYPES:
+        route_type, *words = words
+    destination = _destination(words[0]) if words else None
     if destination is None:
-        return None, None
-    return _words(_empty(destination, kind), rest[1:])
+        return _Reading(None)
+    return _read_attributes(_new_route(destination, route_type), words[1:])
 
 
-def _empty(destination: str, kind: str) -> Route:
-    return {**blank(Route), "destination": destination, "type": kind, "linkdown": False, "dead": False, "multipath": False}
+def _new_route(destination: str, route_type: str) -> Route:
+    return {**blank(Route), "destination": destination, "type": route_type, "linkdown": False, "dead": False, "multipath": False}
 
 
 def _destination(word: str) -> Optional[str]:
@@ -101,64 +133,89 @@ def _destination(word: str) -> Optional[str]:
         return None
     if match.group(1) is not None:
         return word
-    return f"{word}/{128 if ':' in word else 32}"
+    host_length = 128 if ":" in word else 32
+    return f"{word}/{host_length}"
 
 
-def _words(route: Route, words: List[str]) -> Tuple[Optional[Route], Optional[str]]:
-    """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100". Returns it, or None if invalid, and the first unknown word."""
+def _read_attributes(route: Route, words: List[str]) -> _Reading:
+    """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100"."""
     values: Dict[str, str] = {}
-    strange: Optional[str] = None
-    at = 0
-    while at < len(words):
-        word = words[at]
+    unknown_word: Optional[str] = None
+    index = 0
+    while index < len(words):
+        word = words[index]
+        index += 1
         if word == "encap":
-            # The encapsulation has its own source and destination.
-            at = next((later for later in range(at + 1, len(words)) if words[later] in ("via", "dev", "nhid")), len(words))
+            index = _skip_encapsulation(words, index)
+        elif word in ("linkdown", "dead"):
+            route[word] = True  # type: ignore[literal-required]
         elif word in _FLAGS:
-            if word in ("linkdown", "dead"):
-                route[word] = True  # type: ignore[literal-required]
-            at += 1
-        elif word in _VALUES and at + 1 < len(words):
-            # A gateway of the other family: "via inet6 fe80::1". A metric that the kernel may not change: "mtu lock 1300".
-            if at + 2 < len(words) and words[at + 1] in (("inet", "inet6") if word == "via" else ("lock",)):
-                at += 1
-            values[word] = words[at + 1]
-            at += 2
-        elif not values and not route["linkdown"] and not route["dead"]:
-            return None, None
+            continue
+        elif word in _KEYWORDS and index < len(words):
+            index = _skip_qualifier(word, words, index)
+            values[word] = words[index]
+            index += 1
+        elif values or route["linkdown"] or route["dead"]:
+            unknown_word = unknown_word or word
         else:
-            strange = strange or word
-            at += 1
+            return _Reading(None)
     route["gateway"] = values.get("via", route["gateway"])
     route["link"] = values.get("dev", route["link"])
     route["source"] = values.get("src", route["source"])
     route["table"] = values.get("table", route["table"])
-    route["metric"] = maybe_integer(values["metric"]) if "metric" in values else route["metric"]
-    return route, strange
+    if "metric" in values:
+        route["metric"] = maybe_integer(values["metric"])
+    return _Reading(route, unknown_word)
+
+
+def _skip_encapsulation(words: List[str], index: int) -> int:
+    """The index of the next word that describes the route again. The encapsulation has its own source and destination."""
+    while index < len(words) and words[index] not in ("via", "dev", "nhid"):
+        index += 1
+    return index
+
+
+def _skip_qualifier(keyword: str, words: List[str], index: int) -> int:
+    """The index of a keyword's value.
+
+    A gateway of the other family reads "via inet6 fe80::1", and a metric that the kernel may not change "mtu lock 1300".
+    """
+    qualifiers = ("inet", "inet6") if keyword == "via" else ("lock",)
+    is_qualified = words[index] in qualifiers and index + 1 < len(words)
+    return index + 1 if is_qualified else index
 
 
 def _parse_json(text: str) -> Parsed[List[Route]]:
-    found, not_read = _json.records(text)
-    routes = [route for record in found for route in _from_json(record)]
-    return outcome(text, routes, bool(routes) or not not_read, not_read)
+    records, not_read = _json.records(text)
+    routes = [route for record in records for route in _from_json(record)]
+    return list_outcome(text, routes, not_read)
 
 
 def _from_json(record: Dict[str, Any]) -> List[Route]:
     # With `encap ip` a second "dst" follows: the tunnel's far end.
-    destination = _destination(next((value for name, value in _json.items(record) if name == "dst" and isinstance(value, str)), ""))
+    destinations = (value for name, value in _json.items(record) if name == "dst" and isinstance(value, str))
+    destination = _destination(next(destinations, ""))
     if destination is None:
         return []
-    route = _hop(_empty(destination, _json.word(record, "type") or "unicast"), record)
-    route["metric"] = _json.number(record, "metric")
-    route["source"] = _json.word(record, "prefsrc")
-    route["table"] = _json.word(record, "table")
-    return [_hop(Route(**{**route, "multipath": True}), hop) for hop in _json.parts(record, "nexthops")] or [route]
+    route = _new_route(destination, _json.get_str(record, "type") or "unicast")
+    route = _with_next_hop(route, record)
+    route["metric"] = _json.get_int(record, "metric")
+    route["source"] = _json.get_str(record, "prefsrc")
+    route["table"] = _json.get_str(record, "table")
+    next_hops = _json.get_objects(record, "nexthops")
+    if not next_hops:
+        return [route]
+    route["multipath"] = True
+    return [_with_next_hop(route, next_hop) for next_hop in next_hops]
 
 
-def _hop(route: Route, record: Dict[str, Any]) -> Route:
-    route["gateway"] = _json.word(record, "gateway") or _json.word(_json.part(record, "via"), "host") or route["gateway"]
-    route["link"] = _json.word(record, "dev") or route["link"]
-    flags = _json.words(record, "flags")
-    route["linkdown"] = "linkdown" in flags
-    route["dead"] = "dead" in flags
-    return route
+def _with_next_hop(route: Route, next_hop: Dict[str, Any]) -> Route:
+    gateway = _json.get_str(next_hop, "gateway") or _json.get_str(_json.get_object(next_hop, "via"), "host")
+    flags = _json.get_strings(next_hop, "flags")
+    return {
+        **route,
+        "gateway": gateway or route["gateway"],
+        "link": _json.get_str(next_hop, "dev") or route["link"],
+        "linkdown": "linkdown" in flags,
+        "dead": "dead" in flags,
+    }

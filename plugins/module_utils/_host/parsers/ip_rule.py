@@ -14,7 +14,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _json
-from ._lines import each_line, outcome
+from ._lines import each_line, list_outcome
 from ._parsed import Parsed, blank
 
 
@@ -40,103 +40,113 @@ _OTHERS = frozenset(
     "tos dsfield dscp flowlabel uidrange ipproto sport dport suppress_prefixlength suppress_ifgroup protocol proto"
     " tun_id realms map-to".split()
 )
-_FLAGS = ("l3mdev", "[detached]", "[unresolved]", "masquerade")
+_FLAGS = ("l3mdev", "[detached]", "masquerade")
 _KNOWN = frozenset(
     "priority src srclen dst dstlen iif oif fwmark fwmask action table not protocol goto l3mdev uid_start uid_end dport_start dport_end"
     " sport_start sport_end suppress_prefixlen iif_detached oif_detached unresolved masquerade".split()
 )
+# JSON keys, and their words in the plain output.
+_JSON_RANGES = {"uid": "uidrange", "dport": "dport", "sport": "sport"}
+_JSON_VALUES = {"suppress_prefixlen": "suppress_prefixlength", "goto": "goto"}
+_JSON_FLAGS = {"iif_detached": "[detached]", "oif_detached": "[detached]", "unresolved": "unresolved", "masquerade": "masquerade"}
 
 
 def parse(text: str) -> Parsed[List[Rule]]:
     """The rules in the tool's order, which is that of their priority."""
-    return _parse_json(text) if _json.is_json(text) else each_line(text, lambda line: _rule(line.split()))
+    return _parse_json(text) if _json.is_json(text) else each_line(text, _rule)
 
 
-def _rule(words: List[str]) -> Optional[Rule]:
-    priority = _PRIORITY.fullmatch(words[0])
+def _rule(line: str) -> Optional[Rule]:
+    words = iter(line.split())
+    priority = _PRIORITY.fullmatch(next(words))
     if priority is None:
         return None
-    rule = _nothing(int(priority.group(1)))
-    at = 1
-    while at < len(words):
-        word = words[at]
-        value = words[at + 1] if at + 1 < len(words) else ""
+    rule: Rule = {**blank(Rule), "priority": int(priority.group(1)), "inverted": False, "action": "", "other": []}
+    for word in words:
         if word == "not":
             rule["inverted"] = True
         elif word in _ACTIONS:
             rule["action"] = word
+        elif word == "[unresolved]":
+            rule["other"].append("unresolved")
         elif word in _FLAGS:
-            rule["other"].append("unresolved" if word == "[unresolved]" else word)
-        elif not value:
+            rule["other"].append(word)
+        elif not _set_option(rule, word, next(words, None)):
             return None
-        else:
-            at += 1
-            if word in _FIELDS:
-                rule[_FIELDS[word]] = None if value == "all" else value  # type: ignore[literal-required]
-            elif word in ("lookup", "table"):
-                rule["action"], rule["table"] = "lookup", value
-            elif word == "goto":
-                rule["action"] = "goto"
-                rule["other"].append(f"goto {value}")
-            elif word in _OTHERS:
-                rule["other"].append(f"{word} {value}")
-            else:
-                return None
-        at += 1
     rule["other"].sort()
     return rule if rule["action"] else None
 
 
-def _nothing(priority: int) -> Rule:
-    return {**blank(Rule), "priority": priority, "inverted": False, "action": "", "other": []}
+def _set_option(rule: Rule, keyword: str, value: Optional[str]) -> bool:
+    """Apply a keyword that takes a value. Returns False if the keyword is not known or the value is missing."""
+    if value is None:
+        return False
+    if keyword in _FIELDS:
+        rule[_FIELDS[keyword]] = None if value == "all" else value  # type: ignore[literal-required]
+    elif keyword in ("lookup", "table"):
+        rule["action"] = "lookup"
+        rule["table"] = value
+    elif keyword == "goto":
+        rule["action"] = "goto"
+        rule["other"].append(f"goto {value}")
+    elif keyword in _OTHERS:
+        rule["other"].append(f"{keyword} {value}")
+    else:
+        return False
+    return True
 
 
 def _parse_json(text: str) -> Parsed[List[Rule]]:
     records, not_read = _json.records(text)
-    found = [_from_json(record) for record in records if _json.number(record, "priority") is not None]
-    return outcome(text, found, bool(found) or not not_read, not_read)
+    rules = [_from_json(record) for record in records if _json.is_int(record.get("priority"))]
+    return list_outcome(text, rules, not_read)
 
 
 def _from_json(record: Dict[str, Any]) -> Rule:
-    rule = _nothing(_json.number(record, "priority") or 0)
-    rule["inverted"] = "not" in record
-    rule["source"] = _prefix(record, "src")
-    rule["destination"] = _prefix(record, "dst")
-    rule["in_link"], rule["out_link"] = _json.word(record, "iif"), _json.word(record, "oif")
-    mark, mask = _json.word(record, "fwmark"), _json.word(record, "fwmask")
-    rule["mark"] = f"{mark}/{mask}" if mark and mask else mark
-    rule["table"] = _json.word(record, "table") or ("[l3mdev-table]" if "l3mdev" in record else None)
-    rule["action"] = "lookup" if rule["table"] else "goto" if "goto" in record else _json.word(record, "action") or ""
-    rule["other"] = _others(record)
-    return rule
+    mark = _json.get_str(record, "fwmark")
+    mask = _json.get_str(record, "fwmask")
+    table = _json_table(record)
+    return Rule(
+        priority=record["priority"],
+        inverted="not" in record,
+        source=_json_prefix(record, "src"),
+        destination=_json_prefix(record, "dst"),
+        in_link=_json.get_str(record, "iif"),
+        out_link=_json.get_str(record, "oif"),
+        mark=f"{mark}/{mask}" if mark and mask else mark,
+        action="lookup" if table else _json_action(record),
+        table=table,
+        other=_json_other_matches(record),
+    )
 
 
-def _others(record: Dict[str, Any]) -> List[str]:
+def _json_table(record: Dict[str, Any]) -> Optional[str]:
+    table = _json.get_str(record, "table")
+    if table:
+        return table
+    return "[l3mdev-table]" if "l3mdev" in record else None
+
+
+def _json_action(record: Dict[str, Any]) -> str:
+    if "goto" in record:
+        return "goto"
+    return _json.get_str(record, "action") or ""
+
+
+def _json_other_matches(record: Dict[str, Any]) -> List[str]:
     """The remaining attributes, worded as in the plain output."""
-    found = [f"{name} {value}" for name, value in record.items() if name not in _KNOWN and value is not None]
-    for name, first, last in (
-        ("uidrange", "uid_start", "uid_end"),
-        ("dport", "dport_start", "dport_end"),
-        ("sport", "sport_start", "sport_end"),
-    ):
-        if first in record and last in record:
-            found.append(f"{name} {record[first]}-{record[last]}")
-    for name, plain in (("suppress_prefixlen", "suppress_prefixlength"), ("goto", "goto")):
-        if name in record:
-            found.append(f"{plain} {record[name]}")
-    for name, plain in (
-        ("iif_detached", "[detached]"),
-        ("oif_detached", "[detached]"),
-        ("unresolved", "unresolved"),
-        ("masquerade", "masquerade"),
-    ):
-        if name in record:
-            found.append(plain)
-    return sorted(found)
+    matches = [f"{key} {value}" for key, value in record.items() if key not in _KNOWN and value is not None]
+    for key, word in _JSON_RANGES.items():
+        if f"{key}_start" in record and f"{key}_end" in record:
+            matches.append(f"{word} {record[f'{key}_start']}-{record[f'{key}_end']}")
+    matches += [f"{word} {record[key]}" for key, word in _JSON_VALUES.items() if key in record]
+    matches += [word for key, word in _JSON_FLAGS.items() if key in record]
+    return sorted(matches)
 
 
-def _prefix(record: Dict[str, Any], name: str) -> Optional[str]:
-    address, length = _json.word(record, name), _json.number(record, name + "len")
+def _json_prefix(record: Dict[str, Any], name: str) -> Optional[str]:
+    address = _json.get_str(record, name)
     if address is None or address == "all":
         return None
+    length = _json.get_int(record, name + "len")
     return address if length is None else f"{address}/{length}"

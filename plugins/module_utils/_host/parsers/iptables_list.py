@@ -13,12 +13,13 @@ policy counters.
 from __future__ import annotations
 
 import re
-from typing import List, Optional
+from typing import Dict, List, NamedTuple, Optional
 
-from ._lines import nonblank, outcome, unread
-from ._packet_filter import Match, Rule, match, rule
+from ._lines import Scan, nonblank
+from ._packet_filter import Match, match, new_rule
 from ._parsed import Parsed
-from .iptables_save import PacketFilter, chain
+from ._strings import split_commas
+from .iptables_save import PacketFilter, new_chain
 
 _CHAIN = re.compile(r"Chain (\S{1,64}) \((?:policy ([A-Z]+)(?: (\S+) packets, (\S+) bytes)?|-?[0-9]+ references?)\)")
 _COUNTER = re.compile(r"([0-9]{1,20})([KMGT]?)")
@@ -31,98 +32,142 @@ _PORTS = re.compile(r"(?:tcp|udp|sctp) dpts?:(!?)([0-9:]{1,11})$|multiport dport
 _RANGE = re.compile(r"[0-9]{1,5}(?:-[0-9]{1,5})?")
 _STATE = re.compile(r"(?:ct)?state (!?)(\S+)$")
 _COMMENT = re.compile(r"/\* .*? \*/")
-_LONGEST = 8192
+_MAX_LENGTH = 8192
 # Target options affect the action, not the match.
-_OF_TARGET = re.compile(r"\[goto\]|reject-with \S+|LOG (?:flags|level) .*|(?:tcp|udp|sctp)$")
-# The parts of a rule's end that belong together.
-_PARTS = re.compile(
+_TARGET_OPTION = re.compile(r"\[goto\]|reject-with \S+|LOG (?:flags|level) .*|(?:tcp|udp|sctp)$")
+# The match extensions and target options that follow the destination.
+_EXTENSIONS = re.compile(
     r"(?:tcp|udp|sctp) dpts?:!?[0-9:]+|multiport dports \S+|(?:ct)?state \S+|reject-with \S+|\[goto\]|LOG (?:flags|level) .*|\S+"
 )
 
 
+class _Row(NamedTuple):
+    """A rule, split into its columns."""
+
+    columns: Dict[str, str]  # those before the source, by heading
+    source: str
+    destination: str
+    extensions: str  # the rest of the line, without comments
+    text: str
+
+
 def parse(text: str) -> Parsed[PacketFilter]:
     """Chains and rules of the one table that was listed, which is called filter here."""
+    scan = Scan(text)
     data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
-    not_read = []
     heading: List[str] = []
     for line, stripped in nonblank(text):
-        head = _CHAIN.fullmatch(stripped)
+        chain = _CHAIN.fullmatch(stripped)
         words = stripped.split()
-        if head and line.terminated:
-            name, policy, packets, size = head.groups()
-            data["chains"].append(chain("filter", name, policy or "-", _count(packets), _count(size)))
+        if chain and line.terminated:
+            name, policy, packets, size = chain.groups("")
+            data["chains"].append(new_chain("filter", name, policy, _count(packets), _count(size)))
             heading = []
-        elif "target" in words[:4] and "prot" in words and "source" in words:
+        elif _is_heading(words):
             heading = words
         elif stripped.startswith("#"):
-            data["hidden"] = stripped.lstrip("# ")[:200] if "legacy tables present" in stripped else data["hidden"]
-        else:
-            made = _rule(data["chains"][-1]["name"], heading, stripped) if data["chains"] and heading and line.terminated else None
-            if made is None:
-                not_read.append(unread(line))
-            else:
-                data["rules"].append(made)
-    return outcome(text, data, bool(data["chains"]), not_read)
+            if "legacy tables present" in stripped:
+                data["hidden"] = stripped.lstrip("# ")[:200]
+        elif not line.terminated or not _add_rule(data, heading, stripped):
+            scan.reject(line)
+    return scan.result(data, understood=bool(data["chains"]))
 
 
-def _count(text: Optional[str]) -> Optional[int]:
-    match = _COUNTER.fullmatch(text or "")
-    return int(match.group(1)) * _UNITS[match.group(2)] if match else None
+def _is_heading(words: List[str]) -> bool:
+    return "target" in words[:4] and "prot" in words and "source" in words
 
 
-def _rule(chain: str, heading: List[str], stripped: str) -> Optional[Rule]:
-    """Read a rule by the columns of the heading; the target is empty when the rule only counts."""
-    if len(stripped) > _LONGEST:
+def _count(text: str) -> Optional[int]:
+    counter = _COUNTER.fullmatch(text)
+    if counter is None:
         return None
-    columns = heading[: heading.index("source")]
-    words = [_numbered(word) for word in stripped.split()]
-    # The column before the source is "opt" or "out"; the first address ends what the heading names.
-    place = next((at for at, word in enumerate(words) if _is_address(word) and at >= len(columns) - 1), None)
-    if place not in (len(columns), len(columns) - 1) or place is None or place + 1 >= len(words):
+    digits, unit = counter.groups()
+    return int(digits) * _UNITS[unit]
+
+
+def _add_rule(data: PacketFilter, heading: List[str], line: str) -> bool:
+    """Add a rule to the latest chain. Returns False if the line is not a rule."""
+    if not data["chains"] or not heading or len(line) > _MAX_LENGTH:
+        return False
+    row = _split_row(heading, line)
+    if row is None:
+        return False
+    rule = new_rule(data["chains"][-1]["name"], row.text)
+    rule["target"] = row.columns.get("target")
+    rule["goto"] = "[goto]" in row.extensions
+    rule["packets"] = _count(row.columns.get("pkts", ""))
+    rule["bytes"] = _count(row.columns.get("bytes", ""))
+    rule["matches"] = _matches(row)
+    data["rules"].append(rule)
+    return True
+
+
+def _split_row(heading: List[str], line: str) -> Optional[_Row]:
+    """Split a rule by the columns of the heading; None if it does not fit them."""
+    names = heading[: heading.index("source")]
+    words = list(map(_numeric_network, line.split()))
+    source_index = _find_source(words, len(names))
+    if source_index is None or source_index + 1 >= len(words):
         return None
-    if place == len(columns) - 1:
-        columns = [name for name in columns if name != "target"]
-    fields = dict(zip(columns, words))
-    rest = _COMMENT.sub("", stripped.split(None, place + 2)[place + 2] if len(words) > place + 2 else "")
-    source, destination = words[place], words[place + 1]
-    if not _is_address(destination) or ("pkts" in fields and _count(fields["pkts"]) is None):
+    if source_index < len(names):
+        names = [name for name in names if name != "target"]
+    columns = dict(zip(names, words))
+    source, destination = words[source_index : source_index + 2]
+    if not _is_address(destination) or _count(columns.get("pkts", "0")) is None:
         return None
-    made = rule(chain, " ".join(words))
-    made["target"], made["goto"] = fields.get("target"), "[goto]" in rest
-    made["packets"], made["bytes"] = _count(fields.get("pkts")), _count(fields.get("bytes"))
-    compared = {"protocol": fields.get("prot"), "source": source, "destination": destination}
-    compared.update({"in_link": fields.get("in"), "out_link": fields.get("out")})
-    made["matches"] = [_compared(field, word) for field, word in compared.items() if word and word.lstrip("!") not in _ANY]
-    if fields.get("opt", "--") != "--":
-        made["matches"].append(match("fragment", ["yes"]))
-    if "in" not in columns:
-        made["matches"].append(match(None, ["interface"]))
-    made["matches"] += [found for part in _PARTS.findall(rest) if not _OF_TARGET.match(part) for found in [_match(part)]]
-    return made
+    extensions = "".join(line.split(None, source_index + 2)[source_index + 2 :])
+    return _Row(columns, source, destination, _COMMENT.sub("", extensions), " ".join(words))
 
 
-def _compared(field: str, word: str) -> Match:
-    found = match(field, [word.lstrip("!")])
-    return Match(field=found["field"], one_of=found["one_of"], negated=word.startswith("!"))
+def _find_source(words: List[str], column: int) -> Optional[int]:
+    """The index of the source address. It comes one word early in a rule that only counts, whose target is empty."""
+    for index in range(max(column - 1, 0), min(column + 1, len(words))):
+        if _is_address(words[index]):
+            return index
+    return None
 
 
-def _numbered(word: str) -> str:
-    """A network of /etc/networks by its number; without -n the tool prints names."""
-    sign, name = ("!", word[1:]) if word.startswith("!") else ("", word)
-    return sign + _NETWORKS.get(name, name)
+def _matches(row: _Row) -> List[Match]:
+    values = {
+        "protocol": row.columns.get("prot"),
+        "source": row.source,
+        "destination": row.destination,
+        "in_link": row.columns.get("in"),
+        "out_link": row.columns.get("out"),
+    }
+    matches = []
+    for field, value in values.items():
+        if value and value.lstrip("!") not in _ANY:
+            matches.append(match(field, [value.lstrip("!")], negated=value.startswith("!")))
+    if row.columns.get("opt", "--") != "--":
+        matches.append(match("fragment", ["yes"]))
+    if "in" not in row.columns:
+        matches.append(match(None, ["interface"]))
+    extensions = [extension for extension in _EXTENSIONS.findall(row.extensions) if not _TARGET_OPTION.match(extension)]
+    return matches + list(map(_extension_match, extensions))
+
+
+def _numeric_network(word: str) -> str:
+    """Replace a name from /etc/networks, which the tool prints without -n, with its number."""
+    negation = "!" if word.startswith("!") else ""
+    name = word[len(negation) :]
+    return negation + _NETWORKS.get(name, name)
 
 
 def _is_address(word: str) -> bool:
-    return word in _ANYWHERE or (_ADDRESS.fullmatch(word) is not None and ("." in word or ":" in word))
+    if word in _ANYWHERE:
+        return True
+    has_separator = "." in word or ":" in word
+    return has_separator and _ADDRESS.fullmatch(word) is not None
 
 
-def _match(part: str) -> Match:
-    """One match of a rule's end."""
-    ports, state = _PORTS.match(part), _STATE.match(part)
-    if ports:
-        values = [part.replace(":", "-") for part in (ports.group(2) or ports.group(3)).split(",")]
-        whole = all(_RANGE.fullmatch(value) for value in values)
-        return Match(field="port" if whole else None, one_of=values, negated=ports.group(1) == "!")
-    if state:
-        return match("state", [name for name in state.group(2).split(",") if name], negated=state.group(1) == "!")
-    return match(None, [part])
+def _extension_match(extension: str) -> Match:
+    if ports := _PORTS.match(extension):
+        negation, port_range, port_list = ports.groups()
+        values = (port_range or port_list).replace(":", "-").split(",")
+        are_numeric = all(map(_RANGE.fullmatch, values))
+        return Match(field="port" if are_numeric else None, one_of=values, negated=negation == "!")
+    if state := _STATE.match(extension):
+        negation, states = state.groups()
+        return match("state", split_commas(states), negated=negation == "!")
+    return match(None, [extension])

@@ -13,12 +13,11 @@ Chains outside the filter table are prefixed with their table ("nat PREROUTING")
 from __future__ import annotations
 
 import re
-from functools import lru_cache
-from typing import Dict, List, Optional, Set, Tuple, TypedDict
+from typing import Dict, List, NamedTuple, Optional, Sequence, Set, Tuple, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._numbers import maybe_integer
-from ._packet_filter import Chain, Match, Rule, match, rule
+from ._packet_filter import Chain, Match, Rule, match, new_rule
 from ._parsed import Parsed
 
 
@@ -36,11 +35,11 @@ _HIDDEN = ("legacy tables present", "is incompatible, use")
 _COUNTERS = re.compile(r"\[([0-9]{1,20}):([0-9]{1,20})\]")
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
 _PORTS = re.compile(r"[0-9]{1,5}(?::[0-9]{1,5})?")
-_LONGEST = 8192
+_MAX_LENGTH = 8192
 
 _PRIORITIES = {"raw": -300, "mangle": -150, "nat": -100, "filter": 0, "security": 50}
 _HOOKS = frozenset(["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"])
-_ENTRIES: Dict[str, Set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
+_HOOKS_OF_TABLE: Dict[str, Set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
 
 # Options with one value, and the field that they compare.
 _FIELDS: Dict[str, str] = {
@@ -77,60 +76,85 @@ _FLAGS: Dict[str, Tuple[str, List[str]]] = {
 }
 # Matches whose options are in the tables above. Others (set, limit, recent, …) may hold or not.
 _PLAIN_MATCHES = frozenset("tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark".split())
-_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
+_TARGET_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
+
+
+class _Counters(NamedTuple):
+    packets: Optional[int] = None
+    bytes: Optional[int] = None
 
 
 def parse(text: str) -> Parsed[PacketFilter]:
     """Chains and rules of all tables in the tool's order."""
+    scan = Scan(text)
     data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
-    not_read = []
     table = "filter"
-    anything = False
-    for line, stripped in nonblank(text):
-        understood = line.terminated and len(stripped) <= _LONGEST
-        if understood and stripped.startswith("*") and len(stripped.split()) == 1:
-            table = stripped[1:]
-        elif understood and stripped.startswith("#"):
-            data["loaded"] = data["loaded"] and not stripped.endswith(NOT_LOADED)
-            if any(words in stripped for words in _HIDDEN):
-                data["hidden"] = stripped.lstrip("# ")[:200]
-        elif not (understood and (stripped == "COMMIT" or _line(data, table, stripped))):
-            not_read.append(unread(line))
+    understood = False
+    for line, stripped in scan.complete_lines():
+        if len(stripped) > _MAX_LENGTH:
+            scan.reject(line)
             continue
-        anything = True
-    names = {one["name"] for one in data["chains"]}
-    for one in data["rules"]:
-        # Jump targets can only be resolved once all chains are known.
-        target = f"{one['chain'].rpartition(' ')[0]} {one['target']}"
-        one["target"] = target if target in names else one["target"]
-    return outcome(text, data, anything, not_read)
+        if stripped.startswith("*") and len(stripped.split()) == 1:
+            table = stripped[1:]
+        elif stripped.startswith("#"):
+            _read_comment(data, stripped)
+        elif stripped != "COMMIT" and not _add_chain_or_rule(data, table, stripped):
+            scan.reject(line)
+            continue
+        understood = True
+    _qualify_jump_targets(data)
+    return scan.result(data, understood)
 
 
-def _line(data: PacketFilter, table: str, stripped: str) -> bool:
-    """Read a chain or a rule; False when it is neither."""
-    words = _TOKEN.findall(stripped) if '"' in stripped else stripped.split()
-    packets, size, words = _counters(words)
-    found: Optional[Chain] = None
-    if words and words[0].startswith(":") and len(words) > 1:
-        packets, size, _rest = _counters(words[2:])
-        found = chain(table, words[0][1:], words[1], packets, size)
-    elif words and words[0] == "-P" and len(words) > 2:
-        found = chain(table, words[1], words[2], packets, size)
-    elif words and words[0] == "-N" and len(words) == 2:
-        found = chain(table, words[1], "-", None, None)
-    elif len(words) > 1 and words[0] == "-A":
-        data["rules"].append({**_rule(table, *words[1:]), "text": rule("", stripped)["text"], "packets": packets, "bytes": size})
-        return True
-    if found is not None:
-        data["chains"].append(found)
-    return found is not None
+def _read_comment(data: PacketFilter, comment: str) -> None:
+    if comment.endswith(NOT_LOADED):
+        data["loaded"] = False
+    if any(warning in comment for warning in _HIDDEN):
+        data["hidden"] = comment.lstrip("# ")[:200]
 
 
-def chain(table: str, name: str, policy: str, packets: Optional[int], size: Optional[int]) -> Chain:
+def _qualify_jump_targets(data: PacketFilter) -> None:
+    """Prefix targets with their table if they are chains. This needs all chains to be known."""
+    chain_names = {chain["name"] for chain in data["chains"]}
+    for rule in data["rules"]:
+        table = rule["chain"].rpartition(" ")[0]
+        qualified = f"{table} {rule['target']}"
+        if qualified in chain_names:
+            rule["target"] = qualified
+
+
+def _add_chain_or_rule(data: PacketFilter, table: str, line: str) -> bool:
+    """Add the chain or rule on a line. Returns False if it is neither."""
+    words = _TOKEN.findall(line) if '"' in line else line.split()
+    counters, words = _split_counters(words)
+    if len(words) < 2:
+        return False
+    command, *arguments = words
+    if command == "-A":
+        chain, *options = arguments
+        rule = new_rule(_qualified_name(table, chain), line)
+        rule["packets"], rule["bytes"] = counters
+        _read_options(rule, options)
+        data["rules"].append(rule)
+    elif command.startswith(":"):
+        policy, *rest = arguments
+        counters, _rest = _split_counters(rest)
+        data["chains"].append(new_chain(table, command[1:], policy, *counters))
+    elif command == "-P" and len(arguments) >= 2:
+        name, policy = arguments[:2]
+        data["chains"].append(new_chain(table, name, policy, *counters))
+    elif command == "-N" and len(arguments) == 1:
+        data["chains"].append(new_chain(table, arguments[0], "-", None, None))
+    else:
+        return False
+    return True
+
+
+def new_chain(table: str, name: str, policy: str, packets: Optional[int], size: Optional[int]) -> Chain:
     """A chain of a table; the kernel's own have a hook."""
-    builtin = name in _ENTRIES.get(table, _HOOKS)
+    builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS)
     return Chain(
-        name=named(table, name),
+        name=_qualified_name(table, name),
         hook=name.lower() if builtin else None,
         priority=_PRIORITIES.get(table, 0) if builtin else None,
         policy=policy if policy in ("ACCEPT", "DROP", "QUEUE", "RETURN") else None,
@@ -140,70 +164,110 @@ def chain(table: str, name: str, policy: str, packets: Optional[int], size: Opti
     )
 
 
-def named(table: str, name: str) -> str:
+def _qualified_name(table: str, name: str) -> str:
     """A chain's name, prefixed with its table unless that is filter."""
     return name if table == "filter" else f"{table} {name}"
 
 
-def _counters(words: List[str]) -> Tuple[Optional[int], Optional[int], List[str]]:
+def _split_counters(words: List[str]) -> Tuple[_Counters, List[str]]:
     """Split a rule into its counters ("[8:576]" from iptables-save -c, "-c 8 576" from iptables -vS) and the other words."""
-    found = _COUNTERS.fullmatch(words[0]) if words else None
-    if found is not None:
-        return maybe_integer(found.group(1)), maybe_integer(found.group(2)), words[1:]
-    at = words.index("-c") if "-c" in words else len(words)
-    numbers = [maybe_integer(word) for word in words[at + 1 : at + 3]]
-    if len(numbers) == 2 and None not in numbers:
-        return numbers[0], numbers[1], words[:at] + words[at + 3 :]
-    return None, None, words
+    bracketed = _COUNTERS.fullmatch(words[0]) if words else None
+    if bracketed:
+        return _Counters(*map(int, bracketed.groups())), words[1:]
+    if "-c" in words:
+        index = words.index("-c")
+        counters = _Counters(*map(maybe_integer, words[index + 1 : index + 3]))
+        if None not in counters:
+            return counters, words[:index] + words[index + 3 :]
+    return _Counters(), words
 
 
-@lru_cache(maxsize=256)  # hosts have the same rules, apart from the counters
-def _rule(table: str, name: str, *words: str) -> Rule:
-    made = rule(named(table, name), "")
-    at = 0
-    while at < len(words):
-        negated = words[at] == "!"
-        at += negated
-        word, value, second = [*words[at : at + 3], "", "", ""][:3]
-        if value == "!" and word in _FIELDS:  # before 1.4.3: "-s ! 10.0.0.0/8"
-            negated, at = True, at + 1
-            value, second = [*words[at + 1 : at + 3], "", ""][:2]
-        if word in ("-j", "-g"):
+def _read_options(rule: Rule, words: List[str]) -> None:
+    """Fill in a rule's matches and target."""
+    index = 0
+    while index < len(words):
+        negated = words[index] == "!"
+        if negated:
+            index += 1
+        option = _word_at(words, index)
+        index += 1
+        if option in _FIELDS and _word_at(words, index) == "!":  # before 1.4.3: "-s ! 10.0.0.0/8"
+            negated = True
+            index += 1
+        value = _word_at(words, index)
+        if option in ("-j", "-g"):
             # The remaining options belong to the target and don't affect the match.
-            made["target"], made["goto"] = value or None, word == "-g"
-            made["option"] = next((given for option, given in zip(words[at:], [*words[at + 1 :], ""]) if option in _OPTIONS), None)
+            rule["target"] = value or None
+            rule["goto"] = option == "-g"
+            rule["option"] = _target_option(words[index:])
             break
-        if word == "-m" and value not in _PLAIN_MATCHES:
-            start = at
-            at += 2
-            while at < len(words) and words[at] not in ("-m", "-j", "-g"):
-                at += 1
-            path = "missing" if "--invert" in words[start:at] else "exists"
-            made["matches"].append(match("reverse_path", [path]) if value == "rpfilter" else match(None, [value]))
+        if option == "-m" and value not in _PLAIN_MATCHES:
+            end = _end_of_extension(words, index + 1)
+            rule["matches"].append(_extension_match(value, words[index:end]))
+            index = end
             continue
-        taken, found = _match(word, value, second)
-        if found is not None:
-            made["matches"].append(Match(field=found["field"], one_of=found["one_of"], negated=negated))
-        at += taken
-    return made
+        condition = _condition(option, value, _word_at(words, index + 1))
+        if condition is not None:
+            rule["matches"].append({**condition, "negated": negated})
+        index += _value_count(option, value)
 
 
-def _match(word: str, value: str, second: str) -> Tuple[int, Optional[Match]]:
-    """Return an option's condition (or None) and the number of words it consumes."""
-    if word in ("-m", "--comment"):
-        return 2, None
-    if word.startswith("--limit-iface"):
-        return 1, None
-    if word in _FLAGS:
-        return 1, match(*_FLAGS[word])
-    if word == "--tcp-flags":
-        return 3, match("flags", [f"{second}/{value}"])
-    if word not in _FIELDS or not value:
-        return (1 if not value or value.startswith("-") else 2), match(None, [word])
-    field, values = _FIELDS[word], [part for part in value.split(",") if part]
+def _word_at(words: Sequence[str], index: int) -> str:
+    return words[index] if index < len(words) else ""
+
+
+def _target_option(words: Sequence[str]) -> Optional[str]:
+    """The redirect target or the mark, from the words after -j."""
+    for index, word in enumerate(words):
+        if word in _TARGET_OPTIONS:
+            return _word_at(words, index + 1)
+    return None
+
+
+def _end_of_extension(words: Sequence[str], index: int) -> int:
+    """The index after the options of a match extension."""
+    while index < len(words) and words[index] not in ("-m", "-j", "-g"):
+        index += 1
+    return index
+
+
+def _extension_match(name: str, options: Sequence[str]) -> Match:
+    if name != "rpfilter":
+        return match(None, [name])
+    route = "missing" if "--invert" in options else "exists"
+    return match("reverse_path", [route])
+
+
+def _value_count(option: str, next_word: str) -> int:
+    """How many values follow an option."""
+    if option in _FLAGS or option.startswith("--limit-iface"):
+        return 0
+    if option == "--tcp-flags":
+        return 2
+    if option in _FIELDS or option in ("-m", "--comment"):
+        return 1
+    return 0 if next_word.startswith("-") else 1
+
+
+def _condition(option: str, value: str, second_value: str) -> Optional[Match]:
+    """The condition that an option states; None if it does not restrict the rule."""
+    if option in ("-m", "--comment") or option.startswith("--limit-iface"):
+        return None
+    if option in _FLAGS:
+        return match(*_FLAGS[option])
+    if option == "--tcp-flags":
+        return match("flags", [f"{second_value}/{value}"])
+    if option not in _FIELDS or not value:
+        return match(None, [option])
+    field = _FIELDS[option]
     if field == "protocol" and value in ("all", "0"):
-        return 2, None
+        return None
+    values = list(filter(None, value.split(",")))
     if field in ("port", "source_port"):
-        field = field if all(map(_PORTS.fullmatch, values)) else ""
-        values = [part.replace(":", "-") for part in values]
-    return 2, match(field or None, values)
+        return _port_match(field, values)
+    return match(field, values)
+
+
+def _port_match(field: str, ports: List[str]) -> Match:
+    are_numeric = all(map(_PORTS.fullmatch, ports))
+    return match(field if are_numeric else None, [port.replace(":", "-") for port in ports])

@@ -14,11 +14,12 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timedelta
-from typing import List, Match, NamedTuple, Optional, Tuple, TypedDict
+from typing import List, NamedTuple, Optional, Tuple, TypedDict
 
 from . import _logtime
-from ._lines import nonblank, outcome, unread
+from ._lines import Line, Scan, nonblank
 from ._memo import memoised
+from ._numbers import utc_offset_s
 from ._parsed import Parsed
 
 
@@ -101,112 +102,151 @@ _NOW_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
 _FRAME = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
 _DAY_S = 86400
 _EPOCH = datetime(1970, 1, 1)
-_LONGEST = 4096
-_MOST_EVENTS = 2000
+_MAX_LENGTH = 4096
+_MAX_EVENTS = 2000
 
 
-class _Clock(NamedTuple):
-    """The host's clock and uptime when the log was read."""
+class _Message(NamedTuple):
+    """A kernel message with the timestamps that were printed before it."""
 
-    now: Optional[_logtime.Now]
+    text: str
     uptime_s: Optional[float]
+    epoch_s: Optional[float]
 
 
 def parse(text: str) -> Parsed[Log]:
     """The last 2000 known messages, oldest first, and the total number of messages."""
-    data = Log(now_s=None, lines=0, events=[])
-    not_read = []
-    clock = _Clock(None, None)
-    frame = False
+    scan = Scan(text)
+    reader = _Reader()
     for line, stripped in nonblank(text):
-        now, uptime = (_logtime.now(stripped), _NOW_UPTIME.fullmatch(stripped)) if not data["lines"] else (None, None)
-        if now is not None and line.terminated:
-            clock = _Clock(now, clock.uptime_s)
-            data["now_s"] = float(now.epoch_s)
-        elif uptime is not None and line.terminated:
-            clock = _Clock(clock.now, float(uptime.group(1)))
-        elif _FRAME.fullmatch(stripped):
-            frame = True
-        elif not _message(data, clock, line.text, line.terminated) or not line.terminated:
-            not_read.append(unread(line))
-    data["events"] = data["events"][-_MOST_EVENTS:]
-    return outcome(text, data, bool(data["lines"]) or clock.now is not None or frame, not_read)
+        if not reader.read(line, stripped):
+            scan.reject(line)
+    now_s = float(reader.now.epoch_s) if reader.now else None
+    log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:])
+    return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_frame))
 
 
-def _message(data: Log, clock: _Clock, text: str, whole: bool) -> bool:
-    """Parse a line. Returns False if it is not a kernel message."""
-    uptime_s: Optional[float] = None
+class _Reader:
+    """Reads the host's clock and uptime, and then the messages."""
+
+    def __init__(self) -> None:
+        self.now: Optional[_logtime.Now] = None
+        self.events: List[Event] = []
+        self.message_count = 0
+        self.has_journal_frame = False
+        self._uptime_s: Optional[float] = None
+
+    def read(self, line: Line, stripped: str) -> bool:
+        """Read a non-blank line. Returns False if it is truncated or not recognised."""
+        if not self.message_count and line.terminated and self._read_clock(stripped):
+            return True
+        if _FRAME.fullmatch(stripped):
+            self.has_journal_frame = True
+            return True
+        message = _split_timestamps(line.text, self.now)
+        if message is None:
+            is_continuation = self.message_count > 0 and line.text[0] in " \t"
+            return is_continuation and line.terminated
+        self.message_count += 1
+        if line.terminated:
+            self._add_event(message)
+        return line.terminated
+
+    def _read_clock(self, line: str) -> bool:
+        if now := _logtime.now(line):
+            self.now = now
+        elif uptime := _NOW_UPTIME.fullmatch(line):
+            self._uptime_s = float(uptime.group(1))
+        else:
+            return False
+        return True
+
+    def _add_event(self, message: _Message) -> None:
+        """Keep a message if its meaning is known."""
+        meaning = signature(message.text)
+        if meaning is None:
+            return
+        name, subject = meaning
+        epoch_s = self._epoch_s(message)
+        self.events.append(
+            Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=epoch_s, message=message.text.strip()[:300])
+        )
+
+    def _epoch_s(self, message: _Message) -> Optional[float]:
+        if message.epoch_s is not None:
+            return message.epoch_s
+        if message.uptime_s is None or self.now is None or self._uptime_s is None:
+            return None
+        boot_s = self.now.epoch_s - self._uptime_s
+        return round(boot_s + message.uptime_s, 3)
+
+
+def _split_timestamps(line: str, now: Optional[_logtime.Now]) -> Optional[_Message]:
+    """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
     epoch_s: Optional[float] = None
-    prefix = _PREFIX.match(text)
-    at = prefix.end() if prefix else 0
-    seen = at > 0
-    wall = None if _UPTIME.match(text, at) else _wall(text, at, clock)
-    if wall is not None:
-        epoch_s, at = wall
-        seen = True
-        sender = _SENDER.match(text, at)
-        at = sender.end() if sender else at
-    since = _UPTIME.match(text, at)
-    if since is not None:
-        uptime_s, at, seen = float(since.group(1)), since.end(), True
-        sender = _SENDER.match(text, at) if "kernel:" in text else None
-        at = sender.end() if sender else at
-    if not seen:
-        # Continuation lines are indented.
-        return bool(data["lines"]) and text[:1] in (" ", "\t")
-    data["lines"] += 1
-    if epoch_s is None and uptime_s is not None and clock.now is not None and clock.uptime_s is not None:
-        epoch_s = round(clock.now.epoch_s - clock.uptime_s + uptime_s, 3)
-    message = text[at : at + _LONGEST]
-    if whole:
-        _classify(data, message, uptime_s, epoch_s)
-    return True
-
-
-def _wall(text: str, at: int, clock: _Clock) -> Optional[Tuple[Optional[float], int]]:
-    """(seconds since the epoch or None, where the message begins) of a line that begins with a date."""
-    dated = _DATE.match(text, at)
-    if dated is not None:
-        return _logtime.local(dated.group(1), clock.now), dated.end()
-    iso = _ISO.match(text, at)
-    if iso is not None:
-        zone = iso.group(2) or ""
-        if not zone:
-            return _logtime.local(iso.group(1), clock.now), iso.end()
-        offset = 0 if zone == "Z" else (int(zone[1:3]) * 60 + int(zone[-2:])) * 60
-        moment = _logtime.local(iso.group(1), _logtime.Now(0, -offset if zone.startswith("-") else offset))
-        return moment, iso.end()
-    syslog = _SYSLOG.match(text, at)
-    return (_without_year(syslog, clock), syslog.end()) if syslog is not None else None
-
-
-def _without_year(match: Match[str], clock: _Clock) -> Optional[float]:
-    """Place a date without a year within the last twelve months."""
-    if clock.now is None:
+    uptime_s: Optional[float] = None
+    offset = _skip(_PREFIX, line, 0)
+    uptime = _UPTIME.match(line, offset)
+    if uptime is None and (date := _read_date(line, offset, now)):
+        epoch_s, date_end = date
+        offset = _skip(_SENDER, line, date_end)
+        uptime = _UPTIME.match(line, offset)
+    if uptime is not None:
+        uptime_s = float(uptime.group(1))
+        offset = uptime.end()
+        if "kernel:" in line:
+            offset = _skip(_SENDER, line, offset)
+    if offset == 0:
         return None
-    try:
-        year = (_EPOCH + timedelta(seconds=clock.now.epoch_s + clock.now.utc_offset_s)).year
-    except OverflowError:
-        return None
-    for candidate in (year, year - 1):
-        moment = _logtime.local(f"Mon {match.group(1)} {match.group(2)} {match.group(3)} {candidate}", clock.now)
-        if moment is not None and moment <= clock.now.epoch_s + _DAY_S:
-            return moment
+    return _Message(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
+
+
+def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
+    match = pattern.match(line, offset)
+    return match.end() if match else offset
+
+
+def _read_date(line: str, offset: int, now: Optional[_logtime.Now]) -> Optional[Tuple[Optional[float], int]]:
+    """The date at this offset in seconds since the epoch, if they can be known, and the offset after it."""
+    if spelled := _DATE.match(line, offset):
+        return _logtime.local(spelled.group(1), now), spelled.end()
+    if iso := _ISO.match(line, offset):
+        local_time, zone = iso.groups()
+        clock = _clock_in_zone(zone) if zone else now
+        return _logtime.local(local_time, clock), iso.end()
+    if syslog := _SYSLOG.match(line, offset):
+        return _within_last_year(" ".join(syslog.groups()), now), syslog.end()
     return None
 
 
-def _classify(data: Log, message: str, uptime_s: Optional[float], epoch_s: Optional[float]) -> None:
-    found = signature(message)
-    if found:
-        name, subject = found
-        data["events"].append(Event(signature=name, subject=subject, uptime_s=uptime_s, epoch_s=epoch_s, message=message.strip()[:300]))
+def _clock_in_zone(zone: str) -> _logtime.Now:
+    """A clock that only serves to convert times of the zone "Z", "+0900" or "+09:00"."""
+    offset_s = 0 if zone == "Z" else utc_offset_s(zone[0], zone[1:3], zone[-2:])
+    return _logtime.Now(epoch_s=0, utc_offset_s=offset_s)
+
+
+def _within_last_year(date: str, now: Optional[_logtime.Now]) -> Optional[float]:
+    """Place a date without a year ("Nov 22 15:12:14") within the last twelve months."""
+    if now is None:
+        return None
+    try:
+        this_year = (_EPOCH + timedelta(seconds=now.epoch_s + now.utc_offset_s)).year
+    except OverflowError:
+        return None
+    for year in (this_year, this_year - 1):
+        epoch_s = _logtime.local(f"Mon {date} {year}", now)  # the weekday is ignored
+        if epoch_s is not None and epoch_s <= now.epoch_s + _DAY_S:
+            return epoch_s
+    return None
 
 
 @memoised
 def signature(message: str) -> Optional[Tuple[str, Optional[str]]]:
     """Return a message's signature and subject."""
-    for name, pattern in _SIGNATURES if any(map(message.lower().__contains__, _HINTS)) else ():
+    if not any(map(message.lower().__contains__, _HINTS)):
+        return None
+    for name, pattern in _SIGNATURES:
         match = pattern.search(message)
         if match:
-            return name, next((group for group in match.groups() if group), None)
+            return name, next(filter(None, match.groups()), None)
     return None

@@ -9,12 +9,11 @@ tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      
 from __future__ import annotations
 
 import re
-from typing import List, Optional, Tuple, TypedDict
+from typing import List, NamedTuple, Optional, Sequence, TypedDict
 
 from ..annotated import Annotated
-from ._lines import nonblank, outcome, unread
-from ._memo import memoised
-from ._numbers import maybe_integer
+from . import _sockets
+from ._lines import Line, Scan, nonblank
 from ._parsed import Parsed
 
 
@@ -36,11 +35,9 @@ class Socket(TypedDict):
     owners: Annotated[List[Owner], "Owning processes; empty for kernel sockets (VXLAN) or without root."]
 
 
-# netstat's title in any language.
-_TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
 _HEADING = re.compile(
     r"(?:Netid +|State +)+Recv-Q.*|Proto +Recv-Q.*|Active Internet connections.*|\((?:Not all|No info|servers|only).*|will not be shown.*"
-    rf"|{_TITLE}"
+    rf"|{_sockets.TITLE}"
 )
 _SS = re.compile(r"(?:(tcp|udp|udpl|raw|sctp|dccp|mptcp)\s+)?(LISTEN|UNCONN)\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 # The state column is empty for UDP.
@@ -52,73 +49,87 @@ _CONNECTED = re.compile(
 _UNIX = re.compile(r"Active UNIX domain sockets .*|Proto +RefCnt +Flags .*|unix +[0-9]+ +\[ .*")
 _NETSTAT = re.compile(r"(tcp|udp|udplite|raw)(6)?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 _STATE = re.compile(r"[A-Z][A-Z0-9_]{2,11}")
-_USER = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.{0,64})")
-_DETAILS = re.compile(r"[ \t]+\S.*")
-_SERVERS = {"LISTEN", "7"}
+_SERVER_STATES = {"LISTEN", "7"}
+
+
+class _Row(NamedTuple):
+    """A socket's line, from either tool."""
+
+    local: str
+    is_listening: bool
+    protocol: str = ""
+    family: Optional[str] = None
+    owners: Sequence[Owner] = ()
 
 
 def parse(text: str) -> Parsed[List[Socket]]:
     """The sockets in the tool's order. Connections that are listed too are left out."""
-    found: List[Socket] = []
-    not_read = []
-    heading = False
+    scan = Scan(text)
+    sockets: List[Socket] = []
+    has_heading = False
     for line, stripped in nonblank(text):
         if not stripped.startswith(("tcp ", "udp ")) and _HEADING.fullmatch(stripped):
-            heading = True
-            continue
-        if line.terminated and _UNIX.fullmatch(stripped):
-            continue
-        known, socket = _socket(stripped) if line.terminated else (False, None)
-        if socket is not None:
-            found.append(socket)
-        elif not known and not (line.terminated and found and _DETAILS.fullmatch(line.text)):
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found) or (heading and not not_read), not_read)
+            has_heading = True
+        elif not line.terminated or not _read_line(sockets, line):
+            scan.reject(line)
+    return scan.table_result(sockets, has_heading)
 
 
-@memoised
-def _socket(text: str) -> Tuple[bool, Optional[Socket]]:
-    """Return (whether the line describes a socket, the socket if it is listening)."""
-    match = _SS.fullmatch(text)
-    if match:
-        protocol, state, local, _peer, rest = match.groups()
+def _read_line(sockets: List[Socket], line: Line) -> bool:
+    """Add the socket on a line if it is listening. Returns False if the line is not recognised."""
+    stripped = line.text.strip()
+    row = _ss_row(stripped) or _netstat_row(stripped)
+    if row is not None and _add_socket(sockets, row):
+        return True
+    is_detail = sockets and _sockets.DETAILS.fullmatch(line.text)
+    return bool(is_detail or _UNIX.fullmatch(stripped))
+
+
+def _ss_row(line: str) -> Optional[_Row]:
+    match = _SS.fullmatch(line)
+    if match is None:
+        connection = _CONNECTED.fullmatch(line)
+        return _Row(connection.group(1), is_listening=False) if connection else None
+    protocol, state, local, _peer, users = match.groups("")
+    if not protocol:
         # With only -t or -u there is no protocol column, but only TCP has the LISTEN state.
-        protocol = protocol or ("tcp" if state == "LISTEN" else "udp")
-        family = None
-        owners = [Owner(name=name, pid=int(pid)) for name, pid in _USER.findall(rest or "")]
-    else:
-        connected, old = _CONNECTED.fullmatch(text), _NETSTAT.fullmatch(text)
-        if connected is not None:
-            return _endpoint(connected.group(1)) is not None, None
-        if old is None:
-            return False, None
-        protocol, six, local, peer, rest = old.groups()
-        family = "inet6" if six else "inet"
-        words = (rest or "").split()
-        if words and _STATE.fullmatch(words[0]) and words[0] not in _SERVERS:
-            return _endpoint(local) is not None, None
-        if protocol == "udp" and not peer.endswith(":*"):
-            return _endpoint(local) is not None, None
-        program = _PROGRAM.search(rest or "")
-        owners = [Owner(name=program.group(2).strip() or None, pid=int(program.group(1)))] if program else []
-    here = _endpoint(local)
-    if here is None:
-        return False, None
-    address, link, port = here
-    if family is None and address != "*":
-        family = "inet6" if ":" in address else "inet"
-    return True, Socket(protocol=protocol, family=family, address=address, port=port, link=link, owners=owners)
+        protocol = "tcp" if state == "LISTEN" else "udp"
+    owners = [Owner(name=name, pid=int(pid)) for name, pid in _sockets.USER.findall(users)]
+    return _Row(local, is_listening=True, protocol=protocol, owners=owners)
 
 
-@memoised
-def _endpoint(text: str) -> Optional[Tuple[str, Optional[str], int]]:
-    """``0.0.0.0:2181``, ``*:9042``, ``:::6688``, ``[::]:22``, ``127.0.0.53%lo:53`` to address, interface and port."""
-    address, colon, number = text.rpartition(":")
-    port = maybe_integer(number)
-    if not colon or port is None or not 0 <= port <= 65535 or not address:
+def _netstat_row(line: str) -> Optional[_Row]:
+    match = _NETSTAT.fullmatch(line)
+    if match is None:
         return None
-    address, _percent, link = address.strip("[]").partition("%")
-    if address.lower().startswith("::ffff:") and "." in address:
-        address = address[7:]
-    return address, link or None, port
+    protocol, ipv6_suffix, local, peer, rest = match.groups("")
+    state = rest.split()[0] if rest else ""
+    has_connection_state = _STATE.fullmatch(state) and state not in _SERVER_STATES
+    is_connected_udp = protocol == "udp" and not peer.endswith(":*")
+    if has_connection_state or is_connected_udp:
+        return _Row(local, is_listening=False)
+    owners = []
+    if program := _PROGRAM.search(rest):
+        pid, name = program.groups()
+        owners.append(Owner(name=name.strip() or None, pid=int(pid)))
+    return _Row(local, is_listening=True, protocol=protocol, family="inet6" if ipv6_suffix else "inet", owners=owners)
+
+
+def _add_socket(sockets: List[Socket], row: _Row) -> bool:
+    """Add a row's socket if it is listening. Returns False if it lacks an address or a port."""
+    local = _sockets.endpoint(row.local)
+    if local is None or local.port is None or not row.local.rpartition(":")[0]:
+        return False
+    if row.is_listening:
+        family = row.family or _family(local.address)
+        sockets.append(
+            Socket(protocol=row.protocol, family=family, address=local.address, port=local.port, link=local.link, owners=list(row.owners))
+        )
+    return True
+
+
+def _family(address: str) -> Optional[str]:
+    if address == "*":
+        return None
+    return "inet6" if ":" in address else "inet"

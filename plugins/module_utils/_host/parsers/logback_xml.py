@@ -17,9 +17,9 @@ from __future__ import annotations
 
 from typing import Dict, List, Optional, TypedDict
 
-from ._lines import first, outcome, unread
+from ._lines import outcome
 from ._parsed import Parsed
-from ._xml import tags
+from ._xml import Tag, tags
 
 
 class Logback(TypedDict):
@@ -30,31 +30,42 @@ class Logback(TypedDict):
     files: List[str]  # of the appenders, with variables unexpanded
 
 
-_DEPTH = 200
+_MAX_DEPTH = 200
 
 
 def parse(text: str) -> Parsed[Logback]:
     """Parse the file, skipping comments. It counts as truncated without </configuration>."""
-    data = Logback(root_level=None, loggers={}, files=[])
-    anything = complete = False
-    inside: List[str] = []
+    config = Logback(root_level=None, loggers={}, files=[])
+    understood = False
+    complete = False
+    open_elements: List[str] = []
     for tag in tags(text):
-        anything = anything or tag.name == "configuration"
+        if tag.name == "configuration":
+            understood = True
+            complete = complete or tag.closes
         if tag.closes:
-            complete = complete or tag.name == "configuration"
-            if tag.name in inside:
-                while inside.pop() != tag.name:
-                    pass
+            _close_element(open_elements, tag.name)
             continue
-        level = tag.attributes.get("level", "").upper()
-        if tag.name == "root" and level:
-            data["root_level"] = level
-        elif tag.name == "logger" and level and "name" in tag.attributes:
-            data["loggers"][tag.attributes["name"]] = level
-        elif tag.name == "level" and tag.attributes.get("value") and inside and inside[-1] == "root":
-            data["root_level"] = tag.attributes["value"].upper()
-        elif tag.name.lower() == "file" and tag.text:
-            data["files"].append(tag.text)
-        if not tag.alone and len(inside) < _DEPTH:
-            inside.append(tag.name)
-    return outcome(text, data, anything, [] if anything else [unread(line) for line in first(text)], cut=anything and not complete)
+        _read_element(config, tag, in_root=open_elements[-1:] == ["root"])
+        if not tag.self_closing and len(open_elements) < _MAX_DEPTH:
+            open_elements.append(tag.name)
+    return outcome(text, config, understood, [], truncated=not complete)
+
+
+def _close_element(open_elements: List[str], name: str) -> None:
+    """Close the innermost element of this name, and any that were left open inside it."""
+    if name in open_elements:
+        while open_elements.pop() != name:
+            pass
+
+
+def _read_element(config: Logback, tag: Tag, in_root: bool) -> None:
+    level = tag.attributes.get("level", "").upper()
+    if tag.name == "root" and level:
+        config["root_level"] = level
+    elif tag.name == "logger" and level and "name" in tag.attributes:
+        config["loggers"][tag.attributes["name"]] = level
+    elif tag.name == "level" and in_root and tag.attributes.get("value"):
+        config["root_level"] = tag.attributes["value"].upper()
+    elif tag.name.lower() == "file" and tag.text:
+        config["files"].append(tag.text)

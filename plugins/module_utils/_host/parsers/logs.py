@@ -17,12 +17,12 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import Dict, List, NamedTuple, Optional, Tuple, TypedDict
 
 from . import _logtime, _signatures
-from ._lines import lines, outcome, unread
+from ._lines import Line, Scan
 from ._memo import memoised
-from ._parsed import Parsed, Unread
+from ._parsed import Parsed
 
 
 class Record(TypedDict):
@@ -56,7 +56,7 @@ _DATE = r"[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,
 _LEVEL = r"(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE|FINE|CONFIG)"
 _THREAD = r"\[(?P<thread>[^\n]{0,200}?)\]"
 # The first matching layout wins.
-_LAYOUTS: Tuple[Any, ...] = tuple(
+_LAYOUTS = tuple(
     re.compile(pattern)
     for pattern in (
         # midolman.log, minions.log: 2015.07.23 10:12:13.123 WARN  [main] connection -  message; mm-trace.log without thread and logger
@@ -101,66 +101,95 @@ _HEAD = 90
 _USUAL = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
 _FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
 _LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "info"}
-_MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
-_LONGEST_MESSAGE = 500
+_OLD_TOMCAT_TIME = re.compile(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)")
+_MAX_MESSAGE_LENGTH = 500
 _STACK_KEPT = 5
-_EVERY = (*_signatures.SIGNATURES, *_signatures.API, *_signatures.ZOOKEEPER, *_signatures.CASSANDRA)
-_TABLES: Tuple[Tuple[str, Tuple[_signatures.Signature, ...], Tuple[str, ...]], ...] = (
-    ("zookeeper", _signatures.ZOOKEEPER, _signatures.BENIGN_ZOOKEEPER),
-    ("cassandra", _signatures.CASSANDRA, ()),
-    ("bgpd", _signatures.BGPD, ()),
-    ("quagga", _signatures.BGPD, ()),
-    ("frr", _signatures.BGPD, ()),
-    ("midolman", _signatures.SIGNATURES, _signatures.BENIGN),
-    ("", _EVERY, (*_signatures.BENIGN, *_signatures.BENIGN_API, *_signatures.BENIGN_ZOOKEEPER)),
+
+
+class _Catalogue(NamedTuple):
+    """The known messages of one program."""
+
+    signatures: Tuple[_signatures.Signature, ...]
+    benign: Tuple[str, ...] = ()
+
+
+# By a word in the log's path. The first match wins.
+_CATALOGUES = {
+    "zookeeper": _Catalogue(_signatures.ZOOKEEPER, _signatures.BENIGN_ZOOKEEPER),
+    "cassandra": _Catalogue(_signatures.CASSANDRA),
+    "bgpd": _Catalogue(_signatures.BGPD),
+    "quagga": _Catalogue(_signatures.BGPD),
+    "frr": _Catalogue(_signatures.BGPD),
+    "midolman": _Catalogue(_signatures.SIGNATURES, _signatures.BENIGN),
+}
+_DEFAULT_CATALOGUE = _Catalogue(
+    (*_signatures.SIGNATURES, *_signatures.API, *_signatures.ZOOKEEPER, *_signatures.CASSANDRA),
+    (*_signatures.BENIGN, *_signatures.BENIGN_API, *_signatures.BENIGN_ZOOKEEPER),
 )
 
 
 def parse(text: str) -> Parsed[Log]:
     """Parse one or more logs in order. A truncated last line is reported as unread, but kept if it reaches the message."""
-    clock: Optional[_logtime.Now] = None
-    records: List[Record] = []
-    files: List[str] = []
-    since: Dict[str, Optional[float]] = {}
-    not_read: List[Unread] = []
-    file: Optional[str] = None
-    before: Optional[Record] = None  # the record that the next line may belong to
-    for number, line in enumerate(lines(text)):
-        said = line.text
-        if not line.terminated and said.strip():
-            not_read.append(unread(line))
-        if number == 0:
-            clock = _logtime.now(said)
-            if clock is not None:
-                continue
-        named = _FILE.fullmatch(said.rstrip()) if said[:1] == "#" else None
-        if named is not None:
-            file, before = named.group(1), None
-            files.append(file)
-            if " from " in said:
-                since[file] = _logtime.local(named.group("since") or "", clock)
-            continue
-        record = _record(said, file, clock)
+    scan = Scan(text)
+    clock, body = _logtime.split_clock(text)
+    reader = _Reader(clock)
+    for line in body:
+        recognised = reader.read(line)
+        if (not recognised or not line.terminated) and line.text.strip():
+            scan.reject(line)
+    if clock is not None and "\n" not in text:
+        scan.reject_all()  # even the clock's line is truncated
+    log = reader.log
+    for record in log["records"]:
+        record["signature"], record["benign"] = _meaning(record["file"] or "", record["message"], *record["stack"])
+    return scan.result(log, understood=bool(clock or log["files"] or log["records"]))
+
+
+class _Reader:
+    """Reads file headers, records and their continuation lines."""
+
+    def __init__(self, clock: Optional[_logtime.Now]) -> None:
+        self.log = Log(now_s=clock.epoch_s if clock else None, files=[], since_s={}, records=[])
+        self._clock = clock
+        self._file: Optional[str] = None
+        self._record: Optional[Record] = None  # the one that the next line may belong to
+
+    def read(self, line: Line) -> bool:
+        """Read a line. Returns False if it neither starts nor continues anything."""
+        text = line.text
+        if text.startswith("#") and self._start_file(text):
+            return True
+        record = _record(text, self._file, self._clock)
         if record is not None:
-            records.append(record)
-            before = record
-        elif before is not None:
-            # An unterminated line may be the start of the next record.
-            if line.terminated:
-                _belongs(before, said)
-        elif said.strip() and line.terminated:
-            not_read.append(unread(line))
-    for record in records:
-        _classify(record)
-    data = Log(now_s=clock.epoch_s if clock else None, files=files, since_s=since, records=records)
-    return outcome(text, data, clock is not None or bool(files) or bool(records), not_read)
+            self.log["records"].append(record)
+            self._record = record
+            return True
+        # An unterminated line may be the start of the next record.
+        if self._record is None or not line.terminated:
+            return False
+        _continue_record(self._record, text)
+        return True
+
+    def _start_file(self, line: str) -> bool:
+        header = _FILE.fullmatch(line.rstrip())
+        if header is None:
+            return False
+        path, since = header.groups("")
+        self._file = path
+        self._record = None
+        self.log["files"].append(path)
+        if " from " in line:
+            self.log["since_s"][path] = _logtime.local(since, self._clock)
+        return True
 
 
 def _record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
-    time = _USUAL.match(line)
-    same = time and _undated(line[time.end() :])
-    if time and same:
-        return {**same, "file": file, "time_s": _logtime.local(time[0], clock), "stack": []}
+    """The record that a line starts, if any."""
+    timestamp = _USUAL.match(line)
+    if timestamp:
+        undated = _undated(line[timestamp.end() :])
+        if undated:
+            return {**undated, "file": file, "time_s": _logtime.local(timestamp[0], clock), "stack": []}
     return _any_record(line, file, clock)
 
 
@@ -171,78 +200,109 @@ def _undated(rest: str) -> Optional[Record]:
 
 
 def _any_record(line: str, file: Optional[str], clock: Optional[_logtime.Now]) -> Optional[Record]:
-    line = line[1:] if line.startswith((" INFO [", " WARN [")) else line  # Cassandra 2.0 right-aligns levels
-    if not (line[:1].isalnum() or line.startswith("[")):
+    if line.startswith((" INFO [", " WARN [")):  # Cassandra 2.0 right-aligns levels
+        line = line[1:]
+    if not line[:1].isalnum() and not line.startswith("["):
         return None
-    match = next((found for found in (layout.fullmatch(line) for layout in _LAYOUTS) if found is not None), None)
-    match = match or _LOG4J_OWN.fullmatch(line) or _OLD_TOMCAT.fullmatch(line)
-    said: Optional[Dict[str, Optional[str]]] = match.groupdict() if match is not None else _loosely(line)
-    if said is None:
+    fields = _known_layout_fields(line) or _unknown_layout_fields(line)
+    if fields is None:
         return None
-    message, short = (said.get("message") or "").strip()[:_LONGEST_MESSAGE], said.get("short")
-    record = Record(
+    return Record(
         file=file,
-        time_s=_logtime.latest(short, clock) if short else _logtime.local(_time(said), clock),
-        level=_level(said.get("level")),
-        thread=said.get("thread"),
-        logger=said.get("logger"),
-        message=message,
+        time_s=_epoch_s(fields, clock),
+        level=_level(fields.get("level")),
+        thread=fields.get("thread"),
+        logger=fields.get("logger"),
+        message=fields.get("message", "").strip()[:_MAX_MESSAGE_LENGTH],
         signature=None,
         benign=False,
         stack=[],
         stack_lines=0,
     )
-    return record
 
 
-def _loosely(line: str) -> Optional[Dict[str, Optional[str]]]:
-    """Level, time and message of a record in a layout that is not known; None when a line does not begin one."""
+def _known_layout_fields(line: str) -> Optional[Dict[str, str]]:
+    for layout in (*_LAYOUTS, _LOG4J_OWN, _OLD_TOMCAT):
+        match = layout.fullmatch(line)
+        if match:
+            return match.groupdict()
+    return None
+
+
+def _unknown_layout_fields(line: str) -> Optional[Dict[str, str]]:
+    """Level, time and message of a record in any layout; None if the line does not start one."""
     level = _HAS_LEVEL.search(line, 0, _HEAD) if _BEGINS.match(line) else None
     if level is None:
         return None
+    fields = {"level": level.group()}
+    message_start = level.end()
     time = _HAS_TIME.search(line, 0, _HEAD)
-    if time is None and line[level.end() :].startswith(":"):
-        return None  # a program's complaint
-    begins = max(level.end(), time.end() if time else 0)
-    return {"level": level.group(), "message": line[begins:].lstrip("] :|-"), **(time.groupdict() if time else {})}
+    if time is not None:
+        fields.update(time.groupdict(""))
+        message_start = max(message_start, time.end())
+    elif line.startswith(":", level.end()):
+        return None  # a program's error message
+    fields["message"] = line[message_start:].lstrip("] :|-")
+    return fields
 
 
-def _time(said: Dict[str, Optional[str]]) -> str:
-    if said.get("month") in _MONTHS:
-        return f"{said['year']}-{_MONTHS.index(said['month'] or '') + 1:02d}-{said['day']} {said['clock']}"
-    time = said.get("time") or ""
-    old = re.fullmatch(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)", time) if time.endswith("M") else None
-    if old is None or old.group(1) not in _MONTHS:
-        return time
-    hour = int(old.group(4)) % 12 + (12 if old.group(6) == "PM" else 0)
-    return f"{old.group(3)}-{_MONTHS.index(old.group(1)) + 1:02d}-{int(old.group(2)):02d} {hour:02d}:{old.group(5)}"
+def _epoch_s(fields: Dict[str, str], clock: Optional[_logtime.Now]) -> Optional[float]:
+    if fields.get("short"):
+        return _logtime.latest(fields["short"], clock)
+    if fields.get("month") in _logtime.MONTHS:
+        month = _logtime.month_number(fields["month"])
+        return _logtime.local(f"{fields['year']}-{month:02d}-{fields['day']} {fields['clock']}", clock)
+    time = fields.get("time", "")
+    return _logtime.local(_from_old_tomcat_time(time) or time, clock)
+
+
+def _from_old_tomcat_time(time: str) -> Optional[str]:
+    """Convert "Jul 23, 2015 1:12:13 PM" to "2015-07-23 13:12:13"; None for any other text."""
+    match = _OLD_TOMCAT_TIME.fullmatch(time)
+    if match is None:
+        return None
+    month, day, year, printed_hour, minute_and_second, am_or_pm = match.groups()
+    if month not in _logtime.MONTHS:
+        return None
+    hour = int(printed_hour) % 12
+    if am_or_pm == "PM":
+        hour += 12
+    return f"{year}-{_logtime.month_number(month):02d}-{int(day):02d} {hour:02d}:{minute_and_second}"
 
 
 def _level(word: Optional[str]) -> Optional[str]:
     return None if word is None else _LEVELS.get(word, word.lower())
 
 
-def _belongs(record: Record, line: str) -> None:
-    """Handle a continuation line."""
-    if not line.strip():
+def _continue_record(record: Record, line: str) -> None:
+    """Add a line to a record's stack, or take it as the message if the record is an old Tomcat's."""
+    stripped = line.strip()
+    if not stripped:
         return
-    late = _OLD_TOMCAT_MESSAGE.fullmatch(line) if not record["message"] and record["level"] is None else None
-    if late is not None:
-        record["level"], record["message"] = _level(late.group("level")), late.group("message").strip()[:_LONGEST_MESSAGE]
-    else:
-        record["stack_lines"] += 1
-        if len(record["stack"]) >= _STACK_KEPT:
-            return
-        record["stack"].append(line.strip()[:200])
-
-
-def _classify(record: Record) -> None:
-    """Classify a record by its message, or else by the top of its stack trace, which is often the only mention of a full disk."""
-    record["signature"], record["benign"] = _meaning(record["file"] or "", record["message"], *record["stack"])
+    awaits_message = not record["message"] and record["level"] is None
+    if awaits_message and (second_line := _OLD_TOMCAT_MESSAGE.fullmatch(line)):
+        record["level"] = _level(second_line["level"])
+        record["message"] = second_line["message"].strip()[:_MAX_MESSAGE_LENGTH]
+        return
+    record["stack_lines"] += 1
+    if len(record["stack"]) < _STACK_KEPT:
+        record["stack"].append(stripped[:200])
 
 
 @lru_cache(maxsize=512)  # a service in trouble repeats itself
 def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]:
-    table, benign = next((table, benign) for word, table, benign in _TABLES if word in file.lower())
-    said = "\n".join([message, *stack])
-    return _signatures.find(message, table) or _signatures.find(said, table), any(words in said for words in benign)
+    """A record's signature, and whether it is benign.
+
+    The message decides, or else the top of the stack trace, which is often the only mention of a full disk.
+    """
+    catalogue = _catalogue(file)
+    full_text = "\n".join([message, *stack])
+    signature = _signatures.find(message, catalogue.signatures) or _signatures.find(full_text, catalogue.signatures)
+    return signature, any(phrase in full_text for phrase in catalogue.benign)
+
+
+def _catalogue(file: str) -> _Catalogue:
+    for program, catalogue in _CATALOGUES.items():
+        if program in file.lower():
+            return catalogue
+    return _DEFAULT_CATALOGUE

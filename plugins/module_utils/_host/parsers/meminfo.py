@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._parsed import Parsed, blank
 
 
@@ -42,16 +42,17 @@ _KIBIBYTE = 1024
 
 def parse(text: str) -> Parsed[Memory]:
     """The fields above; the kernel prints many more."""
-    data = blank(Memory)
-    anything = False
-    not_read = []
-    for line, stripped in nonblank(text):
-        match = _LINE.fullmatch(stripped) if line.terminated else None
+    scan = Scan(text)
+    memory = blank(Memory)
+    understood = False
+    for line, stripped in scan.complete_lines():
+        match = _LINE.fullmatch(stripped)
         if match is None:
-            not_read.append(unread(line))
+            scan.reject(line)
             continue
-        anything = True
-        field = _FIELDS.get(match.group(1))
-        if field:
-            data[field] = int(match.group(2)) * (_KIBIBYTE if match.group(3) else 1)  # type: ignore[literal-required]
-    return outcome(text, data, anything, not_read)
+        understood = True
+        name, amount, unit = match.groups()
+        if name in _FIELDS:
+            unit_bytes = _KIBIBYTE if unit else 1
+            memory[_FIELDS[name]] = int(amount) * unit_bytes  # type: ignore[literal-required]
+    return scan.result(memory, understood)

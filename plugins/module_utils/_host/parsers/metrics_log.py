@@ -15,7 +15,7 @@ import re
 from typing import Dict, List, Optional, TypedDict
 
 from . import _logtime
-from ._lines import lines, outcome, unread
+from ._lines import Scan
 from ._parsed import Parsed
 
 
@@ -43,35 +43,33 @@ _NUMBER = re.compile(r"-?[0-9]{1,19}(?:\.[0-9]{1,19})?(?:[eE][+-]?[0-9]{1,2})?")
 
 
 def parse(text: str) -> Parsed[Metrics]:
-    """The measurements in their order. A cut last line is left out."""
-    clock: Optional[_logtime.Now] = None
+    """The measurements in their order. A truncated last line is left out."""
+    scan = Scan(text)
+    clock, body = _logtime.split_clock(text)
     measures: List[Measure] = []
-    not_read = []
-    cut = False
-    for number, line in enumerate(lines(text)):
-        if number == 0:
-            clock = _logtime.now(line.text)
-            if clock is not None:
-                continue
+    for line in body:
         if not line.text.strip():
             continue
-        found = _LINE.fullmatch(line.text)
+        match = _LINE.fullmatch(line.text)
         if not line.terminated:
-            cut = True
-        elif found is None:
-            not_read.append(unread(line))
+            scan.truncated = True
+        elif match is None:
+            scan.reject(line)
         else:
-            pairs = (pair.partition("=") for pair in found["values"].split(", ") if pair)
-            measures.append(
-                Measure(
-                    time_s=_logtime.local(found["time"], clock),
-                    kind=found["kind"].lower(),
-                    name=found["name"],
-                    values={name: _number(value) for name, _equals, value in pairs if not name.endswith("_unit")},
-                )
-            )
+            time_s = _logtime.local(match["time"], clock)
+            measures.append(Measure(time_s=time_s, kind=match["kind"].lower(), name=match["name"], values=_values(match["values"])))
     data = Metrics(now_s=clock.epoch_s if clock else None, measures=measures)
-    return outcome(text, data, clock is not None or bool(measures) or cut, not_read, cut=cut)
+    return scan.result(data, understood=bool(clock or measures or scan.truncated))
+
+
+def _values(text: str) -> Dict[str, Optional[float]]:
+    """Read ", count=12, m1=0.2, rate_unit=events/second", without the units."""
+    values = {}
+    for pair in text.split(", ")[1:]:
+        name, _equals, value = pair.partition("=")
+        if not name.endswith("_unit"):
+            values[name] = _number(value)
+    return values
 
 
 def _number(text: str) -> Optional[float]:

@@ -20,9 +20,9 @@ import re
 from contextlib import suppress
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
 
-from . import _numbers as n
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from . import _numbers
+from ._lines import Scan, lines
+from ._parsed import Parsed
 
 _ERROR = re.compile(
     r"(?:Syntax error at|User error|Internal error|Error)\s*:|Invalid credential|Connection to MidoNet API server"
@@ -31,21 +31,36 @@ _ERROR = re.compile(
 _PROMPT = re.compile(r"\s*(?:midonet> ?)+")
 # What follows the prompt on a terminal: "list router", "host host0 list binding".
 _COMMAND = re.compile(r"(?:[a-z-]+ \S+ )?(?:list|show|set|add|delete|clear|create|sleep|help|cleart?|quit|exit)(?: .*)?")
-_LONGEST_ID = 64
+_MAX_ID_LENGTH = 64
 
 Row = Dict[str, Any]
 _Convert = Callable[[str], Any]
 
 
+class _Field(NamedTuple):
+    """A field of a listing: the label that is printed before its value, our key for it, and the conversion of the value."""
+
+    label: str
+    key: str
+    convert: _Convert
+
+
 class _Listing(NamedTuple):
-    """How the lines of one type read: the first word, the field for the word after it, and the fields in order."""
+    """The layout of one type of line: its first word, our key for the ID after it, and the fields in order."""
 
-    word: str
-    first: str
-    fields: Tuple[Tuple[str, str, _Convert], ...]
+    type_word: str
+    id_key: str
+    fields: Tuple[_Field, ...]
 
 
-def _yes(text: str) -> bool:
+class _Reading(NamedTuple):
+    """The row on a line, or None if the line is invalid, and the column of the first thing that was not understood."""
+
+    row: Optional[Row]
+    problem_column: Optional[int] = None
+
+
+def _boolean(text: str) -> bool:
     if text in ("true", "yes", "up"):
         return True
     if text in ("false", "no", "down"):
@@ -78,67 +93,67 @@ def _network(address: str) -> Optional[str]:
 
 def _as_number(text: str) -> Optional[int]:
     """0 and -1 mean that there is none."""
-    number = n.integer(text)
+    number = _numbers.integer(text)
     return number if number > 0 else None
 
 
 def _limit(text: str) -> Optional[int]:
-    return None if text == "no-limit" else n.integer(text)
+    return None if text == "no-limit" else _numbers.integer(text)
 
 
 _HOST = _Listing(
     "host",
     "id",
     (
-        ("name", "name", str),
-        ("alive", "alive", _yes),
-        ("addresses", "addresses", _addresses),
-        ("flooding-proxy-weight", "flooding_proxy_weight", n.integer),
-        ("container-weight", "container_weight", n.integer),
-        ("container-limit", "container_limit", _limit),
-        ("enforce-container-limit", "enforce_container_limit", _yes),
+        _Field("name", "name", str),
+        _Field("alive", "alive", _boolean),
+        _Field("addresses", "addresses", _addresses),
+        _Field("flooding-proxy-weight", "flooding_proxy_weight", _numbers.integer),
+        _Field("container-weight", "container_weight", _numbers.integer),
+        _Field("container-limit", "container_limit", _limit),
+        _Field("enforce-container-limit", "enforce_container_limit", _boolean),
     ),
 )
-_ZONE = _Listing("tzone", "id", (("name", "name", str), ("type", "type", _word)))
-_MEMBER = _Listing("zone", "zone", (("host", "host", _word), ("address", "address", _word)))
+_ZONE = _Listing("tzone", "id", (_Field("name", "name", str), _Field("type", "type", _word)))
+_MEMBER = _Listing("zone", "zone", (_Field("host", "host", _word), _Field("address", "address", _word)))
 _ROUTER = _Listing(
     "router",
     "id",
     (
-        ("name", "name", str),
-        ("state", "admin_up", _yes),
-        ("infilter", "infilter", _word),
-        ("outfilter", "outfilter", _word),
-        ("local-redirect", "local_redirect", _word),
-        ("load-balancer", "load_balancer", _word),
-        ("asn", "asn", _as_number),
-        ("in-mirrors", "in_mirrors", _words),
-        ("out-mirrors", "out_mirrors", _words),
+        _Field("name", "name", str),
+        _Field("state", "admin_up", _boolean),
+        _Field("infilter", "infilter", _word),
+        _Field("outfilter", "outfilter", _word),
+        _Field("local-redirect", "local_redirect", _word),
+        _Field("load-balancer", "load_balancer", _word),
+        _Field("asn", "asn", _as_number),
+        _Field("in-mirrors", "in_mirrors", _words),
+        _Field("out-mirrors", "out_mirrors", _words),
     ),
 )
 _PORT = _Listing(
     "port",
     "id",
     (
-        ("device", "device", _word),
-        ("state", "admin_up", _yes),
-        ("plugged", "plugged", _yes),
-        ("vlan", "vlan", n.integer),
-        ("mac", "mac", n.mac),
-        ("address", "address", _word),
-        ("addresses", "addresses", _words),  # from 5.4 on: each with the length of its prefix
-        ("net", "network", _word),
-        ("peer", "peer", _word),
-        ("infilter", "infilter", _word),
-        ("outfilter", "outfilter", _word),
-        ("in-mirrors", "in_mirrors", _words),
-        ("out-mirrors", "out_mirrors", _words),
-        ("insertions", "insertions", _words),
-        ("vni", "vni", n.integer),
-        ("vxlan-off-ramp", "vxlan_off_ramp", _yes),
+        _Field("device", "device", _word),
+        _Field("state", "admin_up", _boolean),
+        _Field("plugged", "plugged", _boolean),
+        _Field("vlan", "vlan", _numbers.integer),
+        _Field("mac", "mac", _numbers.mac),
+        _Field("address", "address", _word),
+        _Field("addresses", "addresses", _words),  # from 5.4 on: each with the length of its prefix
+        _Field("net", "network", _word),
+        _Field("peer", "peer", _word),
+        _Field("infilter", "infilter", _word),
+        _Field("outfilter", "outfilter", _word),
+        _Field("in-mirrors", "in_mirrors", _words),
+        _Field("out-mirrors", "out_mirrors", _words),
+        _Field("insertions", "insertions", _words),
+        _Field("vni", "vni", _numbers.integer),
+        _Field("vxlan-off-ramp", "vxlan_off_ramp", _boolean),
     ),
 )
-_BINDING = _Listing("host", "host", (("interface", "interface", str), ("port", "port", _word)))
+_BINDING = _Listing("host", "host", (_Field("interface", "interface", str), _Field("port", "port", _word)))
 
 
 def parse_hosts(text: str) -> Parsed[List[Row]]:
@@ -178,95 +193,102 @@ def parse_bindings(text: str) -> Parsed[List[Row]]:
 
 
 def _parse(text: str, listing: _Listing) -> Parsed[List[Row]]:
+    scan = Scan(text)
     rows: List[Row] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
     for line in lines(text):
         prompt = _PROMPT.match(line.text)
-        begin = prompt.end() if prompt is not None else 0
-        stripped = line.text[begin:].strip()
-        if not stripped or (prompt is not None and _COMMAND.fullmatch(stripped)):
+        start = prompt.end() if prompt else 0
+        stripped = line.text[start:].strip()
+        if not stripped or (prompt and _COMMAND.fullmatch(stripped)):
             continue
         if _ERROR.match(stripped):
-            error = error or stripped[:300]
-            continue
-        row, column = _row(line.text, begin, listing)
-        if not line.terminated:
+            scan.note_error(stripped)
+        elif not line.terminated:
             # The last field may have been cut, and more may have followed.
-            cut = True
+            scan.truncated = True
+        else:
+            reading = _read_row(line.text.rstrip(), line.text.index(stripped, start), listing)
+            if reading.problem_column is not None:
+                scan.reject(line, reading.problem_column)
+            if reading.row is not None:
+                rows.append(reading.row)
+    return scan.result(rows, understood=bool(rows) or scan.truncated)
+
+
+def _read_row(text: str, start: int, listing: _Listing) -> _Reading:
+    """Read the object that begins at offset `start` of a line."""
+    type_word, _space, rest = text[start:].partition(" ")
+    identity, *words = rest.split(" ")
+    if type_word != listing.type_word or not 0 < len(identity) <= _MAX_ID_LENGTH:
+        return _Reading(None, start + 1)
+    values = _one_word_values(words, listing.fields)
+    if values is not None:
+        return _Reading({listing.id_key: identity, **values})
+    reading = _read_fields(text, start + len(f"{type_word} {identity}"), listing.fields)
+    if reading.row is None:
+        return reading
+    return _Reading({listing.id_key: identity, **reading.row}, reading.problem_column)
+
+
+def _one_word_values(words: List[str], fields: Tuple[_Field, ...]) -> Optional[Row]:
+    """Quickly read a line that has every field in order, with one word for each value. None for any other line."""
+    if len(words) != 2 * len(fields) or not all(words) or words[::2] != [field.label for field in fields]:
+        return None
+    try:
+        values = {field.key: field.convert(word) for field, word in zip(fields, words[1::2])}
+    except ValueError:
+        return None
+    return None if None in values.values() else values
+
+
+def _read_fields(text: str, offset: int, fields: Tuple[_Field, ...]) -> _Reading:
+    """Read the fields from the space at `offset` on. An unknown field is skipped. An invalid value rejects the row."""
+    values: Row = {field.key: None for field in fields}
+    remaining = {field.label: field for field in fields}
+    unknown_column: Optional[int] = None
+    while offset < len(text):
+        label_start = offset + 1
+        label_end = _word_end(text, label_start)
+        field = remaining.pop(text[label_start:label_end], None)
+        if field is None:
+            unknown_column = unknown_column or label_start + 1
+            offset = _next_label(text, label_end, remaining)
             continue
-        if column:
-            not_read.append(unread(line, column))
-        if row is not None:
-            rows.append(row)
-    return outcome(text, rows, bool(rows) or cut, not_read, error, cut)
-
-
-def _row(text: str, start: int, listing: _Listing) -> Tuple[Optional[Row], int]:
-    """The fields of one line from a place on, or None; and the column of the first thing that is not understood, else 0.
-
-    An unknown field is skipped. A known field with an invalid value rejects the row.
-    """
-    text = text.rstrip()
-    start += len(text[start:]) - len(text[start:].lstrip())
-    head, _blank, rest = text[start:].partition(" ")
-    name = rest.partition(" ")[0]
-    if head != listing.word or not name or len(name) > _LONGEST_ID:
-        return None, start + 1
-    row: Row = {listing.first: name}
-    words = rest.split(" ")
-    if len(words) % 2 and words[1::2] == [field[0] for field in listing.fields] and all(words) and words[1:]:  # one word per value
-        with suppress(ValueError):
-            values = {field: convert(word) for (_label, field, convert), word in zip(listing.fields, words[2::2])}
-            if None not in values.values():
-                return {**row, **values}, 0
-    row.update({field: None for _label, field, _convert in listing.fields})
-    at, strange = start + len(head) + 1 + len(name), 0
-    wanted = {label: (field, convert) for label, field, convert in listing.fields}
-    while at < len(text):
-        label_end = _word_end(text, at + 1)
-        label = text[at + 1 : label_end]
-        if label not in wanted:
-            strange = strange or at + 2
-            at = _next_label(text, label_end, wanted)
-            continue
-        field, convert = wanted.pop(label)
-        end = _value_end(text, label_end, convert, wanted)
+        value_start = label_end + 1
+        is_free_text = field.convert is str
+        offset = _free_text_end(text, label_end, remaining) if is_free_text else _word_end(text, value_start)
         try:
-            row[field] = convert(text[label_end + 1 : end])
+            values[field.key] = field.convert(text[value_start:offset])
         except ValueError:
-            return None, min(label_end + 2, len(text))
-        at = end
-    return (row if any(value is not None for field, value in row.items() if field != listing.first) else None), strange
+            return _Reading(None, min(value_start + 1, len(text)))
+    if all(value is None for value in values.values()):
+        return _Reading(None, unknown_column)
+    return _Reading(values, unknown_column)
 
 
-def _next_label(text: str, at: int, wanted: Dict[str, Tuple[str, _Convert]]) -> int:
+def _next_label(text: str, offset: int, remaining: Dict[str, _Field]) -> int:
     """The offset of the next known field, or the end of the line."""
-    places = (text.find(f" {label} ", at) for label in wanted)
-    return min((place for place in places if place >= 0), default=len(text))
+    starts = (text.find(f" {label} ", offset) for label in remaining)
+    return min((start for start in starts if start >= 0), default=len(text))
 
 
-def _word_end(text: str, at: int) -> int:
-    end = text.find(" ", at)
+def _word_end(text: str, offset: int) -> int:
+    end = text.find(" ", offset)
     return len(text) if end < 0 else end
 
 
-def _value_end(text: str, at: int, convert: _Convert, later: Dict[str, Tuple[str, _Convert]]) -> int:
-    """Find the end of the value that follows a label.
+def _free_text_end(text: str, offset: int, remaining: Dict[str, _Field]) -> int:
+    """Find the end of a name.
 
-    Only names are free text. A router may be called "state of the art", so a name extends to the last position where a later field
-    appears with a valid value.
+    A router may be called "state of the art", so a name extends to the last position where a later field appears with a valid value.
     """
-    if convert is not str:
-        return _word_end(text, min(at + 1, len(text)))
-    for label, (_field, fits) in later.items():
-        place = text.rfind(" " + label + " ", at)
-        while place >= 0:
-            value = place + len(label) + 2
-            try:
-                fits(text[value : _word_end(text, value)])
-                return place
-            except ValueError:
-                place = text.rfind(" " + label + " ", at, place + 1)
+    for field in remaining.values():
+        label = f" {field.label} "
+        label_start = text.rfind(label, offset)
+        while label_start >= 0:
+            value_start = label_start + len(label)
+            with suppress(ValueError):
+                field.convert(text[value_start : _word_end(text, value_start)])
+                return label_start
+            label_start = text.rfind(label, offset, label_start + 1)
     return len(text)

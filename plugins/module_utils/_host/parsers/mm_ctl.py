@@ -19,8 +19,8 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import Scan
+from ._parsed import Parsed
 
 
 class Binding(TypedDict):
@@ -55,37 +55,36 @@ _STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: )\S.*")
 
 def parse(text: str) -> Parsed[List[Host]]:
     """Every host in the order of the tool."""
+    scan = Scan(text)
     hosts: List[Host] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = succeeded = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        started = _HOST.fullmatch(stripped)
-        if not stripped or not line.terminated:
-            cut = cut or bool(stripped)
-        elif started:
-            hosts.append(Host(id=started.group(1), local=started.group(2) is not None, name=None, alive=None, addresses=[], bindings=[]))
+    succeeded = False
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        in_stack_trace = scan.error and _STACK.fullmatch(stripped)
+        if heading := _HOST.fullmatch(stripped):
+            host_id, local_mark = heading.groups()
+            hosts.append(Host(id=host_id, local=local_mark is not None, name=None, alive=None, addresses=[], bindings=[]))
         elif stripped == "Command succeeded":
             succeeded = True
         elif _ERROR.fullmatch(stripped):
-            error = error or stripped[:300]
-        elif not (hosts and _detail(stripped, hosts[-1])) and not (error and _STACK.fullmatch(stripped)):
-            not_read.append(unread(line))
-    return outcome(text, hosts, bool(hosts) or succeeded, not_read, error, cut or any(host["alive"] is None for host in hosts))
+            scan.note_error(stripped)
+        elif hosts and _update_host(hosts[-1], stripped):
+            continue
+        elif not in_stack_trace:
+            scan.reject(line)
+    return scan.result(hosts, understood=bool(hosts) or succeeded, incomplete=any(host["alive"] is None for host in hosts))
 
 
-def _detail(text: str, host: Host) -> bool:
-    name, equals, value = text.partition("=")
-    address, mapping = _ADDRESS.fullmatch(text), _MAPPING.fullmatch(text)
-    if equals and name == "name":
-        host["name"] = value
-    elif equals and name == "isAlive" and value in ("true", "false"):
-        host["alive"] = value == "true"
-    elif address:
+def _update_host(host: Host, line: str) -> bool:
+    """Read a line below a host's heading. Returns False if it is not recognised."""
+    if line.startswith("name="):
+        host["name"] = line[len("name=") :]
+    elif line in ("isAlive=true", "isAlive=false"):
+        host["alive"] = line == "isAlive=true"
+    elif address := _ADDRESS.fullmatch(line):
         host["addresses"].append(address.group(1))
-    elif mapping:
-        host["bindings"].append(Binding(port=mapping.group(1), interface=mapping.group(2).strip()))
+    elif mapping := _MAPPING.fullmatch(line):
+        port, interface = mapping.groups()
+        host["bindings"].append(Binding(port=port, interface=interface.strip()))
     else:
-        return text in ("addresses:", "vport-host-if-bindings:")
+        return line in ("addresses:", "vport-host-if-bindings:")
     return True

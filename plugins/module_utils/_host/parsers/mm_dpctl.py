@@ -16,14 +16,13 @@ An unterminated line may be truncated, so its last value is ignored. An incomple
 from __future__ import annotations
 
 import re
-from functools import lru_cache
-from itertools import repeat
-from typing import Any, Dict, List, Optional, Tuple
+from collections import deque
+from typing import Any, Deque, Dict, NamedTuple, Optional
 
-from . import _numbers as n
+from . import _numbers, _usual
 from ._braces import BraceError, Node, read
-from ._lines import Line, lines, outcome, unread
-from ._parsed import OK, Parsed, Unread
+from ._lines import Line, Scan, lines
+from ._parsed import Parsed
 
 # Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
 _ERROR = re.compile(
@@ -46,32 +45,21 @@ _PORT = re.compile(
 )
 _PORT_START = re.compile(r"\s*Port\s*#", re.IGNORECASE)
 # A printed page breaks a port's line in two or three.
-_MOST_PIECES = 4
+_MAX_PIECES = 4
 
 _TYPES = {"netdev": "NetDev", "internal": "Internal", "gre": "Gre", "vxlan": "VXLan"}
-COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
-# The head and a port exactly as the tool prints them.
-_USUAL = re.compile(
-    r"(?:Datapath name +|Name): ([\w.-]+)\n(?:Datapath index |Index): ([0-9]{1,10})\n"
-    r"(?:Supports megaflows: (yes|no)\n)?(?:Datapath )?Stats: ?\n"
-    + "".join(f"  {name} *[ :]([0-9]{{1,18}})\n" for name in ("Flows", "Hits", "Lost", "Misses"))
-)
-_USUAL_PORT = re.compile(
-    r"""Port #([0-9]{1,10}) ["']([\w.-]+)["'] +(NetDev|Internal|Gre|VXLan) +Stats\{"""
-    + ", ".join(name + "=([0-9]{1,18})" for name in COUNTERS)
-    + r"\}"
-)
+COUNTERS = _usual.PORT_COUNTERS
+
 
 Port = Dict[str, Any]
 Datapath = Dict[str, Any]
 
 
-def _is_noise(line: Line) -> bool:
-    return not line.text.strip() or _STACK.match(line.text) is not None or _LOG.match(line.text) is not None
+class _PortReading(NamedTuple):
+    """A port, or None and the column of what is not understood, if that is known."""
 
-
-def _error(line: Line) -> Optional[str]:
-    return line.text.strip()[:300] if _ERROR.match(line.text.lstrip()) else None
+    port: Optional[Port]
+    problem_column: Optional[int] = None
 
 
 def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
@@ -82,127 +70,105 @@ def parse_show(text: str, tap_counters: bool = True) -> Parsed[Datapath]:
     the text does not tell. Counters are numbers since the port was made.
     With tap_counters=False, those of taps may be left None, which is faster.
     """
-    return _parse_usual(text, tap_counters) or _parse_any(text)
-
-
-def _parse_usual(text: str, tap_counters: bool = True) -> Optional[Parsed[Datapath]]:
-    head = _USUAL.match(text)
-    ports = list(map(_usual_port, text[head.end() : -1].split("\n"), repeat(tap_counters))) if head and text.endswith("\n") else []
-    if not (head and ports and all(ports)):
-        return None
-    name, index, megaflows, flows, hits, lost, misses = head.groups()
-    stats = {"flows": int(flows), "hits": int(hits), "lost": int(lost), "misses": int(misses)}
-    return Parsed(
-        OK, {"name": name, "index": int(index), "supports_megaflows": megaflows and megaflows == "yes", "stats": stats, "ports": ports}
-    )
-
-
-@lru_cache(maxsize=128)  # idle ports are the same everywhere
-def _usual_port(line: str, tap_counters: bool) -> Optional[Port]:
-    usual = _USUAL_PORT.fullmatch(line)
-    if usual is None:
-        return None
-    number, name, kind = usual.group(1, 2, 3)
-    stats = dict(zip(COUNTERS, map(int, usual.groups()[3:]))) if tap_counters or not name.startswith("tap") else None
-    return {"no": int(number), "name": name, "type": kind, "stats": stats}
+    return _usual.datapath(text, tap_counters) or _parse_any(text)
 
 
 def _parse_any(text: str) -> Parsed[Datapath]:
-    data: Datapath = {
+    scan = Scan(text)
+    datapath: Datapath = {
         "name": None,
         "index": None,
         "supports_megaflows": None,
         "stats": {"flows": None, "hits": None, "lost": None, "misses": None},
         "ports": [],
     }
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    anything = cut = False
-    every = lines(text)
-    at = 0
-    while at < len(every):
-        line = every[at]
-        at += 1
-        if _header(line.text, data, line.terminated):
-            anything = True
-            cut = cut or not line.terminated
+    understood = False
+    pending = deque(lines(text))
+    while pending:
+        line = pending.popleft()
+        if _read_header(datapath, line):
+            understood = True
+            scan.truncated = not line.terminated
         elif _is_noise(line):
             continue
         elif _PORT_START.match(line.text):
-            anything = True
-            port, at, problem, short = _port(every, at - 1)
-            cut = cut or short
-            if port is not None:
-                data["ports"].append(port)
-            elif not short:
-                not_read.append(unread(line, problem))
-        elif _error(line):
-            error = error or _error(line)
-        elif not line.terminated and anything and at == len(every):
-            cut = True
+            understood = True
+            _add_port(datapath, line, pending, scan)
+        elif _is_error(line):
+            scan.note_error(line.text.strip())
+        elif understood and not line.terminated:
+            scan.truncated = True
         else:
-            not_read.append(unread(line))
-    return outcome(text, data, anything, not_read, error, cut)
+            scan.reject(line)
+    return scan.result(datapath, understood)
 
 
-def _header(text: str, data: Datapath, whole: bool) -> bool:
-    """Parse a header line. A truncated one is recognised, but its values are ignored."""
-    stat = _STAT.fullmatch(text)
-    if stat:
-        if whole:
-            data["stats"][stat.group(1).lower()] = int(stat.group(2))
-        return True
-    name = _NAME.fullmatch(text)
-    if name:
-        if whole:
-            data["name"] = name.group(1).strip()
-        return True
-    index = _INDEX.fullmatch(text)
-    if index:
-        if whole:
-            data["index"] = int(index.group(1))
-        return True
-    megaflows = _MEGAFLOWS.fullmatch(text)
-    if megaflows:
-        data["supports_megaflows"] = megaflows.group(1).lower() == "yes"
-        return True
-    return bool(_STATS.fullmatch(text) or _NO_PORT.fullmatch(text))
+def _is_noise(line: Line) -> bool:
+    return not line.text.strip() or bool(_STACK.match(line.text) or _LOG.match(line.text))
 
 
-def _port(every: List[Line], at: int) -> Tuple[Optional[Port], int, Optional[int], bool]:
-    """The port whose line is every[at], with the pieces of it that a printed page put on the next lines.
-
-    Returns the port, the index of the line after it, the column of what is not understood, and whether the text ends inside it.
-    """
-    text = every[at].text
-    end = at + 1
-    while _unclosed(text) and end < len(every) and end - at < _MOST_PIECES and not _starts_something(every[end]):
-        text += " " + every[end].text.strip()
-        end += 1
-    last = every[end - 1]
-    at_end = end == len(every) and not last.terminated
-    head = _PORT.match(text)
-    if head is None:
-        return None, (at + 1 if not at_end else end), None, at_end
-    number, name, kind = head.groups()
-    port: Port = {"no": int(number), "name": name, "type": _TYPES.get(kind.lower(), kind), "stats": None}
-    rest = text[head.end() :].strip()
-    if rest == "null":
-        return port, end, None, False
-    try:
-        port["stats"] = _counters(read(text, head.end()))
-    except ValueError as problem:
-        column = getattr(problem, "position", head.end()) + 1
-        return None, (end if at_end else at + 1), min(column, len(every[at].text) + 1), at_end
-    return port, end, None, False
+def _is_error(line: Line) -> bool:
+    return _ERROR.match(line.text.lstrip()) is not None
 
 
-def _unclosed(text: str) -> bool:
+def _read_header(datapath: Datapath, line: Line) -> bool:
+    """Read a line about the datapath itself. A truncated one is recognised, but its name or number is ignored."""
+    if counter := _STAT.fullmatch(line.text):
+        if line.terminated:
+            datapath["stats"][counter.group(1).lower()] = int(counter.group(2))
+    elif name := _NAME.fullmatch(line.text):
+        if line.terminated:
+            datapath["name"] = name.group(1).strip()
+    elif index := _INDEX.fullmatch(line.text):
+        if line.terminated:
+            datapath["index"] = int(index.group(1))
+    elif megaflows := _MEGAFLOWS.fullmatch(line.text):
+        datapath["supports_megaflows"] = megaflows.group(1).lower() == "yes"
+    else:
+        return bool(_STATS.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
+    return True
+
+
+def _add_port(datapath: Datapath, first: Line, pending: Deque[Line], scan: Scan) -> None:
+    """Add the port that starts on this line, and consume the pieces of it that a printed page put on the next lines."""
+    text = first.text
+    pieces = [first]
+    while _is_unclosed(text) and pending and len(pieces) < _MAX_PIECES and not _ends_port(pending[0]):
+        pieces.append(pending.popleft())
+        text += " " + pieces[-1].text.strip()
+    port, problem_column = _read_port(text)
+    if port is not None:
+        datapath["ports"].append(port)
+    elif not pieces[-1].terminated:
+        scan.truncated = True
+    else:
+        if problem_column is not None:
+            problem_column = min(problem_column, len(first.text) + 1)
+        scan.reject(first, problem_column)
+        # The other lines were not pieces of this port after all.
+        pending.extendleft(reversed(pieces[1:]))
+
+
+def _is_unclosed(text: str) -> bool:
     return "null" not in text[-5:] and "}" not in text
 
 
-def _starts_something(line: Line) -> bool:
-    return not line.text.strip() or _PORT_START.match(line.text) is not None or _error(line) is not None
+def _ends_port(line: Line) -> bool:
+    return not line.text.strip() or _PORT_START.match(line.text) is not None or _is_error(line)
+
+
+def _read_port(text: str) -> _PortReading:
+    head = _PORT.match(text)
+    if head is None:
+        return _PortReading(None)
+    stats = None
+    if text[head.end() :].strip() != "null":
+        try:
+            stats = _counters(read(text, head.end()))
+        except BraceError as problem:
+            return _PortReading(None, problem.position + 1)
+    number, name, port_type = head.groups()
+    return _PortReading({"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats})
 
 
 def _counters(node: Node) -> Dict[str, int]:
@@ -213,7 +179,7 @@ def _counters(node: Node) -> Dict[str, int]:
         if field.key not in COUNTERS or not isinstance(field.value, str):
             raise BraceError("not a counter", field.position)
         try:
-            stats[field.key] = n.signed64(field.value)
+            stats[field.key] = _numbers.signed64(field.value)
         except ValueError as problem:
             raise BraceError(str(problem), field.position) from problem
     if len(stats) != len(COUNTERS):

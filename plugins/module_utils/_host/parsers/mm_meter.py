@@ -14,9 +14,9 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from . import _numbers as n
-from ._lines import nonblank, outcome, unread
-from ._parsed import Parsed, Unread
+from . import _numbers
+from ._lines import Scan
+from ._parsed import Parsed
 
 
 class Meter(TypedDict):
@@ -29,49 +29,43 @@ class Meter(TypedDict):
     destination: Annotated[Optional[str], "Tunnel destination address; null for other meters."]
 
 
-_KEY = re.compile(r"meters:(?:(device|port:tx|port:rx):([0-9a-fA-F-]{36})|(tunnel):(-?[0-9]{1,10}):(-?[0-9]{1,10})|(user):(\S{1,200}))")
+_DEVICE_KEY = re.compile(r"meters:(device|port:tx|port:rx):([0-9a-fA-F-]{36})")
+_TUNNEL_KEY = re.compile(r"meters:tunnel:(-?[0-9]{1,10}):(-?[0-9]{1,10})")
+_USER_KEY = re.compile(r"meters:user:(\S{1,200})")
 _ERROR = re.compile(r"\[mm-meter\] .*|ERROR: .*|.*command not found.*|.*No such file.*|.*Permission denied.*|.*: not found")
 
 
 def parse(text: str) -> Parsed[List[Meter]]:
     """``mm-meter list``."""
+    scan = Scan(text)
     meters: List[Meter] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
-    for line, stripped in nonblank(text):
-        if not line.terminated:
-            cut = True
-            continue
+    for line, stripped in scan.complete_lines(reject_truncated=False):
         meter = _meter(stripped)
         if meter is not None:
             meters.append(meter)
         elif _ERROR.fullmatch(stripped):
-            error = error or stripped[:300]
+            scan.note_error(stripped)
         else:
-            not_read.append(unread(line))
-    return outcome(text, meters, bool(meters) or cut, not_read, error, cut)
+            scan.reject(line)
+    return scan.result(meters, understood=bool(meters) or scan.truncated)
 
 
 def _meter(key: str) -> Optional[Meter]:
-    match = _KEY.fullmatch(key)
-    if match is None:
-        return None
-    if match.group(3):
-        ends = [_address(group) for group in match.group(4, 5)]
-        return None if None in ends else Meter(key=key, kind="tunnel", id=None, source=ends[0], destination=ends[1])
-    return Meter(
-        key=key,
-        kind=(match.group(1) or match.group(6)).replace(":", "_"),
-        id=match.group(7) or match.group(2).lower(),
-        source=None,
-        destination=None,
-    )
+    if device := _DEVICE_KEY.fullmatch(key):
+        kind, device_id = device.groups()
+        return Meter(key=key, kind=kind.replace(":", "_"), id=device_id.lower(), source=None, destination=None)
+    if user := _USER_KEY.fullmatch(key):
+        return Meter(key=key, kind="user", id=user.group(1), source=None, destination=None)
+    if tunnel := _TUNNEL_KEY.fullmatch(key):
+        source, destination = map(_address, tunnel.groups())
+        if source and destination:
+            return Meter(key=key, kind="tunnel", id=None, source=source, destination=destination)
+    return None
 
 
 def _address(number: str) -> Optional[str]:
     """Java prints an IPv4 address as a signed number."""
     try:
-        return str(ipaddress.IPv4Address(n.signed32(number) & 0xFFFFFFFF))
+        return str(ipaddress.IPv4Address(_numbers.signed32(number) & 0xFFFFFFFF))
     except ValueError:
         return None

@@ -13,9 +13,9 @@ import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
 
 from ..annotated import Annotated
-from . import _numbers as n
-from ._lines import nonblank, outcome, unread
-from ._parsed import Parsed, Unread
+from . import _numbers
+from ._lines import Scan
+from ._parsed import Parsed, blank
 
 
 class Tracer(TypedDict):
@@ -34,57 +34,53 @@ class Tracer(TypedDict):
 
 
 _OPTIONS: Dict[str, Tuple[str, Callable[[str], Any]]] = {
-    "--limit": ("limit", n.integer),
-    "--ethertype": ("ethertype", n.unsigned16),
-    "--mac-src": ("mac_src", n.mac),
-    "--mac-dst": ("mac_dst", n.mac),
-    "--ip-protocol": ("ip_protocol", n.unsigned8),
+    "--limit": ("limit", _numbers.integer),
+    "--ethertype": ("ethertype", _numbers.unsigned16),
+    "--mac-src": ("mac_src", _numbers.mac),
+    "--mac-dst": ("mac_dst", _numbers.mac),
+    "--ip-protocol": ("ip_protocol", _numbers.unsigned8),
     "--ip-src": ("ip_src", str),
     "--ip-dst": ("ip_dst", str),
-    "--src-port": ("src_port", n.unsigned16),
-    "--dst-port": ("dst_port", n.unsigned16),
+    "--src-port": ("src_port", _numbers.unsigned16),
+    "--dst-port": ("dst_port", _numbers.unsigned16),
 }
+_LEVELS = {"--debug": "debug", "--trace": "trace"}
+_MAX_WORDS = 40
 _REMOVED = re.compile(r"Removed [0-9]{1,9} tracer\(s\)")
 _ERROR = re.compile(r"\[mm-trace\] .*|ERROR: .*|.*command not found.*|.*No such file.*|.*Permission denied.*|.*: not found")
 
 
 def parse(text: str) -> Parsed[List[Tracer]]:
     """Every tracer in the order of the tool."""
+    scan = Scan(text)
     tracers: List[Tracer] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = removed = False
-    for line, stripped in nonblank(text):
-        words = stripped.split()
-        if not line.terminated:
-            cut = True
-        elif _REMOVED.fullmatch(line.text.strip()):
-            removed = True
-        elif _ERROR.fullmatch(line.text.strip()):
-            error = error or line.text.strip()[:300]
+    reports_removal = False
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if _REMOVED.fullmatch(stripped):
+            reports_removal = True
+        elif _ERROR.fullmatch(stripped):
+            scan.note_error(stripped)
+        elif tracer := _tracer(stripped.split()):
+            tracers.append(tracer)
         else:
-            tracer = _tracer(words)
-            if tracer is None:
-                not_read.append(unread(line))
-            else:
-                tracers.append(tracer)
-    return outcome(text, tracers, bool(tracers) or removed or cut, not_read, error, cut)
+            scan.reject(line)
+    return scan.result(tracers, understood=bool(tracers) or reports_removal or scan.truncated)
 
 
 def _tracer(words: List[str]) -> Optional[Tracer]:
-    if words[0] != "mm-trace" or len(words) < 2 or words[1] not in ("--debug", "--trace") or len(words) > 40:
+    """Read the program, the level, and then pairs of option and value."""
+    if len(words) % 2 or len(words) > _MAX_WORDS:
         return None
-    tracer: Tracer = dict.fromkeys(Tracer.__annotations__)  # type: ignore[assignment]
-    tracer["level"] = words[1][2:]
-    rest = words[2:]
-    if len(rest) % 2:
+    program, level, *options = words
+    if program != "mm-trace" or level not in _LEVELS:
         return None
-    for option, value in zip(rest[::2], rest[1::2]):
+    tracer: Tracer = {**blank(Tracer), "level": _LEVELS[level]}
+    for option, value in zip(options[::2], options[1::2]):
         if option not in _OPTIONS:
             return None
-        name, convert = _OPTIONS[option]
+        field, convert = _OPTIONS[option]
         try:
-            tracer[name] = convert(value)  # type: ignore[literal-required]
+            tracer[field] = convert(value)  # type: ignore[literal-required]
         except ValueError:
             return None
     return tracer

@@ -21,14 +21,14 @@ from __future__ import annotations
 
 import math
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, List, NamedTuple, Tuple
 
-from ._errors import complaint
-from ._lines import outcome, plain
+from ._errors import error_message
+from ._lines import outcome, strip_ansi
 from ._parsed import Parsed, Unread
 
 # Real configurations nest five levels deep.
-_DEEPEST = 32
+_MAX_DEPTH = 32
 _TOKEN = re.compile(
     r"(?P<blank>[ \t\r]+)|(?P<comment>(?:#|//)[^\n]*)|(?P<newline>\n)"
     r'|(?P<triple>""".{0,100000}?""")|(?P<string>"(?:[^"\\\n]|\\.){0,100000}")|(?P<sign>[{}\[\]=:,])|(?P<plain>[^\s{}\[\]=:,#"]+)',
@@ -40,176 +40,192 @@ _WORDS = {"true": True, "false": False, "null": None}
 _ESCAPE = re.compile(r'\\(["\\/bfnrt]|u[0-9a-fA-F]{4})')
 _ESCAPES = {'"': '"', "\\": "\\", "/": "/", "b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 
-Token = Tuple[str, str, int]
+
+class _Token(NamedTuple):
+    kind: str  # a group of _TOKEN, or "end"
+    text: str
+    offset: int
+
+    @property
+    def is_name(self) -> bool:
+        return self.kind in ("plain", "string")
+
+    @property
+    def is_quoted(self) -> bool:
+        return self.kind in ("string", "triple")
+
+    @property
+    def is_separator(self) -> bool:
+        return self.kind == "newline" or self.text == ","
+
+    @property
+    def is_part_of_value(self) -> bool:
+        return self.is_quoted or self.kind == "plain" or self.text in (":", "=")
 
 
-class _Broken(ValueError):
+class _SyntaxError(ValueError):
     """A syntax error, with its offset."""
 
-    def __init__(self, at: int) -> None:
+    def __init__(self, offset: int) -> None:
         super().__init__("not a configuration")
-        self.at = at
+        self.offset = offset
 
 
 def parse(text: str) -> Parsed[Dict[str, Any]]:
     """Values by dotted name ("agent.loggers.root"). Lists stay lists, an empty object is {}, and truncated input gives its complete
     values.
     """
-    text = plain(text)
-    error = complaint(text, ("[mn-conf]",))
+    text = strip_ansi(text)
+    error = error_message(text, ("[mn-conf]",))
     if error:
         return outcome(text, {}, False, [], error)
     reader = _Reader(text)
     not_read: List[Unread] = []
     try:
         reader.read()
-    except _Broken as problem:
-        not_read = [_place(text, problem.at)]
-    cut = not not_read and not text.endswith("\n") and bool(text.strip()) and not reader.closed
-    return outcome(text, reader.values, bool(reader.values) or reader.empty, not_read, cut=cut)
+    except _SyntaxError as problem:
+        not_read.append(_position(text, problem.offset))
+    complete = text.endswith("\n") or reader.ends_with_brace
+    return outcome(text, reader.values, bool(reader.values) or reader.has_object, not_read, truncated=not complete)
 
 
 class _Reader:
     """Reads tokens into values by dotted name."""
 
     def __init__(self, text: str) -> None:
-        self.text = text
-        self.at = 0
         self.values: Dict[str, Any] = {}
-        self.empty = self.closed = False
-
-    def next(self) -> Token:
-        """The next significant token as (kind, text, offset). The last one has the kind "end"."""
-        while self.at < len(self.text):
-            match = _TOKEN.match(self.text, self.at)
-            if match is None:
-                raise _Broken(self.at)
-            start, self.at = self.at, match.end()
-            kind = match.lastgroup or ""
-            if kind not in ("blank", "comment"):
-                return kind, match.group(), start
-        return "end", "", len(self.text)
+        self.has_object = False  # a complete one, which may be empty
+        self.ends_with_brace = False
+        self._text = text
+        self._offset = 0
+        self._path: List[str] = []
+        self._outer_depths: List[int] = []  # for each open brace, the length of the path outside it
 
     def read(self) -> None:
-        """Assignments until the end, with or without braces around them."""
-        path: List[str] = []
-        sizes: List[int] = []  # how many names each open brace added
+        """Read assignments until the end, with or without braces around them."""
         while True:
-            kind, said, start = self.next()
-            if kind == "end":
-                if sizes:
-                    raise _Broken(min(start, max(len(self.text) - 1, 0)))
+            token = self._next()
+            is_inside_object = bool(self._outer_depths)
+            if token.kind == "end" and not is_inside_object:
                 return
-            if kind == "newline" or said == ",":
+            if token.is_separator:
                 continue
-            if said == "{" and not path and not sizes and not self.values:
-                sizes.append(0)
-                continue
-            if said == "}" and sizes:
-                size = sizes.pop()
-                del path[len(path) - size :]
-                self.closed = not sizes
-                self.empty = True
-                continue
-            if kind not in ("plain", "string"):
-                raise _Broken(start)
-            names = self._names(kind, said)
-            if len(path) + len(names) > _DEEPEST:
-                raise _Broken(start)
-            if self._opens_object():
-                path += names
-                sizes.append(len(names))
+            if token.is_name:
+                self._read_member(token)
+            elif token.text == "{" and not is_inside_object and not self.values:
+                self._open_object([])
+            elif token.text == "}" and is_inside_object:
+                self._close_object()
             else:
-                value, whole = self._value()
-                if whole:
-                    self.values[".".join([*path, *names])] = value
-            self.closed = False
+                raise self._unexpected(token)
 
-    def _names(self, kind: str, said: str) -> List[str]:
+    def _next(self) -> _Token:
+        """Consume the next significant token."""
+        while self._offset < len(self._text):
+            match = _TOKEN.match(self._text, self._offset)
+            if match is None:
+                raise _SyntaxError(self._offset)
+            self._offset = match.end()
+            kind = match.lastgroup or ""
+            if kind not in ("blank", "comment"):
+                return _Token(kind, match.group(), match.start())
+        return _Token("end", "", len(self._text))
+
+    def _put_back(self, token: _Token) -> None:
+        self._offset = token.offset
+
+    def _unexpected(self, token: _Token) -> _SyntaxError:
+        """The error for a token. For the end of the text, it points at the last character."""
+        return _SyntaxError(min(token.offset, len(self._text) - 1))
+
+    def _open_object(self, names: List[str]) -> None:
+        self._outer_depths.append(len(self._path))
+        self._path += names
+
+    def _close_object(self) -> None:
+        del self._path[self._outer_depths.pop() :]
+        self.has_object = True
+        self.ends_with_brace = not self._outer_depths
+
+    def _read_member(self, first: _Token) -> None:
+        """Read "name = value" or "name {"."""
+        names = self._read_name(first)
+        if len(self._path) + len(names) > _MAX_DEPTH:
+            raise _SyntaxError(first.offset)
+        sign = self._next()
+        if sign.text not in ("{", "=", ":"):
+            raise _SyntaxError(sign.offset)
+        if sign.text == "{" or self._consume_opening_brace():
+            self._open_object(names)
+        else:
+            self._read_value(".".join([*self._path, *names]))
+        self.ends_with_brace = False
+
+    def _read_name(self, token: _Token) -> List[str]:
         """Split a name into its parts, which are quoted if they contain dots."""
         names: List[str] = []
-        while kind in ("plain", "string"):
-            names += [_unquoted(said)] if kind == "string" else [part for part in said.split(".") if part]
-            at = self.at
-            kind, said, _start = self.next()
-        self.at = at
+        while token.is_name:
+            if token.is_quoted:
+                names.append(_unquote(token.text))
+            else:
+                names.extend(filter(None, token.text.split(".")))
+            token = self._next()
+        self._put_back(token)
         return names
 
-    def _opens_object(self) -> bool:
-        """Whether an object follows the name. If not, consumes the assignment sign."""
-        _kind, sign, start = self.next()
-        if sign in ("=", ":"):
-            return self._peek_object()
-        if sign != "{":
-            raise _Broken(start)
-        return True
+    def _consume_opening_brace(self) -> bool:
+        """Consume a brace on this or a following line. Returns False, and consumes nothing, if something else comes first."""
+        start = self._offset
+        token = self._next()
+        while token.kind == "newline":
+            token = self._next()
+        if token.text != "{":
+            self._offset = start
+        return token.text == "{"
 
-    def _peek_object(self) -> bool:
-        at = self.at
-        while True:
-            kind, said, _start = self.next()
-            if kind != "newline":
-                break
-        if said == "{":
-            return True
-        self.at = at
-        return False
+    def _read_value(self, name: str) -> None:
+        """Read a value up to the end of its line. One that runs into the end of the text may be truncated, and is dropped."""
+        words, end = self._read_words()
+        if end.text == "[" and not words:
+            self.values[name] = self._read_list()
+        elif end.is_separator or end.text == "}":
+            self.values[name] = _scalar(words)
+            self._put_back(end)
+        elif end.kind != "end":
+            raise self._unexpected(end)
 
-    def _value(self) -> Tuple[Any, bool]:
-        """A value up to the end of its line, and whether it is certainly whole."""
-        words: List[str] = []
-        value: Any = None
+    def _read_list(self) -> List[Any]:
+        elements: List[Any] = []
         while True:
-            at = self.at
-            kind, said, start = self.next()
-            if kind == "end":
-                return (_scalar(words, value), False)
-            if kind == "newline" or said in (",", "}"):
-                self.at = at if said == "}" else self.at
-                return _scalar(words, value), True
-            if said == "[" and not words:
-                return self._list(), True
-            if kind in ("string", "triple"):
-                value = _unquoted(said)
-                words.append(value)
-            elif kind == "plain" or said in (":", "="):
-                words.append(said)
-                value = None
-            else:
-                raise _Broken(start)
-
-    def _list(self) -> List[Any]:
-        found: List[Any] = []
-        words: List[str] = []
-        value: Any = None
-        while True:
-            kind, said, start = self.next()
-            if kind == "end":
-                raise _Broken(min(start, max(len(self.text) - 1, 0)))
-            if said in ("]", ",") or kind == "newline":
-                if words:
-                    found.append(_scalar(words, value))
-                words, value = [], None
-                if said == "]":
-                    return found
-            elif kind in ("string", "triple"):
-                value = _unquoted(said)
-                words.append(value)
-            elif kind == "plain" or said in (":", "="):
-                words.append(said)
-                value = None
-            else:
+            words, end = self._read_words()
+            if not end.is_separator and end.text != "]":
                 # Lists of objects do not occur in MidoNet's configuration.
-                raise _Broken(start)
+                raise self._unexpected(end)
+            if words:
+                elements.append(_scalar(words))
+            if end.text == "]":
+                return elements
+
+    def _read_words(self) -> Tuple[List[_Token], _Token]:
+        """The tokens of one scalar value, and the token after them."""
+        words = []
+        token = self._next()
+        while token.is_part_of_value:
+            words.append(token)
+            token = self._next()
+        return words, token
 
 
-def _scalar(words: List[str], quoted: Optional[str]) -> Any:
-    if len(words) == 1:
-        return words[0] if quoted is not None else _plain(words[0])
-    return "".join(words) if words else None
+def _scalar(words: List[_Token]) -> Any:
+    if not words:
+        return None
+    if len(words) == 1 and not words[0].is_quoted:
+        return _literal(words[0].text)
+    return "".join(_unquote(word.text) if word.is_quoted else word.text for word in words)
 
 
-def _plain(word: str) -> Any:
+def _literal(word: str) -> Any:
+    """The number, boolean or null that an unquoted word stands for, or else the word."""
     if _NUMBER.fullmatch(word):
         return int(word)
     if _DECIMAL.fullmatch(word) and math.isfinite(float(word)):
@@ -217,11 +233,20 @@ def _plain(word: str) -> Any:
     return _WORDS.get(word, word)
 
 
-def _unquoted(text: str) -> str:
+def _unquote(text: str) -> str:
     if text.startswith('"""'):
         return text[3:-3]
-    return _ESCAPE.sub(lambda match: _ESCAPES.get(match.group(1)) or chr(int(match.group(1)[1:], 16)), text[1:-1])
+    return _ESCAPE.sub(_unescape, text[1:-1])
 
 
-def _place(text: str, at: int) -> Unread:
-    return Unread(text.count("\n", 0, at) + 1, at - text.rfind("\n", 0, at), text[at : at + 80].split("\n", 1)[0])
+def _unescape(escape: re.Match[str]) -> str:
+    code = escape.group(1)
+    if code.startswith("u"):
+        return chr(int(code[1:], 16))
+    return _ESCAPES[code]
+
+
+def _position(text: str, offset: int) -> Unread:
+    line = text.count("\n", 0, offset) + 1
+    column = offset - text.rfind("\n", 0, offset)
+    return Unread(line, column, text[offset : offset + 80].partition("\n")[0])

@@ -13,9 +13,9 @@ from __future__ import annotations
 import re
 from typing import Dict, Optional, TypedDict
 
-from ._errors import complaint
-from ._lines import lines, nonblank, outcome, unread
-from ._parsed import Parsed
+from ._errors import error_message
+from ._lines import Scan, nonblank
+from ._parsed import Parsed, blank
 
 
 class ModuleFile(TypedDict):
@@ -32,21 +32,21 @@ _FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
 
 def parse(text: str) -> Parsed[ModuleFile]:
     """The first value of each field; "parm" and signatures are skipped."""
+    scan = Scan(text)
     fields: Dict[str, str] = {}
-    not_read = []
     for line, _stripped in nonblank(text):
-        match = _FIELD.fullmatch(line.text) if line.terminated and not line.text[0].isspace() else None
-        if match is not None and complaint(line.text) is None:
-            fields.setdefault(match.group(1).strip(), (match.group(2) or "").strip())
-        elif not fields or not line.text[0].isspace():
-            # Indented lines continue a signature.
-            not_read.append(unread(line))
-    if not _KNOWN.intersection(fields):
-        fields, not_read = {}, [unread(line) for line in lines(text) if line.text.strip()][:20]
-    name = fields.get("filename")
-    data = ModuleFile(
-        filename=name,
-        built_in=None if name is None else name == "(builtin)",
-        vermagic=fields.get("vermagic"),
-    )
-    return outcome(text, data, bool(fields), not_read)
+        is_indented = line.text[0].isspace()
+        if is_indented and fields:
+            continue  # the rest of a signature
+        field = _FIELD.fullmatch(line.text)
+        if field is None or is_indented or not line.terminated or error_message(line.text):
+            scan.reject(line)
+            continue
+        name, value = field.groups("")
+        fields.setdefault(name.strip(), value.strip())
+    if _KNOWN.isdisjoint(fields):
+        scan.reject_all()
+        return scan.result(blank(ModuleFile), understood=False)
+    filename = fields.get("filename")
+    built_in = None if filename is None else filename == "(builtin)"
+    return scan.result(ModuleFile(filename=filename, built_in=built_in, vermagic=fields.get("vermagic")), understood=True)

@@ -12,9 +12,9 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import List, Optional
+from typing import List, Optional, Union
 
-from ._lines import lines, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 from .ip_route import Route
@@ -29,62 +29,83 @@ _COLUMNS_6 = 7
 
 def parse(text: str) -> Parsed[List[Route]]:
     """The routes in the tool's order, in the shape of ip_route."""
-    found: List[Route] = []
-    not_read = []
+    scan = Scan(text)
+    routes: List[Route] = []
     heading: List[str] = []
-    for line in lines(text):
-        words = line.text.split()
-        if not words or _TITLE.fullmatch(line.text.strip()):
+    for line, stripped in nonblank(text):
+        if _TITLE.fullmatch(stripped):
             continue
-        if words[0] == "Destination" and ("Iface" in words or words[-1] == "If"):
-            heading = words
-            continue
-        if len(words) == _COLUMNS_4 and words[2] == "Genmask":
-            heading = [*_IPV4, "MSS" if "MSS" in words else "Metric", *words[5:7], "Iface"]
-            continue
-        route = None
-        if line.terminated and heading:
-            route = _route_6(words) if "Genmask" not in heading else _route_4(words, heading)
-        if route is None:
-            not_read.append(unread(line))
+        words = stripped.split()
+        if columns := _column_names(words):
+            heading = columns
+        elif line.terminated and (route := _read_row(words, heading)):
+            routes.append(route)
         else:
-            found.append(route)
-    return outcome(text, found, bool(found) or (bool(heading) and not not_read), not_read)
+            scan.reject(line)
+    return scan.table_result(routes, has_heading=bool(heading))
 
 
-def _route_4(words: List[str], heading: List[str]) -> Optional[Route]:
-    if len(words) != len(heading) or len(words) < _COLUMNS_4 or not _FLAGS.fullmatch(words[3]):
+def _column_names(words: List[str]) -> Optional[List[str]]:
+    """The English names of the columns if the line is a heading."""
+    if words[0] == "Destination" and ("Iface" in words or words[-1] == "If"):
+        return words
+    if len(words) == _COLUMNS_4 and words[2] == "Genmask":
+        fifth = "MSS" if "MSS" in words else "Metric"
+        return [*_IPV4, fifth, *words[5:7], "Iface"]
+    return None
+
+
+def _read_row(words: List[str], heading: List[str]) -> Optional[Route]:
+    if not heading:
         return None
+    return _ipv4_route(words, heading) if "Genmask" in heading else _ipv6_route(words)
+
+
+def _ipv4_route(words: List[str], heading: List[str]) -> Optional[Route]:
+    if len(words) != len(heading) or len(words) < _COLUMNS_4:
+        return None
+    address, gateway, netmask, flags = words[:4]
+    if not _FLAGS.fullmatch(flags):
+        return None
+    # Without -n the default route has a name; those of other networks lead nowhere.
+    if address == "default":
+        address = "0.0.0.0"
     try:
-        # Without -n the default route has a name; those of other networks lead nowhere.
-        network = ipaddress.IPv4Network(f"{'0.0.0.0' if words[0] == 'default' else words[0]}/{words[2]}", strict=False)
+        network = ipaddress.IPv4Network(f"{address}/{netmask}", strict=False)
     except ValueError:
         return None
     metric = maybe_integer(words[heading.index("Metric")]) if "Metric" in heading else None
-    return _route("default" if network.prefixlen == 0 else str(network), words[1], words[3], metric, words[heading.index("Iface")])
+    return _route(network, gateway, flags, metric, words[heading.index("Iface")])
 
 
-def _route_6(words: List[str]) -> Optional[Route]:
-    if len(words) != _COLUMNS_6 or not _FLAGS.fullmatch(words[2]):
+def _ipv6_route(words: List[str]) -> Optional[Route]:
+    if len(words) != _COLUMNS_6:
+        return None
+    destination, gateway, flags, printed_metric, _references, _uses, link = words
+    if not _FLAGS.fullmatch(flags):
         return None
     try:
-        network = ipaddress.IPv6Network(words[0].replace("[::]/0", "::/0"), strict=False)
+        network = ipaddress.IPv6Network(destination.replace("[::]/0", "::/0"), strict=False)
     except ValueError:
         return None
-    # A metric of -1 is that of the kernel's own "no route" at the end.
-    metric = maybe_integer(words[3])
-    destination = "default" if network.prefixlen == 0 else str(network)
-    return _route(destination, words[1], words[2], metric if metric is None or metric >= 0 else None, words[-1])
+    metric = maybe_integer(printed_metric)
+    if metric is not None and metric < 0:
+        # A metric of -1 is that of the kernel's own "no route" at the end.
+        metric = None
+    return _route(network, gateway, flags, metric, link)
 
 
-def _route(destination: str, gateway: str, flags: str, metric: Optional[int], link: str) -> Route:
+def _route(
+    network: Union[ipaddress.IPv4Network, ipaddress.IPv6Network], gateway: str, flags: str, metric: Optional[int], link: str
+) -> Route:
     # These tools don't distinguish between blackhole, unreachable and prohibit routes.
     rejects = "!" in flags or link in ("*", "-")
+    has_gateway = "G" in flags and gateway not in ("*", "-", "0.0.0.0", "::")
     return Route(
-        destination=destination,
+        destination="default" if network.prefixlen == 0 else str(network),
         type="unreachable" if rejects else "unicast",
-        gateway=gateway if "G" in flags and gateway not in ("*", "-", "0.0.0.0", "::") else None,
-        link=None if rejects or link in ("*", "-") else link,
+        gateway=gateway if has_gateway else None,
+        link=None if rejects else link,
         source=None,
         metric=metric,
         table=None,

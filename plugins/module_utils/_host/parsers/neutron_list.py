@@ -23,11 +23,11 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any, Callable, Dict, List, Optional, TypedDict, TypeVar
+from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from . import _json
-from ._lines import outcome
+from ._lines import MAX_ERROR_LENGTH, outcome
 from ._parsed import Parsed
 
 
@@ -71,7 +71,7 @@ class FloatingAddress(TypedDict):
 
 
 T = TypeVar("T")
-_SIGNS = {":-)": True, "xxx": False, "up": True, "down": False, "true": True, "false": False}
+_BOOLEANS = {":-)": True, "xxx": False, "up": True, "down": False, "true": True, "false": False}
 _ADDRESS = re.compile(r'"ip_address": *"([0-9a-fA-F.:]{2,45})"')
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _ERROR = re.compile(
@@ -82,113 +82,148 @@ _OLD_ADDRESS = re.compile(r"ip_address='([0-9a-fA-F.:]{2,45})'")
 
 def parse(text: str) -> Parsed[List[Entry]]:
     """Parse a list in order. A truncated list gives its complete entries."""
-    return _listed(text, _entry)
+    return _parse_list(text, _entry)
 
 
 def parse_rules(text: str) -> Parsed[List[Rule]]:
     """The rules of all security groups."""
-    return _listed(text, _rule)
+    return _parse_list(text, _rule)
 
 
 def parse_rules_of_groups(text: str) -> Parsed[List[List[Rule]]]:
     """The rules inside a list of security groups, one list per group."""
-    return _listed(text, lambda columns, _identity: parse_rules(json.dumps(columns.get("security_group_rules") or [])).data)
+    return _parse_list(text, _rules_of_group)
 
 
 def parse_floating(text: str) -> Parsed[List[FloatingAddress]]:
     """The floating addresses."""
-    return _listed(text, _floating)
+    return _parse_list(text, _floating)
 
 
-def _listed(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]) -> Parsed[List[T]]:
-    """convert is given the columns by their names in one spelling, and the id."""
+def _parse_list(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]) -> Parsed[List[T]]:
+    """Convert each object that has an ID. `convert` gets its columns and the ID, and returns None to reject it."""
     if not text.strip():
         return outcome(text, [], False, [])
-    found, not_read = _json.records(text)
-    rows = [{name.lower().replace(" ", "_"): value for name, value in record.items()} for record in found]
-    converted = [convert(row, row["id"]) for row in rows if isinstance(row.get("id"), str) and row["id"]]
-    entries = [one for one in converted if one is not None]
-    understood = _json.is_json(text) and (bool(entries) or not (found or not_read))
-    return outcome(text, entries, understood, not_read, None if understood else _complaint(text))
+    records, not_read = _json.records(text)
+    entries = []
+    for columns in map(_with_api_names, records):
+        identity = _json.get_str(columns, "id")
+        entry = convert(columns, identity) if identity else None
+        if entry is not None:
+            entries.append(entry)
+    is_empty_list = not records and not not_read
+    if _json.is_json(text) and (entries or is_empty_list):
+        return outcome(text, entries, True, not_read)
+    return outcome(text, entries, False, not_read, _client_error(text))
 
 
-def _complaint(text: str) -> Optional[str]:
-    """The client's error message."""
-    said = next((line for line in text.split("\n") if line.strip()), "").strip()
-    return said[:300] if _ERROR.fullmatch(said) else None
+def _with_api_names(record: Dict[str, Any]) -> Dict[str, Any]:
+    """Spell the columns as the API does: "MAC Address" becomes "mac_address"."""
+    return {name.lower().replace(" ", "_"): value for name, value in record.items()}
 
 
-def _rule(columns: Dict[str, Any], identity: str) -> Optional[Rule]:
-    both = _word(columns, "port/protocol")  # "22/tcp", "icmp", "any"
-    ports, _slash, protocol = both.rpartition("/") if both else (None, "", _word(columns, "ip_protocol", "protocol"))
-    limits = ":".join(str(columns[name]) for name in ("port_range_min", "port_range_max") if columns.get(name) is not None)
-    remote, group = (
-        _word(columns, "ip_range", "remote_ip_prefix"),
-        _word(columns, "remote_security_group", "remote_group", "remote_group_id"),
-    )
-    other_end, _bracket, kind = (_word(columns, "remote") or "").partition(" (")  # "10.0.0.0/8 (CIDR)", "web (group)", "any"
-    if kind == "group)":
-        group = other_end
-    else:
-        remote = remote or other_end or None
-    ether_type = _word(columns, "ethertype")
+def _client_error(text: str) -> Optional[str]:
+    first_line = text.lstrip().partition("\n")[0].rstrip()
+    return first_line[:MAX_ERROR_LENGTH] if _ERROR.fullmatch(first_line) else None
+
+
+def _rules_of_group(columns: Dict[str, Any], _identity: str) -> List[Rule]:
+    rules = columns.get("security_group_rules") or []
+    return parse_rules(json.dumps(rules)).data
+
+
+def _rule(columns: Dict[str, Any], identity: str) -> Rule:
+    ports, protocol = _ports_and_protocol(columns)
+    remote_network, remote_group = _remote_network_and_group(columns)
+    ether_type = _first_value(columns, "ethertype")
     return Rule(
         id=identity,
-        group=_word(columns, "security_group", "security_group_id"),
-        direction=_word(columns, "direction"),
+        group=_first_value(columns, "security_group", "security_group_id"),
+        direction=_first_value(columns, "direction"),
         ether_type=ether_type.lower() if ether_type else None,
-        protocol=None if protocol in (None, "any") else protocol,
-        ports=_word(columns, "port_range") or ports or limits or None,
-        remote=None if remote == "any" else remote,
-        remote_group=group,
+        protocol=None if protocol == "any" else protocol,
+        ports=_first_value(columns, "port_range") or ports or _port_limits(columns),
+        remote=None if remote_network == "any" else remote_network,
+        remote_group=remote_group,
     )
+
+
+def _ports_and_protocol(columns: Dict[str, Any]) -> Tuple[Optional[str], Optional[str]]:
+    combined = _first_value(columns, "port/protocol")  # "22/tcp", "icmp", "any"
+    if combined is None:
+        return None, _first_value(columns, "ip_protocol", "protocol")
+    ports, _slash, protocol = combined.rpartition("/")
+    return ports, protocol
+
+
+def _port_limits(columns: Dict[str, Any]) -> Optional[str]:
+    limits = (columns.get("port_range_min"), columns.get("port_range_max"))
+    return ":".join(str(limit) for limit in limits if limit is not None) or None
+
+
+def _remote_network_and_group(columns: Dict[str, Any]) -> Tuple[Optional[str], Optional[str]]:
+    network = _first_value(columns, "ip_range", "remote_ip_prefix")
+    combined = _first_value(columns, "remote") or ""  # "10.0.0.0/8 (CIDR)", "web (group)", "any"
+    remote, _bracket, kind = combined.partition(" (")
+    if kind == "group)":
+        return network, remote
+    group = _first_value(columns, "remote_security_group", "remote_group", "remote_group_id")
+    return network or remote or None, group
 
 
 def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddress]:
-    address = _word(columns, "floating_ip_address")
+    address = _first_value(columns, "floating_ip_address")
     if address is None:
         return None
     return FloatingAddress(
-        id=identity, address=address, fixed_address=_word(columns, "fixed_ip_address"), port=_word(columns, "port", "port_id")
+        id=identity, address=address, fixed_address=_first_value(columns, "fixed_ip_address"), port=_first_value(columns, "port", "port_id")
     )
 
 
-def _word(columns: Dict[str, Any], *names: str) -> Optional[str]:
+def _first_value(columns: Dict[str, Any], *names: str) -> Optional[str]:
     """The first non-empty column. The older client prints missing values as "", the newer one as None."""
-    found = (_json.word(columns, name) for name in names)
-    return next((word for word in found if word and word != "None"), None)
+    for name in names:
+        value = _json.get_str(columns, name)
+        if value and value != "None":
+            return value
+    return None
 
 
 def _entry(columns: Dict[str, Any], identity: str) -> Optional[Entry]:
-    mac, status = _json.word(columns, "mac_address"), _json.word(columns, "status")
     return Entry(
         id=identity,
-        name=_json.word(columns, "name"),
-        status=status.lower() if status else None,
-        admin_up=_truth(columns.get("state", columns.get("admin_state_up"))),
-        mac=mac.lower() if mac else None,
+        name=_json.get_str(columns, "name"),
+        status=_json.get_lower(columns, "status"),
+        admin_up=_boolean(columns.get("state", columns.get("admin_state_up"))),
+        mac=_json.get_lower(columns, "mac_address"),
         security_groups=_groups(columns.get("security_groups")),
         addresses=_addresses(columns.get("fixed_ip_addresses", columns.get("fixed_ips"))),
-        agent_type=_json.word(columns, "agent_type"),
-        host=_word(columns, "host", "binding:host_id"),
-        network=_word(columns, "network_id"),
-        kind=_word(columns, "device_owner", "provider:network_type"),
-        alive=_truth(columns.get("alive")),
+        agent_type=_json.get_str(columns, "agent_type"),
+        host=_first_value(columns, "host", "binding:host_id"),
+        network=_first_value(columns, "network_id"),
+        kind=_first_value(columns, "device_owner", "provider:network_type"),
+        alive=_boolean(columns.get("alive")),
     )
 
 
 def _groups(value: Any) -> Optional[List[str]]:
     """UUIDs, in a list or in a text."""
-    return None if value is None else _UUID.findall(value if isinstance(value, str) else json.dumps(value))
+    return None if value is None else _UUID.findall(_as_text(value))
 
 
-def _truth(value: Any) -> Optional[bool]:
-    return value if isinstance(value, bool) else _SIGNS.get(value.lower()) if isinstance(value, str) else None
+def _boolean(value: Any) -> Optional[bool]:
+    if isinstance(value, str):
+        return _BOOLEANS.get(value.lower())
+    return value if isinstance(value, bool) else None
 
 
 def _addresses(value: Any) -> Optional[List[str]]:
     """The addresses of a port: objects, or a text that holds them as JSON or as words."""
     if value is None:
         return None
-    text = value if isinstance(value, str) else json.dumps(value)
+    text = _as_text(value)
     return _ADDRESS.findall(text) or _OLD_ADDRESS.findall(text)
+
+
+def _as_text(value: Any) -> str:
+    return value if isinstance(value, str) else json.dumps(value)

@@ -16,13 +16,13 @@ Chains are named "family table chain". Named sets are inlined, and verdict maps 
 from __future__ import annotations
 
 import re
-from typing import Dict, Iterator, List, Optional, Tuple, TypedDict
+from typing import Dict, List, NamedTuple, Optional, TypedDict
 
 from . import _json, _nft_json
-from ._lines import lines, outcome, unread
+from ._lines import Scan, lines, outcome
 from ._numbers import maybe_integer
-from ._packet_filter import Chain, Match, Rule, match, rule
-from ._parsed import Parsed, Unread
+from ._packet_filter import Chain, Match, Rule, match, new_rule
+from ._parsed import Parsed
 
 
 class Ruleset(TypedDict):
@@ -33,16 +33,21 @@ class Ruleset(TypedDict):
     rules: List[Rule]
 
 
-# Elements of a named set or map: the words of each, and of a map's value.
-Elements = List[Tuple[str, List[str]]]
+class _Element(NamedTuple):
+    """An element of a set or map."""
 
-_LONGEST = 65536
-_MOST_ELEMENTS = 5000
+    key: str
+    value: List[str]  # the words of a map's value, such as a verdict
+
+
+_MAX_LENGTH = 65536
+_MAX_ELEMENTS = 5000
 _VERDICTS = {"accept": "ACCEPT", "drop": "DROP", "return": "RETURN", "queue": "QUEUE", "reject": "REJECT", "synproxy": "SYNPROXY"}
 _PRIORITIES = {"raw": -300, "mangle": -150, "dstnat": -100, "filter": 0, "security": 50, "srcnat": 100}
 _HOOK = re.compile(r"type \S+ hook (\S+)(?: devices? (?:= )?(.*?))? priority ([^;]{1,40})(?:; policy (\S+?))?;?(?: comment .*)?$")
 _TABLE = re.compile(r"table ([a-z0-9]{2,8}) (\S{1,128}) \{")
-_OBJECT = re.compile(r"([a-z]+) (\S{1,128}) \{")
+_OBJECT = re.compile(r"(?P<kind>[a-z]+) (?P<name>\S{1,128}) \{")
+_DEPTH_CHANGE = {"{": 1, "}": -1}
 _ELEMENTS = re.compile(r'elements = \{((?:"[^"]*"|[^}"])*)\}')
 _TOKEN = re.compile(r'"[^"]*"|\*{3}REDACTED\([\w=,]+\)\*{3}|[{},:()|&]|[^\s{},":()|&]+(?::[^\s{},":()|&]+)*')
 _QUOTED = re.compile(r'"[^"]*"')
@@ -75,356 +80,426 @@ _FIELDS = {
     "fib saddr type": "source_type",
 }
 _WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
-_TWO_WORDS = frozenset(
+_FIELD_PREFIXES = frozenset(
     [*_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
 )
 _META = frozenset("iif oif iifname oifname iiftype oiftype mark skuid skgid pkttype cpu iifgroup oifgroup cgroup nftrace l4proto".split())
-_ORDER = {"<": (0, -1), "<=": (0, 0), ">": (1, 65535), ">=": (0, 65535)}
+_INEQUALITIES = ("<", "<=", ">", ">=")
+_HIGHEST_PORT = 65535
 # Statements that neither match nor decide, and those that match on something that is not in the rules.
 _ACTIONS = frozenset("log masquerade snat dup fwd tproxy set update add delete mangle offload last flow continue".split())
-_OPEN = frozenset("limit quota numgen jhash symhash socket osf ipsec exthdr tunnel meter #".split())
+_UNDECIDABLE = frozenset("limit quota numgen jhash symhash socket osf ipsec exthdr tunnel meter #".split())
 _ENDS = frozenset([*_VERDICTS, "jump", "goto", "counter", "vmap", "dnat", "redirect", "notrack", "xt"])
-_STATEMENTS = _ACTIONS | _OPEN | {"counter", "notrack", "xt"}
-_BEGINNINGS = _ACTIONS | _OPEN | _TWO_WORDS | _META | _ENDS | {"fib"}
+_STATEMENTS = _ACTIONS | _UNDECIDABLE | (_ENDS - {"vmap"})  # everything that does not start with a field
+_BEGINNINGS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META | _ENDS | {"fib"}
 
 
 def parse(text: str) -> Parsed[Ruleset]:
     """The whole rule set, in either form."""
     if not _json.is_json(text):
-        return _parse(text)
-    plain, not_read = _nft_json.as_text(text)
-    found = _parse(plain).data
-    return outcome(text, found, any(found.values()) or not not_read, not_read)
+        return _parse_text(text)
+    converted, not_read = _nft_json.as_text(text)
+    ruleset = _parse_text(converted).data
+    return outcome(text, ruleset, any(ruleset.values()) or not not_read, not_read)
 
 
-def _parse(text: str) -> Parsed[Ruleset]:
-    reader = _Tables()
-    not_read: List[Unread] = []
+def _parse_text(text: str) -> Parsed[Ruleset]:
+    scan = Scan(text)
+    reader = _RulesetReader()
     for line in lines(text):
-        said = line.text.strip()
-        if not line.terminated or len(said) > _LONGEST or not reader.read(said):
-            not_read.append(unread(line))
-    return outcome(text, reader.data, bool(reader.data["tables"]) or not not_read, not_read)
+        stripped = line.text.strip()
+        if not line.terminated or len(stripped) > _MAX_LENGTH or not reader.read(stripped):
+            scan.reject(line)
+    return scan.result(reader.ruleset, understood=bool(reader.ruleset["tables"]) or not scan.unread)
 
 
-class _Tables:
+class _RulesetReader:
     """Reads a rule set line by line."""
 
     def __init__(self) -> None:
-        self.data = Ruleset(tables=[], chains=[], rules=[])
+        self.ruleset = Ruleset(tables=[], chains=[], rules=[])
         self._table = ""
         self._chain: Optional[Chain] = None
-        self._sets: Dict[str, Elements] = {}
-        self._open: List[str] = []  # lines of a set, map or other object that has not ended
+        self._sets: Dict[str, List[_Element]] = {}
+        self._object_lines: List[str] = []  # of a set, map or other object that has not ended
 
-    def read(self, said: str) -> bool:
-        """Read a line; False when it is not understood."""
-        if self._open:
-            self._object(said)
-        elif said == "}":
-            self._table, self._chain = self._table if self._chain else "", None
-        elif said and not said.startswith("#"):
-            return self._in_chain(self._chain, said) if self._chain else self._in_table(said) if self._table else self._begin(said)
-        return True
+    def read(self, line: str) -> bool:
+        """Read a stripped line. Returns False if it is not understood."""
+        if self._object_lines:
+            self._read_in_object(line)
+            return True
+        if not line or line.startswith("#"):
+            return True
+        if line == "}":
+            self._close_block()
+            return True
+        if self._chain:
+            return self._read_in_chain(self._chain, line)
+        if self._table:
+            return self._read_in_table(line)
+        return self._start_table(line)
 
-    def _begin(self, said: str) -> bool:
-        head = _TABLE.match(said)
+    def _close_block(self) -> None:
+        if self._chain:
+            self._chain = None
+        else:
+            self._table = ""
+
+    def _start_table(self, line: str) -> bool:
+        head = _TABLE.match(line)
         if head is None:
             return False
-        self._table, self._sets = f"{head.group(1)} {head.group(2)}", {}
-        self.data["tables"].append(self._table)
+        family, name = head.groups()
+        self._table = f"{family} {name}"
+        self._sets = {}
+        self.ruleset["tables"].append(self._table)
         return True
 
-    def _in_table(self, said: str) -> bool:
-        head = _OBJECT.match(said)
-        if head is not None and head.group(1) == "chain":
-            name = f"{self._table} {head.group(2)}"
+    def _read_in_table(self, line: str) -> bool:
+        if "{" not in line:
+            return line.startswith(("flags", "comment"))
+        head = _OBJECT.match(line)
+        if head is not None and head["kind"] == "chain":
+            name = f"{self._table} {head['name']}"
             self._chain = Chain(name=name, hook=None, priority=None, policy=None, packets=None, bytes=None, links=[])
-            self.data["chains"].append(self._chain)
-        elif "{" in said:
-            self._object(said)
-        return "{" in said or said.startswith(("flags", "comment"))
+            self.ruleset["chains"].append(self._chain)
+        else:
+            self._read_in_object(line)
+        return True
 
-    def _object(self, said: str) -> None:
+    def _read_in_object(self, line: str) -> None:
         """Keep the elements of a set or map when its last line has come."""
-        self._open.append(said)
-        whole = " ".join(self._open)
-        if said.endswith("}") and _braces(whole) <= 0:
-            head, elements = _OBJECT.match(whole), _ELEMENTS.search(whole)
-            if head is not None and head.group(1) in ("set", "map"):
-                self._sets[head.group(2)] = _elements(_TOKEN.findall(elements.group(1))) if elements else []
-            self._open = []
+        self._object_lines.append(line)
+        if not line.endswith("}"):
+            return
+        text = " ".join(self._object_lines)
+        if _has_open_brace(text):
+            return
+        self._object_lines = []
+        head = _OBJECT.match(text)
+        if head is not None and head["kind"] in ("set", "map"):
+            listed = _ELEMENTS.search(text)
+            tokens = _TOKEN.findall(listed.group(1)) if listed else []
+            self._sets[head["name"]] = _elements(tokens)
 
-    def _in_chain(self, chain: Chain, said: str) -> bool:
-        if _about_chain(chain, said):
+    def _read_in_chain(self, chain: Chain, line: str) -> bool:
+        if _read_chain_setting(chain, line):
             return True
-        rules = list(_Reader(said, chain["name"], self._sets).rules())
-        self.data["rules"].extend(rules)
-        return bool(rules) and _begins_like_a_rule(said)
+        rules = _RuleReader(line, chain["name"], self._sets).rules()
+        self.ruleset["rules"].extend(rules)
+        return bool(rules) and _begins_like_a_rule(line)
 
 
-def _begins_like_a_rule(said: str) -> bool:
-    first = said.split(None, 1)[0]
-    return first in _BEGINNINGS or first.startswith("@")
+def _begins_like_a_rule(line: str) -> bool:
+    first_word = line.split(None, 1)[0]
+    return first_word in _BEGINNINGS or first_word.startswith("@")
 
 
-def _braces(said: str) -> int:
-    bare = _QUOTED.sub("", said)
-    return bare.count("{") - bare.count("}")
+def _has_open_brace(text: str) -> bool:
+    unquoted = _QUOTED.sub("", text)
+    return unquoted.count("{") > unquoted.count("}")
 
 
-def _about_chain(chain: Chain, said: str) -> bool:
-    """Parse a line that describes the chain itself."""
-    hook = _HOOK.match(said)
-    if hook:
-        chain["hook"], chain["priority"] = hook.group(1), _priority(hook.group(3))
-        chain["links"] = re.findall(r"[\w.@-]+", hook.group(2) or "")
-        chain["policy"] = _VERDICTS.get(hook.group(4) or "accept")
-    elif said.startswith("policy "):  # releases before 0.9 print it on a line of its own
-        chain["policy"] = _VERDICTS.get(said[7:].rstrip(";").strip())
+def _read_chain_setting(chain: Chain, line: str) -> bool:
+    """Read a line that describes the chain itself. Returns False for any other line."""
+    if base_chain := _HOOK.match(line):
+        hook, devices, priority, policy = base_chain.groups("")
+        chain["hook"] = hook
+        chain["priority"] = _priority(priority)
+        chain["links"] = re.findall(r"[\w.@-]+", devices)
+        chain["policy"] = _VERDICTS.get(policy or "accept")
+    elif line.startswith("policy "):  # releases before 0.9 print it on a line of its own
+        chain["policy"] = _VERDICTS.get(line[len("policy ") :].rstrip(";").strip())
     else:
-        return said.startswith('comment "') and said.count('"') == 2
+        return line.startswith('comment "') and line.count('"') == 2
     return True
 
 
-def _priority(said: str) -> Optional[int]:
-    """ "filter - 1", "-300" """
-    name, more = [*said.replace("+ ", "").replace("- ", "-").split(), ""][:2]
+def _priority(text: str) -> Optional[int]:
+    """Read "filter - 1" or "-300"."""
+    name, adjustment = [*text.replace("+ ", "").replace("- ", "-").split(), ""][:2]
     base = _PRIORITIES.get(name, maybe_integer(name))
-    return None if base is None else base + (maybe_integer(more) or 0)
+    if base is None:
+        return None
+    return base + (maybe_integer(adjustment) or 0)
 
 
-def _elements(tokens: List[str]) -> Elements:
+def _elements(tokens: List[str]) -> List[_Element]:
     """The elements between braces: "10.0.0.1 . 22 timeout 1h : accept"."""
-    found: Elements = []
+    elements: List[_Element] = []
     key: List[str] = []
     value: Optional[List[str]] = None
-    skipping = False
+    in_options = False
     for token in [*tokens, ","]:
         if token == ",":
             if key:
-                found.append((" ".join(key), value or []))
-            key, value, skipping = [], None, False
+                elements.append(_Element(" ".join(key), value or []))
+            key = []
+            value = None
+            in_options = False
         elif token == ":":
-            value, skipping = [], False
+            value = []
         elif value is not None:
             value.append(token)
-        elif skipping or token in ("timeout", "expires", "comment", "counter", "limit"):
-            skipping = True
-        else:
+        elif token in ("timeout", "expires", "comment", "counter", "limit"):
+            in_options = True
+        elif not in_options:
             key.append(token.strip('"'))
-    return found
+    return elements
 
 
-class _Reader:
+def _port_range(operator: str, bound: int) -> str:
+    """The ports that satisfy an inequality: "0-1023" for "< 1024"."""
+    if operator == "<":
+        return f"0-{bound - 1}"
+    if operator == "<=":
+        return f"0-{bound}"
+    lowest = bound + 1 if operator == ">" else bound
+    return f"{lowest}-{_HIGHEST_PORT}"
+
+
+class _RuleReader:
     """Reads the words of one rule from left to right."""
 
-    def __init__(self, said: str, chain: str, sets: Dict[str, Elements]) -> None:
-        self._chain, self._text, self._sets = chain, said, sets
-        bare = _UNKNOWN_TO_NFT.sub(r'xt "\1"', _COMMENT.sub("", _COMMENT.sub("", said).rstrip()))
-        self._tokens = _TOKEN.findall(bare)
-        self._at = 0
+    def __init__(self, line: str, chain: str, sets: Dict[str, List[_Element]]) -> None:
+        self._line = line
+        self._chain = chain
+        self._sets = sets
+        # A rule may end with a comment and then a handle.
+        without_comments = _COMMENT.sub("", _COMMENT.sub("", line).rstrip())
+        self._tokens: List[str] = _TOKEN.findall(_UNKNOWN_TO_NFT.sub(r'xt "\1"', without_comments))
+        self._index = 0
         self._matches: List[Match] = []
-        self._counters: Tuple[Optional[int], Optional[int]] = (None, None)
+        self._packets: Optional[int] = None
+        self._bytes: Optional[int] = None
+        self._rewrites: List[Rule] = []  # statements that change the packet and go on
+
+    def rules(self) -> List[Rule]:
+        """The rule, preceded by its packet rewrites, with one rule for each entry of a verdict map."""
+        while self._peek():
+            verdicts = self._read_statement()
+            if verdicts is not None:
+                return self._rewrites + verdicts
+        return self._rewrites or [self._rule(None)]
 
     def _peek(self) -> str:
-        return self._tokens[self._at] if self._at < len(self._tokens) else ""
+        return self._tokens[self._index] if self._index < len(self._tokens) else ""
 
     def _next(self) -> str:
         token = self._peek()
-        self._at += 1
+        self._index += 1
         return token
 
-    def rules(self) -> Iterator[Rule]:
-        """The rule, preceded by its packet rewrites, with one rule for each entry of a verdict map."""
-        changed = False
-        while self._at < len(self._tokens):
-            token = self._next()
-            if token in _VERDICTS:
-                yield self._rule(_VERDICTS[token])
-                return
-            if token in ("jump", "goto"):
-                yield self._rule(self._target(self._next()), token == "goto")
-                return
-            if token in ("dnat", "redirect"):
-                yield self._rule(token.upper(), option="".join(self._tokens[self._at :]).rpartition("to")[2])
-                return
-            if token == "xt" and self._extension().isupper():
-                yield self._rule(self._tokens[self._at - 1].strip('"'))
-                return
-            if token not in _STATEMENTS:
-                self._at -= 1
-                key = self._key()
-                word = self._peek()
-                self._at += word in ("set", "vmap")
-                if word == "vmap":
-                    yield from self._map(key)
-                    return
-                if word != "set":
-                    self._compare(key)
-                elif key == "mark":
-                    changed = True
-                    yield self._marking()
-            elif token == "notrack":
-                changed = True
-                yield self._rule("NOTRACK")
-            elif token != "xt":
-                self._pass_over(token)
-        if not changed:
-            yield self._rule(None)
-
-    def _extension(self) -> str:
-        """An iptables target or match that nft cannot translate. Such a match is undecidable."""
-        name = self._next()
-        name = (self._next() if name in ("match", "target") else name).strip('"')
-        if not name.isupper() and name != "comment":
-            self._matches.append(match(None, [name]))
-        return name
-
-    def _pass_over(self, token: str) -> None:
-        """Skip a statement that is neither a match nor a verdict, or that matches on state outside the rules."""
-        if token == "counter":
-            self._count()
-            return
-        start = self._at
-        self._skip()
-        # "add @set { ip saddr limit rate 1/second }" goes on only below the limit.
-        if token in _OPEN or {"limit", "over"} & {*self._tokens[start : self._at]}:
-            self._matches.append(match(None, [token]))
+    def _accept(self, *tokens: str) -> bool:
+        """Consume the next token if it is one of these."""
+        if self._peek() not in tokens:
+            return False
+        self._index += 1
+        return True
 
     def _rule(self, target: Optional[str], goto: bool = False, option: Optional[str] = None, also: Optional[Match] = None) -> Rule:
-        made = rule(self._chain, self._text)
-        made["target"], made["goto"], made["option"] = target, goto, option
-        made["matches"] = [*self._matches, *([also] if also else [])]
-        made["packets"], made["bytes"] = self._counters
-        return made
+        """A rule with the matches and counters that have been read so far."""
+        rule = new_rule(self._chain, self._line)
+        rule["target"] = target
+        rule["goto"] = goto
+        rule["option"] = option
+        rule["matches"] = [*self._matches, also] if also else list(self._matches)
+        rule["packets"] = self._packets
+        rule["bytes"] = self._bytes
+        return rule
 
-    def _target(self, name: str) -> str:
-        return f"{self._chain.rsplit(' ', 1)[0]} {name}"
+    def _jump(self, keyword: str, chain: str, also: Optional[Match] = None) -> Rule:
+        table = self._chain.rsplit(" ", 1)[0]
+        return self._rule(f"{table} {chain}", goto=keyword == "goto", also=also)
 
-    def _count(self) -> None:
-        words = self._tokens[self._at : self._at + 4]
+    def _read_statement(self) -> Optional[List[Rule]]:
+        """Read one match or statement. Returns the resulting rules if it ends the rule, otherwise None."""
+        token = self._peek()
+        if token not in _STATEMENTS:
+            return self._read_field_statement()
+        self._index += 1
+        if token in _VERDICTS:
+            return [self._rule(_VERDICTS[token])]
+        if token in ("jump", "goto"):
+            return [self._jump(token, self._next())]
+        if token in ("dnat", "redirect"):
+            destination = "".join(self._tokens[self._index :]).rpartition("to")[2]
+            return [self._rule(token.upper(), option=destination)]
+        if token == "xt":
+            return self._read_extension()
+        if token == "notrack":
+            self._rewrites.append(self._rule("NOTRACK"))
+        elif token == "counter":
+            self._read_counter()
+        else:
+            self._skip_statement(token)
+        return None
+
+    def _read_field_statement(self) -> Optional[List[Rule]]:
+        """Read a field, and the verdict map, assignment or comparison that follows it."""
+        field = self._read_concatenation()
+        if self._accept("vmap"):
+            return self._read_verdict_map(field)
+        if not self._accept("set"):
+            self._read_comparison(field)
+        elif field == "mark":
+            self._rewrites.append(self._read_mark())
+        return None
+
+    def _read_extension(self) -> Optional[List[Rule]]:
+        """Read an iptables target or match that nft cannot translate. Such a match is undecidable."""
+        self._accept("match", "target")
+        name = self._next().strip('"')
+        if name.isupper():
+            return [self._rule(name)]
+        if name != "comment":
+            self._matches.append(match(None, [name]))
+        return None
+
+    def _read_counter(self) -> None:
+        words = self._tokens[self._index : self._index + 4]
         if words[::2] == ["packets", "bytes"]:
-            self._counters = maybe_integer(words[1]), maybe_integer(words[3])
-            self._at += 4
-        elif words[:1] == ["name"]:
-            self._at += 2
+            self._packets = maybe_integer(words[1])
+            self._bytes = maybe_integer(words[3])
+            self._index += 4
+        elif self._accept("name"):
+            self._index += 1
 
-    def _skip(self) -> None:
-        """Skip to the next verdict or counter, ignoring anything in braces."""
+    def _skip_statement(self, keyword: str) -> None:
+        """Skip a statement that is neither a match nor a verdict, or that matches on state outside the rules."""
+        arguments = self._skip_arguments()
+        # "add @set { ip saddr limit rate 1/second }" goes on only below the limit.
+        if keyword in _UNDECIDABLE or "limit" in arguments or "over" in arguments:
+            self._matches.append(match(None, [keyword]))
+
+    def _skip_arguments(self) -> List[str]:
+        """Skip to the next verdict or counter, ignoring anything in braces. Returns the skipped tokens."""
+        skipped = []
         depth = 0
-        while self._at < len(self._tokens):
-            token = self._peek()
-            if not depth and token in _ENDS:
-                return
-            depth = max(0, depth + (token == "{") - (token == "}"))
-            self._at += 1
+        while self._peek():
+            if depth == 0 and self._peek() in _ENDS:
+                break
+            token = self._next()
+            depth = max(0, depth + _DEPTH_CHANGE.get(token, 0))
+            skipped.append(token)
+        return skipped
 
-    def _key(self) -> Optional[str]:
-        """The field to match, or several joined by dots; None if unknown."""
-        fields = [self._field()]
-        while self._peek() == ".":
-            self._at += 1
-            fields.append(self._field())
-        return None if None in fields else " . ".join(field for field in fields if field)
+    def _read_concatenation(self) -> Optional[str]:
+        """The field to match, or several joined by dots; None if any is unknown."""
+        fields = [self._read_field()]
+        while self._accept("."):
+            fields.append(self._read_field())
+        return None if None in fields else " . ".join(filter(None, fields))
 
-    def _field(self) -> Optional[str]:
-        word = self._next()
-        if word == "fib":
-            words = [word]
-            while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
-                words.append(self._next())
-            return "reverse_path" if words[1] == "saddr" and words[-1] != "type" else _FIELDS.get(" ".join(words))
-        if word in _META:
-            return _FIELDS.get(f"meta {word}")
-        if word not in _TWO_WORDS:
+    def _read_field(self) -> Optional[str]:
+        """The field's name; None if unknown. A field that implies a protocol adds a match for it."""
+        prefix = self._next()
+        if prefix == "fib":
+            return self._read_route_lookup()
+        if prefix in _META:
+            return _FIELDS.get(f"meta {prefix}")
+        if prefix not in _FIELD_PREFIXES:
             return None
-        second = self._next()
-        if second in ("original", "reply"):
-            self._at += 2 if self._tokens[self._at : self._at + 1] == ["ip"] else 1
+        name = self._next()
+        if name in ("original", "reply"):  # ct original ip saddr
+            self._accept("ip")
+            self._index += 1
             return None
-        if word in _WITH_PORTS and second in ("dport", "sport"):
-            if word != "th":
-                self._matches.append(match("protocol", [word]))
-            return "port" if second == "dport" else "source_port"
-        if word in ("ip6", "icmpv6"):
+        if prefix in _WITH_PORTS and name in ("dport", "sport"):
+            if prefix != "th":
+                self._matches.append(match("protocol", [prefix]))
+            return "port" if name == "dport" else "source_port"
+        if prefix in ("ip6", "icmpv6"):
             self._matches.append(match("family", ["ipv6"]))
-        return _FIELDS.get(f"{word} {second}")
+        return _FIELDS.get(f"{prefix} {name}")
 
-    def _compare(self, key: Optional[str]) -> None:
-        """Parse the operator and values after a field."""
-        mask = ""
-        if self._peek() in ("&", "and"):
-            self._at += 1
-            mask = self._bits()
-        operator = self._next() if self._peek() in ("==", "!=", "!", *_ORDER) else "=="
-        values = self._values()
-        if self._peek() == "/":  # tcp flags syn / fin,syn,rst,ack
-            self._at += 1
-            mask = self._bits()
+    def _read_route_lookup(self) -> Optional[str]:
+        """Read the rest of "fib saddr . iif oif" or "fib daddr type"."""
+        words = ["fib"]
+        while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
+            words.append(self._next())
+        if words[1] == "saddr" and words[-1] != "type":
+            return "reverse_path"
+        return _FIELDS.get(" ".join(words))
+
+    def _read_comparison(self, field: Optional[str]) -> None:
+        """Read the operator and values after a field."""
+        mask = self._read_bits() if self._accept("&", "and") else ""
+        operator = self._next() if self._peek() in ("==", "!=", "!", *_INEQUALITIES) else "=="
+        values = self._read_values()
+        if self._accept("/"):  # tcp flags syn / fin,syn,rst,ack
+            mask = self._read_bits()
         if mask:
             values = [f"{','.join(values)}/{mask}"]
-        if operator in _ORDER and len(values) == 1 and values[0].isdigit():
-            start, end = _ORDER[operator]
-            values = [f"{int(values[0]) + start}-{end}" if end > 0 else f"0-{int(values[0]) + end}"]
-        self._matches.append(Match(**{**match(key, values), "negated": operator.startswith("!")}))
+        if operator in _INEQUALITIES and len(values) == 1 and values[0].isdigit():
+            values = [_port_range(operator, int(values[0]))]
+        self._matches.append(match(field, values, negated=operator.startswith("!")))
 
-    def _bits(self) -> str:
-        """ "(fin | syn)", "fin,syn", "0x4000" """
+    def _read_bits(self) -> str:
+        """Read "(fin | syn)", "fin,syn" or "0x4000"."""
         words = [self._next()]
         if words[0] == "(":
             while self._peek() and words[-1] != ")":
                 words.append(self._next())
-        while self._peek() in (",", "|"):
-            words += [self._next(), self._next()]
+        while self._accept(",", "|"):
+            words.append(self._next())
         return ",".join(word for word in words if word not in "(),|")
 
-    def _values(self) -> List[str]:
-        """A value, values with commas, a set in its place or a named one."""
+    def _read_values(self) -> List[str]:
+        """Read a value, a list of values, an anonymous set or a named one."""
         if self._peek() == "{":
-            return [key for key, _unused in self._braced()]
+            return [element.key for element in self._read_anonymous_set()]
         if self._peek().startswith("@"):
-            found = self._sets.get(self._next()[1:])
-            return [] if found is None or len(found) > _MOST_ELEMENTS else [key for key, _unused in found] or ["none"]
-        values = [self._value()]
-        while self._peek() in (",", "|"):
-            self._at += 1
-            values.append(self._value())
+            return self._named_set_values(self._next()[1:])
+        values = [self._read_value()]
+        while self._accept(",", "|"):
+            values.append(self._read_value())
         return values
 
-    def _value(self) -> str:
-        words = [self._next().strip('"')]
-        while self._peek() == ".":
-            words += [self._next(), self._next().strip('"')]
-        return " ".join(words)
+    def _named_set_values(self, name: str) -> List[str]:
+        """No values, which makes a match undecidable, for a set that is unknown or too large."""
+        elements = self._sets.get(name)
+        if elements is None or len(elements) > _MAX_ELEMENTS:
+            return []
+        return [element.key for element in elements] or ["none"]
 
-    def _braced(self) -> Elements:
-        start, depth = self._at + 1, 0
-        while self._at < len(self._tokens):
-            token = self._next()
-            depth += (token == "{") - (token == "}")
-            if not depth:
+    def _read_value(self) -> str:
+        parts = [self._next().strip('"')]
+        while self._accept("."):
+            parts.append(self._next().strip('"'))
+        return " . ".join(parts)
+
+    def _read_anonymous_set(self) -> List[_Element]:
+        start = self._index + 1
+        depth = 0
+        while self._peek():
+            depth += _DEPTH_CHANGE.get(self._next(), 0)
+            if depth == 0:
                 break
-        return _elements(self._tokens[start : self._at - 1])
+        return _elements(self._tokens[start : self._index - 1])
 
-    def _marking(self) -> Rule:
-        """meta mark set 0x1"""
-        value = self._tokens[self._at : self._at + 2]
-        self._skip()
-        plain = value[:1] if len(value) == 1 or value[-1] in _ENDS else []
-        return self._rule("MARK", option=next((one for one in plain if one[0].isdigit()), None))
+    def _read_mark(self) -> Rule:
+        """Read the rest of "meta mark set 0x1". The mark is only known if it is a single number."""
+        words = self._tokens[self._index : self._index + 2]
+        self._skip_arguments()
+        is_single_word = len(words) == 1 or words[-1] in _ENDS
+        is_number = is_single_word and words[0][0].isdigit()
+        return self._rule("MARK", option=words[0] if is_number else None)
 
-    def _map(self, key: Optional[str]) -> Iterator[Rule]:
+    def _read_verdict_map(self, field: Optional[str]) -> List[Rule]:
         """One rule per entry of a verdict map, or one per possible verdict if the entries are unknown."""
-        name = self._peek()
-        entries = self._braced() if name == "{" else self._sets.get(name[1:])
-        if entries is None or len(entries) > _MOST_ELEMENTS or any("***" in word for entry in entries for word in entry[1]):
-            for target in ("ACCEPT", "DROP"):
-                yield self._rule(target, also=match(None, ["vmap"]))
-            return
-        for value, verdict in entries:
-            also = None if value == "*" else match(key, [value])
+        entries = self._read_anonymous_set() if self._peek() == "{" else self._sets.get(self._peek()[1:])
+        if entries is None or len(entries) > _MAX_ELEMENTS or any(map(_is_redacted, entries)):
+            return [self._rule(target, also=match(None, ["vmap"])) for target in ("ACCEPT", "DROP")]
+        rules = []
+        for key, verdict in entries:
+            condition = None if key == "*" else match(field, [key])
             if len(verdict) > 1:
-                yield self._rule(self._target(verdict[-1]), verdict[0] == "goto", also=also)
+                rules.append(self._jump(verdict[0], verdict[-1], also=condition))
             elif verdict:
-                yield self._rule(_VERDICTS.get(verdict[0]), also=also)
+                rules.append(self._rule(_VERDICTS.get(verdict[0]), also=condition))
+        return rules
+
+
+def _is_redacted(entry: _Element) -> bool:
+    return any("***" in word for word in entry.value)

@@ -17,10 +17,9 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from . import _numbers as n
-from ._lines import nonblank, outcome, unread
-from ._nodetool import ERROR, decimal, is_noise
-from ._parsed import Parsed, Unread
+from ._lines import Scan
+from ._nodetool import ERROR, is_noise, ratio
+from ._parsed import Parsed
 
 
 class Compaction(TypedDict):
@@ -40,8 +39,10 @@ class Compactions(TypedDict):
 
 
 _PENDING = re.compile(r"pending tasks(?:: *| +)([0-9]{1,12})")
+_HEADING = re.compile(r"(?:id +)?compaction type +keyspace")
+_PENDING_BY_TABLE = re.compile(r"- \S{1,200}: [0-9]{1,12}|\S{1,100} +\S{1,100} +[0-9]{1,12}")
 _ROW = re.compile(
-    r"(?:([0-9a-f-]{36}) +)?([A-Z][A-Za-z ()]{0,40}?) {1,40}(\S{1,100}) +(\S{1,100}) +[0-9.,]{1,20}(?: \S?i?B)? +[0-9.,]{1,20}(?: \S?i?B)?"
+    r"(?:[0-9a-f-]{36} +)?([A-Z][A-Za-z ()]{0,40}?) {1,40}(\S{1,100}) +(\S{1,100}) +[0-9.,]{1,20}(?: \S?i?B)? +[0-9.,]{1,20}(?: \S?i?B)?"
     r" +\S{1,12} +(\S{1,12})(?: .*)?"
 )
 _LABELS = re.compile(
@@ -52,43 +53,27 @@ _LABELS = re.compile(
 
 def parse(text: str) -> Parsed[Compactions]:
     """Pending and active compactions."""
-    data = Compactions(pending=None, running=[])
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    table = cut = False
-    for line, stripped in nonblank(text):
-        pending = _PENDING.fullmatch(stripped)
-        row = _ROW.fullmatch(stripped) if table else None
-        if not line.terminated:
-            cut = True
-        elif pending:
-            data["pending"] = int(pending.group(1))
-        elif re.match(r"(?:id +)?compaction type +keyspace", stripped):
-            table = True
-        elif row:
-            share = decimal(row.group(5).rstrip("%"))
-            data["running"].append(
-                Compaction(
-                    type=row.group(2),
-                    keyspace=row.group(3),
-                    table=row.group(4),
-                    progress_ratio=None if share is None else round(share / 100, 6),
-                )
-            )
+    scan = Scan(text)
+    compactions = Compactions(pending=None, running=[])
+    in_table = False
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if pending := _PENDING.fullmatch(stripped):
+            compactions["pending"] = int(pending.group(1))
+        elif _HEADING.match(stripped):
+            in_table = True
+        elif in_table and (row := _ROW.fullmatch(stripped)):
+            operation, keyspace, table, progress = row.groups()
+            progress_ratio = ratio(progress.rstrip("%"))
+            compactions["running"].append(Compaction(type=operation, keyspace=keyspace, table=table, progress_ratio=progress_ratio))
         elif ERROR.match(stripped):
-            error = error or stripped[:300]
-        elif not (_passed_over(stripped) or is_noise(stripped)):
-            not_read.append(unread(line))
-    return outcome(text, data, data["pending"] is not None, not_read, error, cut)
+            scan.note_error(stripped)
+        elif not _is_ignored(stripped):
+            scan.reject(line)
+    return scan.result(compactions, understood=compactions["pending"] is not None)
 
 
-def _passed_over(text: str) -> bool:
-    """Lines to skip: pending tasks per table, and the rates in 5.0."""
-    waiting = re.fullmatch(r"- \S{1,200}: [0-9]{1,12}", text)
-    by_table = re.fullmatch(r"(\S{1,100}) +(\S{1,100}) +([0-9]{1,12})", text)
-    return bool(
-        waiting
-        or (by_table and n.maybe_integer(by_table.group(3)) is not None)
-        or _LABELS.fullmatch(text)
-        or text.startswith(("Active compaction remaining time", "active compaction remaining time", "keyspace "))
-    )
+def _is_ignored(line: str) -> bool:
+    """Lines to skip: pending tasks per table, the rates in 5.0, and the JVM's noise."""
+    if line.startswith(("Active compaction remaining time", "active compaction remaining time", "keyspace ")):
+        return True
+    return bool(_PENDING_BY_TABLE.fullmatch(line) or _LABELS.fullmatch(line) or is_noise(line))

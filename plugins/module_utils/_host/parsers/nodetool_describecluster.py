@@ -20,9 +20,10 @@ import re
 from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._nodetool import ERROR, is_noise
-from ._parsed import Parsed, Unread
+from ._parsed import Parsed
+from ._strings import split_commas
 
 
 class SchemaVersion(TypedDict):
@@ -38,7 +39,7 @@ class Cluster(TypedDict):
     schema_versions: List[SchemaVersion]
 
 
-_PART = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
+_HEADING = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
 _SETTING = re.compile(r"(Name|Snitch|DynamicEndPointSnitch|Partitioner): ?(.*)")
 _SCHEMA = re.compile(r"([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|UNREACHABLE): \[([^\]]{0,100000})\]")
 _DATABASE = re.compile(r"([0-9][\w.+~-]{0,40}): \[[^\]]{0,100000}\]")
@@ -48,29 +49,24 @@ _OTHER = re.compile(r"(?:Live|Joining|Moving|Leaving|Unreachable): [0-9]+|\S+ #N
 
 def parse(text: str) -> Parsed[Cluster]:
     """Without a version of the schema the answer is partial."""
-    data = Cluster(schema_versions=[])
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    part = ""
-    cut = False
-    for line, stripped in nonblank(text):
-        heading = _PART.fullmatch(stripped)
-        if not line.terminated:
-            cut = True
-        elif heading:
-            part = heading.group(1)
-        elif ERROR.match(stripped) and not part:
-            error = error or stripped[:300]
-        elif not (_take(stripped, part, data) or is_noise(stripped)):
-            not_read.append(unread(line))
-    return outcome(text, data, bool(part), not_read, error, cut or (bool(part) and not data["schema_versions"]))
+    scan = Scan(text)
+    versions: List[SchemaVersion] = []
+    section = ""
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if heading := _HEADING.fullmatch(stripped):
+            section = heading.group(1)
+        elif not section and ERROR.match(stripped):
+            scan.note_error(stripped)
+        elif section == "Schema versions" and (schema := _SCHEMA.fullmatch(stripped)):
+            versions.append(_schema_version(*schema.groups()))
+        elif not _is_ignored(stripped):
+            scan.reject(line)
+    return scan.result(Cluster(schema_versions=versions), understood=bool(section), incomplete=not versions)
 
 
-def _take(text: str, part: str, data: Cluster) -> bool:
-    schema = _SCHEMA.fullmatch(text) if part == "Schema versions" else None
-    if schema is None:
-        return any(pattern.fullmatch(text) for pattern in (_SETTING, _DATABASE, _KEYSPACE, _OTHER))
-    nodes = [node.strip() for node in schema.group(2).split(",") if node.strip()]
-    version = None if schema.group(1) == "UNREACHABLE" else schema.group(1).lower()
-    data["schema_versions"].append(SchemaVersion(version=version, nodes=nodes))
-    return True
+def _schema_version(version: str, nodes: str) -> SchemaVersion:
+    return SchemaVersion(version=None if version == "UNREACHABLE" else version.lower(), nodes=split_commas(nodes))
+
+
+def _is_ignored(line: str) -> bool:
+    return is_noise(line) or any(pattern.fullmatch(line) for pattern in (_SETTING, _DATABASE, _KEYSPACE, _OTHER))

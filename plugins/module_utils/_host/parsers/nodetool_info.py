@@ -13,12 +13,12 @@ Heap Memory (MB)       : 116.59 / 247.50
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, TypedDict
+from typing import Dict, Optional, Tuple, TypedDict
 
-from . import _numbers as n
-from ._lines import lines, outcome, unread
+from ._lines import Scan, nonblank
 from ._nodetool import ERROR, decimal, is_noise, size
-from ._parsed import Parsed, Unread
+from ._numbers import maybe_integer
+from ._parsed import Parsed
 
 
 class Info(TypedDict):
@@ -44,40 +44,51 @@ _MEGABYTE = 1024**2
 
 def parse(text: str) -> Parsed[Info]:
     """An unterminated last line may be truncated, so it is dropped."""
-    said: Dict[str, str] = {}
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
-    for line in lines(text):
-        stripped = line.text.strip()
-        labelled = _LINE.fullmatch(stripped)
-        if not stripped or is_noise(stripped):
+    scan = Scan(text)
+    fields: Dict[str, str] = {}
+    for line, stripped in nonblank(text):
+        if is_noise(stripped):
             continue
         if not line.terminated:
-            cut = True
+            scan.truncated = True
         elif ERROR.match(stripped):
-            error = error or stripped[:300]
-        elif labelled:
-            said[labelled.group(1)] = labelled.group(2).strip()
+            scan.note_error(stripped)
+        elif field := _LINE.fullmatch(stripped):
+            name, value = field.groups()
+            fields[name] = value.strip()
         else:
-            not_read.append(unread(line))
-    known = "ID" in said or "Token" in said or "Gossip active" in said
-    return outcome(text, _info(said), known, not_read if known or not error else [], error, cut or (known and "Exceptions" not in said))
+            scan.reject(line)
+    understood = not fields.keys().isdisjoint(("ID", "Token", "Gossip active"))
+    if scan.error and not understood:
+        scan.unread.clear()
+    return scan.result(_info(fields), understood, incomplete="Exceptions" not in fields)
 
 
-def _info(said: Dict[str, str]) -> Info:
-    heap = [decimal(part) for part in said.get("Heap Memory (MB)", "").split("/")]
-    used, limit = heap if len(heap) == 2 else (None, None)
+def _info(fields: Dict[str, str]) -> Info:
+    heap_used_bytes, heap_max_bytes = _heap_bytes(fields.get("Heap Memory (MB)", ""))
     return Info(
-        id=said.get("ID"),
-        gossip=_BOOLEANS.get(said.get("Gossip active", "")),
-        native_transport=_BOOLEANS.get(said.get("Native Transport active", "")),
-        thrift=_BOOLEANS.get(said.get("Thrift active", "")),
-        load_bytes=size(said.get("Load", "")),
-        uptime_s=n.maybe_integer(said.get("Uptime (seconds)", "")),
-        heap_used_bytes=None if used is None else round(used * _MEGABYTE),
-        heap_max_bytes=None if limit is None else round(limit * _MEGABYTE),
-        datacenter=said.get("Data Center"),
-        rack=said.get("Rack"),
-        exceptions=n.maybe_integer(said.get("Exceptions", "")),
+        id=fields.get("ID"),
+        gossip=_BOOLEANS.get(fields.get("Gossip active", "")),
+        native_transport=_BOOLEANS.get(fields.get("Native Transport active", "")),
+        thrift=_BOOLEANS.get(fields.get("Thrift active", "")),
+        load_bytes=size(fields.get("Load", "")),
+        uptime_s=maybe_integer(fields.get("Uptime (seconds)", "")),
+        heap_used_bytes=heap_used_bytes,
+        heap_max_bytes=heap_max_bytes,
+        datacenter=fields.get("Data Center"),
+        rack=fields.get("Rack"),
+        exceptions=maybe_integer(fields.get("Exceptions", "")),
     )
+
+
+def _heap_bytes(text: str) -> Tuple[Optional[int], Optional[int]]:
+    """The used and the maximum size, from "116.59 / 247.50"."""
+    if text.count("/") != 1:
+        return None, None
+    used, maximum = text.split("/")
+    return _from_megabytes(used), _from_megabytes(maximum)
+
+
+def _from_megabytes(text: str) -> Optional[int]:
+    megabytes = decimal(text)
+    return None if megabytes is None else round(megabytes * _MEGABYTE)

@@ -14,12 +14,12 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict, cast
+from typing import Any, Dict, List, Optional, TypedDict, cast
 
 from ..annotated import Annotated
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._nodetool import ERROR, is_noise
-from ._parsed import Parsed, Unread
+from ._parsed import Parsed
 
 
 class Pool(TypedDict):
@@ -56,38 +56,38 @@ _DROP = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN
 
 def parse(text: str) -> Parsed[Pools]:
     """Pools, and messages dropped. Without the second table the answer is partial."""
+    scan = Scan(text)
     data = Pools(pools=[], dropped=[])
-    not_read: List[Unread] = []
-    error: Optional[str] = None
     table = ""
     columns: List[str] = []
-    cut = False
-    for line, stripped in nonblank(text):
-        heading = _POOL_HEADING.fullmatch(stripped)
-        pool = _pool(stripped, columns) if table == "pools" else None
-        drop = _DROP.fullmatch(stripped) if table == "dropped" else None
-        if not line.terminated:
-            cut = True
-        elif heading:
-            table, columns = "pools", _COLUMN.findall(heading.group(1))
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if heading := _POOL_HEADING.fullmatch(stripped):
+            table = "pools"
+            columns = _COLUMN.findall(heading.group(1))
         elif _DROP_HEADING.fullmatch(stripped):
             table = "dropped"
-        elif pool:
+        elif table == "pools" and (pool := _pool(stripped, columns)):
             data["pools"].append(pool)
-        elif drop:
-            data["dropped"].append(Dropped(type=drop.group(1), count=int(drop.group(2))))
+        elif table == "dropped" and (drop := _DROP.fullmatch(stripped)):
+            message_type, count = drop.groups()
+            data["dropped"].append(Dropped(type=message_type, count=int(count)))
         elif ERROR.match(stripped):
-            error = error or stripped[:300]
+            scan.note_error(stripped)
         elif not stripped.startswith("Latencies waiting in queue") and not is_noise(stripped):
-            not_read.append(unread(line))
-    return outcome(text, data, bool(table), not_read, error, cut or (bool(table) and not data["dropped"]))
+            scan.reject(line)
+    return scan.result(data, understood=bool(table), incomplete=not data["dropped"])
 
 
-def _pool(text: str, columns: List[str]) -> Optional[Pool]:
-    """A row by its heading; None when it does not fit."""
-    name, values = text[: text.find(" ")], text.split()[1:]
-    told = dict(zip(columns, values))
-    numbers = {ours: told.get(theirs, "") for ours, theirs in _COLUMNS.items()}
-    if len(values) != len(columns) or not all(re.fullmatch("[0-9]{1,18}", number) for number in numbers.values()):
+def _pool(line: str, columns: List[str]) -> Optional[Pool]:
+    """Read a row by the columns of its heading; None if it does not fit them."""
+    values = line.split()[1:]
+    if len(values) != len(columns):
         return None
-    return cast(Pool, {"name": name, **{ours: int(number) for ours, number in numbers.items()}})
+    row = dict(zip(columns, values))
+    pool: Dict[str, Any] = {"name": line[: line.find(" ")]}
+    for field, column in _COLUMNS.items():
+        count = row.get(column, "")
+        if not re.fullmatch("[0-9]{1,18}", count):
+            return None
+        pool[field] = int(count)
+    return cast(Pool, pool)

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -41,52 +41,56 @@ _COLUMNS = 9  # after the source's name
 
 def parse(text: str) -> Parsed[List[Peer]]:
     """The sources in the tool's order."""
+    scan = Scan(text)
     peers: List[Peer] = []
-    not_read = []
-    heading = False
-    name = ""  # a long address that stood on a line of its own
+    has_heading = False
+    wrapped_name = ""  # a long address that stood on a line of its own
     for line, stripped in nonblank(text):
         if stripped.startswith("remote ") or not stripped.strip("="):
-            heading = True
+            has_heading = True
             continue
-        peer = _peer(name + " " + line.text if name else line.text) if line.terminated else None
-        alone = not name and len(stripped.split()) == 1 and heading and line.terminated
-        name = ""
-        if peer is not None:
+        may_start_wrapped_row = has_heading and not wrapped_name and len(stripped.split()) == 1
+        peer = _peer(wrapped_name + line.text)
+        wrapped_name = ""
+        if not line.terminated:
+            scan.reject(line)
+        elif peer is not None:
             peers.append(peer)
-        elif alone:
-            name = line.text.rstrip()
+        elif may_start_wrapped_row:
+            wrapped_name = line.text.rstrip() + " "
         else:
-            not_read.append(unread(line))
-    understood = bool(peers) or (heading and not not_read)
-    return outcome(text, peers, understood, not_read)
+            scan.reject(line)
+    return scan.table_result(peers, has_heading)
 
 
 def _peer(line: str) -> Optional[Peer]:
-    tally = line[0] if line[0] in _TALLY else " "
     # A name may begin with a letter that is also a tally code; names of -n never do.
-    body = line[1:] if line[0] in _TALLY else line
-    words = body.split()
+    if line[0] not in _TALLY:
+        line = " " + line
+    words = line[1:].split()
     if len(words) < _COLUMNS + 1:
         return None
-    remote = words[0]
-    refid, stratum, kind, when, poll, reach, delay, offset, jitter = words[-_COLUMNS:]
-    del when  # time since the last reply; `reach` is more useful
-    numbers = [float(word) / 1000 if _FLOAT.fullmatch(word) else None for word in (delay, offset, jitter)]
+    # "when" is the time since the last reply; `reach` is more useful.
+    refid, stratum, kind, _when, poll, reach, delay, offset, jitter = words[-_COLUMNS:]
     if not _KIND.fullmatch(kind) or not _OCTAL.fullmatch(reach) or maybe_integer(stratum) is None:
         return None
     return Peer(
-        tally=tally,
-        remote=remote,
+        tally=line[0],
+        remote=words[0],
         refid=refid,
-        stratum=maybe_integer(stratum),
+        stratum=int(stratum),
         reach=int(reach, 8),
         poll_s=maybe_integer(poll),
-        delay_s=_rounded(numbers[0]),
-        offset_s=_rounded(-numbers[1] if numbers[1] else numbers[1]),
-        jitter_s=_rounded(numbers[2]),
+        delay_s=_seconds(delay),
+        offset_s=_seconds(offset, negate=True),
+        jitter_s=_seconds(jitter),
     )
 
 
-def _rounded(seconds: Optional[float]) -> Optional[float]:
-    return None if seconds is None else round(seconds, 9)
+def _seconds(milliseconds: str, negate: bool = False) -> Optional[float]:
+    if not _FLOAT.fullmatch(milliseconds):
+        return None
+    seconds = float(milliseconds) / 1000
+    if negate and seconds:  # not 0.0, which would become -0.0
+        seconds = -seconds
+    return round(seconds, 9)

@@ -20,10 +20,11 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, TypedDict
+from typing import Any, Dict, List, NamedTuple, Optional, TypedDict
 
-from ._lines import Line, nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._parsed import Parsed
+from ._strings import unquote
 
 
 class Interface(TypedDict):
@@ -67,95 +68,96 @@ _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _HEAD = re.compile(r"( *)(Manager|Bridge|Controller|Port|Interface) (\"(?:[^\"\\]|\\.)*\"|\S+)")
 _VALUE = re.compile(r"( *)([a-z_]{1,40}): (\S.*)")
 _PAIR = re.compile(r"([\w.-]{1,100})=(\"(?:[^\"\\]|\\.)*\"|[^,{}\"]*)(?:, |$)")
-_LEVELS = {"Manager": 4, "Bridge": 4, "Controller": 8, "Port": 8, "Interface": 12}
+_INDENT = 4
+_INDENTATION = {"Manager": 4, "Bridge": 4, "Controller": 8, "Port": 8, "Interface": 12}
+_PARENT_KIND = {"Controller": "Bridge", "Port": "Bridge", "Interface": "Port"}
+_KEPT_SETTINGS = {"Bridge": ("datapath_type", "fail_mode"), "Port": ("tag", "trunks"), "Interface": ("type", "error")}
+
+
+class _Block(NamedTuple):
+    """A heading, and the record that the lines below it fill in. A controller's record is its bridge."""
+
+    kind: str
+    record: Any
 
 
 def parse(text: str) -> Parsed[Show]:
     """The result is partial if the text ends inside a bridge. An unterminated last line is dropped."""
+    scan = Scan(text)
     reader = _Reader()
-    cut = False
+    understood = False
     for line, _stripped in nonblank(text):
-        if not line.terminated and not reader.is_last(line.text):
-            cut = True
-        elif not reader.take(line):
-            reader.not_read.append(unread(line))
-    return outcome(text, reader.data, reader.anything, reader.not_read, cut=cut)
+        if not line.terminated and not _is_final_line(line.text):
+            scan.truncated = True
+        elif reader.read(line.text):
+            understood = True
+        else:
+            scan.reject(line)
+    return scan.result(reader.show, understood)
+
+
+def _is_final_line(line: str) -> bool:
+    """Whether this is the version line, complete with its closing quote."""
+    return line.startswith("    ovs_version: ") and line.endswith('"')
 
 
 class _Reader:
-    """Parser state: the data so far and the current parent object."""
+    """Reads the indented blocks line by line."""
 
     def __init__(self) -> None:
-        self.data = Show(version=None, managers=[], bridges=[])
-        self.not_read: List[Any] = []
-        self.anything = False
-        self._inside: Dict[int, Any] = {}  # by the indentation of its heading: what the lines below it belong to
+        self.show = Show(version=None, managers=[], bridges=[])
+        self._open_blocks: Dict[int, _Block] = {}  # by the indentation of their headings
 
-    def is_last(self, text: str) -> bool:
-        """Whether this is the final version line, complete with its closing quote."""
-        return text.startswith("    ovs_version: ") and text.endswith('"')
+    def read(self, line: str) -> bool:
+        """Read a line. Returns False if it is not recognised."""
+        if heading := _HEAD.fullmatch(line):
+            spaces, kind, name = heading.groups()
+            return len(spaces) == _INDENTATION[kind] and self._start_block(kind, _unquote(name))
+        if setting := _VALUE.fullmatch(line):
+            spaces, name, value = setting.groups()
+            return self._read_setting(len(spaces), name, value)
+        return _UUID.fullmatch(line) is not None
 
-    def take(self, line: Line) -> bool:
-        """One line; False when it is not understood."""
-        if _UUID.fullmatch(line.text):
-            self.anything = True
-            return True
-        head = _HEAD.fullmatch(line.text)
-        if head is not None and len(head.group(1)) == _LEVELS[head.group(2)]:
-            return self._heading(len(head.group(1)), head.group(2), _unquoted(head.group(3)))
-        value = _VALUE.fullmatch(line.text)
-        return value is not None and self._value(len(value.group(1)), value.group(2), value.group(3))
-
-    def _heading(self, level: int, kind: str, name: str) -> bool:
-        above = self._inside.get(level - 4)
-        self._inside = {at: one for at, one in self._inside.items() if at < level}
-        entry: Dict[str, Any] = {"_kind": kind}
-        if kind == "Manager":
-            self.data["managers"].append(name)
-        elif kind == "Bridge":
-            bridge = Bridge(name=name, datapath_type=None, fail_mode=None, controllers=[], controllers_connected=0, ports=[])
-            self.data["bridges"].append(bridge)
-            entry["of"] = bridge
-        elif above is None:
+    def _start_block(self, kind: str, name: str) -> bool:
+        indentation = _INDENTATION[kind]
+        self._open_blocks = {outer: block for outer, block in self._open_blocks.items() if outer < indentation}
+        parent = self._open_blocks.get(indentation - _INDENT, _Block("", self.show))
+        if parent.kind != _PARENT_KIND.get(kind, ""):
             return False
-        elif kind == "Controller" and above["_kind"] == "Bridge":
-            above["of"]["controllers"].append(name)
-            entry["of"] = above["of"]
-        elif kind == "Port" and above["_kind"] == "Bridge":
-            port = Port(name=name, tag=None, trunks=None, interfaces=[])
-            above["of"]["ports"].append(port)
-            entry["of"] = port
-        elif kind == "Interface" and above["_kind"] == "Port":
-            interface = Interface(name=name, type=None, options={}, error=None)
-            above["of"]["interfaces"].append(interface)
-            entry["of"] = interface
-        else:
-            return False
-        self._inside[level] = entry
-        self.anything = True
+        self._open_blocks[indentation] = _Block(kind, _add_child(parent.record, kind, name))
         return True
 
-    def _value(self, level: int, name: str, value: str) -> bool:
-        above = self._inside.get(level - 4)
-        if level == 4 and name in ("ovs_version", "system_type", "system_version"):
+    def _read_setting(self, indentation: int, name: str, value: str) -> bool:
+        if indentation == _INDENT:
             if name == "ovs_version":
-                self.data["version"] = _unquoted(value)
-            self.anything = True
-            return True
-        if above is None:
+                self.show["version"] = _unquote(value)
+            return name in ("ovs_version", "system_type", "system_version")
+        block = self._open_blocks.get(indentation - _INDENT)
+        if block is None:
             return False
-        kind, target = above["_kind"], above.get("of")
-        if name == "options" and kind == "Interface":
-            target["options"] = {key: _unquoted(one) for key, one in _PAIR.findall(value.strip("{}"))}
-        elif name == "is_connected" and kind == "Controller":
-            target["controllers_connected"] += value == "true"
-        elif name in _TAKEN.get(kind, ()):
-            target[name] = _unquoted(value)
+        if (block.kind, name) == ("Interface", "options"):
+            block.record["options"] = {key: _unquote(option) for key, option in _PAIR.findall(value.strip("{}"))}
+        elif (block.kind, name, value) == ("Controller", "is_connected", "true"):
+            block.record["controllers_connected"] += 1
+        elif name in _KEPT_SETTINGS.get(block.kind, ()):
+            block.record[name] = _unquote(value)
         return True
 
 
-_TAKEN = {"Bridge": ("datapath_type", "fail_mode"), "Port": ("tag", "trunks"), "Interface": ("type", "error")}
+def _add_child(parent: Any, kind: str, name: str) -> Any:
+    """Add what a heading names to its parent, and return the record that its settings go to."""
+    if kind == "Bridge":
+        parent["bridges"].append(Bridge(name=name, datapath_type=None, fail_mode=None, controllers=[], controllers_connected=0, ports=[]))
+        return parent["bridges"][-1]
+    if kind == "Port":
+        parent["ports"].append(Port(name=name, tag=None, trunks=None, interfaces=[]))
+        return parent["ports"][-1]
+    if kind == "Interface":
+        parent["interfaces"].append(Interface(name=name, type=None, options={}, error=None))
+        return parent["interfaces"][-1]
+    parent["managers" if kind == "Manager" else "controllers"].append(name)
+    return parent
 
 
-def _unquoted(text: str) -> str:
-    return text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text
+def _unquote(value: str) -> str:
+    return unquote(value, quotes='"')

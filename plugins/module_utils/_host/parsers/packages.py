@@ -36,5 +36,7 @@ def _package(line: str) -> Optional[Package]:
     match = _PACKAGE.fullmatch(line)
     if match is None:
         return None
-    name, version, state = match.group(1, 2, 3)
-    return Package(name=name, version=version or None, installed=state == "installed" or state[1:2] == "i")
+    name, version, state = match.groups()
+    # dpkg's first letter is the desired state, and its second the actual one.
+    installed = state == "installed" or state[1:2] == "i"
+    return Package(name=name, version=version or None, installed=installed)

@@ -16,9 +16,10 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import Line, nonblank, outcome, unread
+from . import _usual
+from ._lines import Scan
 from ._parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
-from ._sections import placed, sections
+from ._sections import Section, placed, sections
 
 
 class Ping(TypedDict):
@@ -57,105 +58,102 @@ _ERRORS = (
     ),
 )
 _RANK = {"frag_needed": 0, "message_too_long": 1, "unreachable": 2, "failed": 3}
-_CHATTER = re.compile(
+_OTHER = re.compile(
     r"[0-9]{1,6} bytes from .*|--- .* ping statistics ---|From .* icmp_seq=.*|.*\bicmp_seq=[0-9]+.*|Warning: .*|WARNING: .*"
     r"|\S+ is alive!.*|pipe [0-9]{1,9}|PATTERN: 0x[0-9a-f]{1,40}"
 )
-_LONGEST = 400
-# A whole run of iputils' ping that got its answers. A large fleet has hundreds of thousands; anything else is read line by line.
-_USUAL = re.compile(
-    r"### ([0-9.]{7,15})\nPING \1 \(\1\) (?:from [0-9.]{7,15} : )?([0-9]{1,6})\([0-9]{1,6}\) bytes of data\.\n"
-    r"(?:[0-9]{1,6} bytes from \1: icmp_seq=[0-9]+ ttl=[0-9]+ time=[0-9.]+ ms\n)*\n--- \1 ping statistics ---\n"
-    r"([1-9][0-9]{0,8}) packets transmitted, \3 received, 0% packet loss, time [0-9]+ms\n"
-    r"rtt min/avg/max/mdev = [0-9.]{1,16}/([0-9]{1,9}\.[0-9]{1,6})/[0-9./]+ ms\nrc=0\n|((?s:.+))"
-)
+_MAX_LENGTH = 400
 
 
 def parse(text: str) -> Parsed[List[Ping]]:
-    """Every section of an item's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
+    """Every section of a command's output, by peer; a section whose "rc=" line is missing was cut and has no exit code.
 
     Sections with a two-word name hold another program's output for that peer, and are skipped.
     """
-    return _parse_usual(text) or _parse_sections(text)
-
-
-def _parse_usual(text: str) -> Optional[Parsed[List[Ping]]]:
-    runs = _USUAL.findall(text)
-    if not runs or runs[-1][-1]:
-        return None
-    answered: Ping = {**blank(Ping), "loss_ratio": 0.0, "exit_code": 0}
-    found: List[Ping] = [
-        {**answered, "peer": peer, "payload_bytes": int(size), "sent": int(sent), "received": int(sent), "rtt_avg_ms": float(rtt)}
-        for peer, size, sent, rtt, _rest in runs
-    ]
-    return Parsed(OK, found)
+    return _usual.pings(text) or _parse_sections(text)
 
 
 def _parse_sections(text: str) -> Parsed[List[Ping]]:
-    found: List[Ping] = []
-    not_read: List[Unread] = []
-    stray = False
-    for part in sections(text):
-        if " " in part.name:
-            continue
-        if usual := _parse_usual(f"### {part.name}\n{part.text}"):
-            found += usual.data
-            continue
-        parsed = parse_one(part.text)
-        ping = parsed.data
-        ping["peer"] = part.name or ping["peer"]
-        not_read.extend(placed(parsed, part).unread)
-        if part.name:
-            found.append(ping)
-        elif part.text.strip():
-            # Text outside sections does not belong to any peer.
-            stray = True
     if not text.strip():
         return Parsed(EMPTY, [])
-    if not found:
-        # Without any section the text is one answer.
-        alone = parse_one(text)
-        return Parsed(alone.state, [alone.data] if alone.state in (OK, PARTIAL) else [], alone.unread, alone.error)
-    return Parsed(PARTIAL if not_read or stray else OK, found, not_read)
+    pings: List[Ping] = []
+    not_read: List[Unread] = []
+    has_stray_text = False
+    for section in sections(text):
+        if " " in section.name:
+            continue
+        parsed = _parse_section(section)
+        not_read.extend(parsed.unread)
+        if section.name:
+            pings.extend(parsed.data)
+        elif section.text.strip():
+            # Text outside sections does not belong to any peer.
+            has_stray_text = True
+    if not pings:
+        return _parse_without_sections(text)
+    return Parsed(PARTIAL if not_read or has_stray_text else OK, pings, not_read)
+
+
+def _parse_section(section: Section) -> Parsed[List[Ping]]:
+    usual = _usual.pings(f"### {section.name}\n{section.text}")
+    if usual is not None:
+        return usual
+    parsed = placed(parse_one(section.text), section)
+    return Parsed(parsed.state, [{**parsed.data, "peer": section.name}], parsed.unread)
+
+
+def _parse_without_sections(text: str) -> Parsed[List[Ping]]:
+    parsed = parse_one(text)
+    pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
+    return Parsed(parsed.state, pings, parsed.unread, parsed.error)
 
 
 def parse_one(text: str) -> Parsed[Ping]:
     """Parse one run of ping. `peer` is the target as ping printed it."""
+    scan = Scan(text)
     ping = blank(Ping)
-    not_read = []
-    anything = False
-    for line, _stripped in nonblank(text):
-        if line.terminated and _line(ping, line):
-            anything = True
+    understood = False
+    for line, stripped in scan.complete_lines():
+        if _read_line(ping, stripped[:_MAX_LENGTH]):
+            understood = True
         else:
-            not_read.append(unread(line))
-    # An error message alone is not a ping result.
-    anything = anything and (ping["error"] != "failed" or ping["payload_bytes"] is not None or ping["exit_code"] is not None)
+            scan.reject(line)
     if ping["sent"]:
-        ping["loss_ratio"] = round(1 - min(ping["received"] or 0, ping["sent"]) / ping["sent"], 6)
-    return outcome(text, ping, anything, not_read)
+        answered = min(ping["received"] or 0, ping["sent"])
+        ping["loss_ratio"] = round(1 - answered / ping["sent"], 6)
+    # An error message alone is not a ping result.
+    is_only_an_error = ping["error"] == "failed" and ping["payload_bytes"] is None and ping["exit_code"] is None
+    return scan.result(ping, understood and not is_only_an_error)
 
 
-def _line(ping: Ping, line: Line) -> bool:
-    said = line.text.strip()[:_LONGEST]
-    head, summary, rtt, code = _HEAD.fullmatch(said), _SUMMARY.fullmatch(said), _RTT.fullmatch(said), _EXIT.fullmatch(said)
-    if head is not None:
-        ping["peer"], ping["payload_bytes"] = head.group(1) or None, int(head.group(2))
-    elif summary is not None:
-        ping["sent"], ping["received"] = int(summary.group(1)), int(summary.group(2))
-    elif rtt is not None:
+def _read_line(ping: Ping, line: str) -> bool:
+    """Returns False if the line is not recognised."""
+    if head := _HEAD.fullmatch(line):
+        peer, payload_bytes = head.groups()
+        ping["peer"] = peer or None
+        ping["payload_bytes"] = int(payload_bytes)
+    elif summary := _SUMMARY.fullmatch(line):
+        ping["sent"], ping["received"] = map(int, summary.groups())
+    elif rtt := _RTT.fullmatch(line):
         ping["rtt_avg_ms"] = float(rtt.group(1))
-    elif code is not None:
-        ping["exit_code"] = int(code.group(1))
+    elif exit_code := _EXIT.fullmatch(line):
+        ping["exit_code"] = int(exit_code.group(1))
     else:
-        error = next((name for pattern, name in _ERRORS if pattern.fullmatch(said)), None)
-        if error is not None:
-            mtu = _MTU.search(said)
-            # The kernel caches a router's error, so later packets fail locally. Prefer the router's error.
-            if ping["error"] is None or _RANK[error] < _RANK[ping["error"]]:
-                ping["error"] = error
-            if mtu is not None and int(mtu.group(1)) > 0:
-                # 0 means that the router reported no next-hop MTU.
-                ping["path_mtu"] = min(int(mtu.group(1)), ping["path_mtu"] or int(mtu.group(1)))
-        return error is not None or _CHATTER.fullmatch(said) is not None
+        return _read_error(ping, line) or _OTHER.fullmatch(line) is not None
+    return True
+
+
+def _read_error(ping: Ping, line: str) -> bool:
+    """Returns False if the line is not an error message."""
+    error = next((name for pattern, name in _ERRORS if pattern.fullmatch(line)), None)
+    if error is None:
+        return False
+    # The kernel caches a router's error, so later packets fail locally. Prefer the router's error.
+    if ping["error"] is None or _RANK[error] < _RANK[ping["error"]]:
+        ping["error"] = error
+    reported = _MTU.search(line)
+    # 0 means that the router reported no next-hop MTU.
+    mtu = int(reported.group(1)) if reported else 0
+    if mtu > 0:
+        ping["path_mtu"] = min(mtu, ping["path_mtu"] or mtu)
     return True

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -31,32 +31,35 @@ _STATES = ("Live", "Loading", "Unloading")
 
 def parse(text: str) -> Parsed[List[Module]]:
     """The modules in the kernel's order."""
-    found: List[Module] = []
-    not_read = []
-    heading = False
+    scan = Scan(text)
+    modules: List[Module] = []
+    has_heading = False
     for line, stripped in nonblank(text):
         words = stripped.split()
-        if not found and words[:2] == ["Module", "Size"]:
-            heading = True
-            continue
-        module = _module(words) if line.terminated else None
-        if module is None:
-            not_read.append(unread(line))
+        if not modules and words[:2] == ["Module", "Size"]:
+            has_heading = True
+        elif line.terminated and (module := _module(words)):
+            modules.append(module)
         else:
-            found.append(module)
-    return outcome(text, found, bool(found) or (heading and not not_read), not_read)
+            scan.reject(line)
+    return scan.table_result(modules, has_heading)
 
 
 def _module(words: List[str]) -> Optional[Module]:
-    size = maybe_integer(words[1]) if len(words) > 2 else None
-    count = maybe_integer(words[2]) if len(words) > 2 else None
-    if size is None or size < 0 or (count is None and words[2] != "-") or not _NAME.fullmatch(words[0]):
+    if len(words) < 3:
         return None
-    users = words[3] if len(words) > 3 else "-"
+    # lsmod has no state, and leaves out the users if there are none.
+    name, size, count, users, state = [*words, "", ""][:5]
+    size_bytes = maybe_integer(size)
+    references = maybe_integer(count)
+    if size_bytes is None or size_bytes < 0 or not _NAME.fullmatch(name):
+        return None
+    if references is None and count != "-":
+        return None
     return Module(
-        name=words[0],
-        size_bytes=size,
-        references=count,
-        used_by=[user for user in users.split(",") if user and user not in ("-", "[permanent]")],
-        state=words[4] if len(words) > 4 and words[4] in _STATES else None,
+        name=name,
+        size_bytes=size_bytes,
+        references=references,
+        used_by=[user for user in users.split(",") if user not in ("", "-", "[permanent]")],
+        state=state if state in _STATES else None,
     )

@@ -9,11 +9,11 @@ btime 1795358555
 from __future__ import annotations
 
 import re
-from typing import Any, List, Optional, TypedDict
+from typing import List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
 from ._numbers import maybe_integer
-from ._parsed import OK, Parsed
+from ._parsed import Parsed, blank
 
 
 class Ticks(TypedDict):
@@ -44,50 +44,34 @@ class Stat(TypedDict):
 
 _NAMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal", "guest", "guest_nice")
 _SOFTIRQ = _NAMES.index("softirq")
-_LINE = re.compile(r"([a-z]+)([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
-_NUMBER = " [0-9]{1,20}"
-_TICKS = _NUMBER * len(_NAMES)
-_USUAL = re.compile(
-    rf"cpu ({_TICKS})\n((?:cpu[0-9]{{1,6}}{_TICKS}\n)+)btime({_NUMBER})\nprocs_running({_NUMBER})\nprocs_blocked({_NUMBER})\n"
-)
+_CPU = re.compile(r"cpu([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
 _FIELDS = {"btime": "boot_epoch_s", "procs_running": "running", "procs_blocked": "blocked"}
 _OTHERS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
 
 
 def parse(text: str) -> Parsed[Stat]:
     """The file, or some of its lines."""
-    return _parse_usual(text) or _parse_any(text)
-
-
-def _parse_usual(text: str) -> Optional[Parsed[Stat]]:
-    usual = _USUAL.fullmatch(text)
-    if usual is None:
-        return None
-    ticks: Any = dict(zip(_NAMES, map(int, usual[1].split())))
-    each = list(map(int, usual[2].split()[1 + _SOFTIRQ :: 1 + len(_NAMES)]))
-    boot, running, blocked = map(int, usual.group(3, 4, 5))
-    return Parsed(OK, Stat(ticks=ticks, processors=len(each), softirq_ticks=each, boot_epoch_s=boot, running=running, blocked=blocked))
-
-
-def _parse_any(text: str) -> Parsed[Stat]:
-    ticks = Ticks(**dict.fromkeys(_NAMES))  # type: ignore[typeddict-item]
-    data = Stat(ticks=ticks, processors=None, softirq_ticks=[], boot_epoch_s=None, running=None, blocked=None)
-    anything = False
-    not_read = []
-    for line, stripped in nonblank(text):
-        name, _blank, rest = stripped.partition(" ")
-        match = _LINE.fullmatch(stripped) if line.terminated and not name.startswith(("intr", "softirq", "procs")) else None
-        if match and match.group(1) == "cpu":
-            anything = True
-            if match.group(2):
-                data["processors"] = (data["processors"] or 0) + 1
-                data["softirq_ticks"] += map(int, match.group(3).split()[_SOFTIRQ : _SOFTIRQ + 1])
+    scan = Scan(text)
+    stat = Stat(ticks=blank(Ticks), processors=None, softirq_ticks=[], boot_epoch_s=None, running=None, blocked=None)
+    understood = False
+    for line, stripped in scan.complete_lines():
+        name, _space, value = stripped.partition(" ")
+        if cpu := _CPU.fullmatch(stripped):
+            understood = True
+            number, ticks = cpu.groups()
+            if number:
+                _add_processor(stat, ticks.split())
             else:
-                for field, value in zip(_NAMES, match.group(3).split()):
-                    ticks[field] = int(value)
-        elif line.terminated and name in _FIELDS and maybe_integer(rest) is not None:
-            anything = True
-            data[_FIELDS[name]] = int(rest)  # type: ignore[literal-required]
-        elif not (line.terminated and name in _OTHERS and rest[:1].isdigit()):
-            not_read.append(unread(line))
-    return outcome(text, data, anything, not_read)
+                stat["ticks"].update(zip(_NAMES, map(int, ticks.split())))  # type: ignore[typeddict-item]
+        elif name in _FIELDS and maybe_integer(value) is not None:
+            understood = True
+            stat[_FIELDS[name]] = int(value)  # type: ignore[literal-required]
+        elif name not in _OTHERS or not value[:1].isdigit():
+            scan.reject(line)
+    return scan.result(stat, understood)
+
+
+def _add_processor(stat: Stat, ticks: List[str]) -> None:
+    stat["processors"] = (stat["processors"] or 0) + 1
+    if len(ticks) > _SOFTIRQ:
+        stat["softirq_ticks"].append(int(ticks[_SOFTIRQ]))

@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
-from ._numbers import maybe_integer
+from ._lines import Scan
+from ._numbers import maybe_integer, optional_int
 from ._parsed import Parsed, blank
 
 
@@ -39,24 +39,28 @@ _KIBIBYTE = 1024
 
 def parse(text: str) -> Parsed[List[Process]]:
     """The processes in the order of the text; a "Name" or another file's name begins the next."""
-    found: List[Process] = []
-    not_read = []
-    file: Optional[str] = None
-    for line, stripped in nonblank(text):
-        match = _LINE.fullmatch(stripped) if line.terminated else None
+    scan = Scan(text)
+    processes: List[Process] = []
+    previous_pid = ""
+    for line, stripped in scan.complete_lines():
+        match = _LINE.fullmatch(stripped)
         if match is None:
-            not_read.append(unread(line))
+            scan.reject(line)
             continue
-        pid, name, value = match.group(1), match.group(2), (match.group(3) or "").strip()
-        if not found or (pid is not None and pid != file) or (pid is None and name == "Name"):
-            found.append(blank(Process))
-            found[-1]["pid"] = int(pid) if pid else None
-        file = pid
-        if name == "Name":
-            found[-1]["name"] = value or None
-        elif name in _NUMBERS:
-            found[-1][_NUMBERS[name]] = maybe_integer(value)  # type: ignore[literal-required]
-        elif name in _SIZES:
-            size = _SIZE.fullmatch(value)
-            found[-1][_SIZES[name]] = int(size.group(1)) * _KIBIBYTE if size else None  # type: ignore[literal-required]
-    return outcome(text, found, bool(found), not_read)
+        pid, name, value = match.groups("")
+        starts_process = pid != previous_pid if pid else name == "Name"
+        if starts_process or not processes:
+            processes.append({**blank(Process), "pid": optional_int(pid)})
+        previous_pid = pid
+        _update_process(processes[-1], name, value.strip())
+    return scan.result(processes, understood=bool(processes))
+
+
+def _update_process(process: Process, name: str, value: str) -> None:
+    if name == "Name":
+        process["name"] = value or None
+    elif name in _NUMBERS:
+        process[_NUMBERS[name]] = maybe_integer(value)  # type: ignore[literal-required]
+    elif name in _SIZES:
+        size = _SIZE.fullmatch(value)
+        process[_SIZES[name]] = int(size.group(1)) * _KIBIBYTE if size else None  # type: ignore[literal-required]

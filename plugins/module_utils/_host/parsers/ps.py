@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import List, Optional, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import Line, Scan, nonblank
 from ._numbers import maybe_integer
 from ._parsed import Parsed
 
@@ -32,47 +32,54 @@ _AGE = re.compile(r"(?:(?:([0-9]{1,6})-)?([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{2})"
 
 
 def parse(text: str) -> Parsed[List[Process]]:
-    """The processes in the tool's order. A cut last line counts when its first three columns are whole."""
-    found: List[Process] = []
-    not_read = []
+    """The processes in the tool's order. A truncated last line counts if its first three columns are complete."""
+    scan = Scan(text)
+    processes: List[Process] = []
     heading: List[str] = []
-    for line in lines(text):
-        words = line.text.split(None, -1 if "PID" in line.text else 1)
-        if not words or words[:3] == ["PID", "PPID", "ELAPSED"]:
-            continue
-        if not found and "PID" in words and words[-1] in _COMMANDS and line.terminated:
-            heading = words
-            continue
-        if heading:
-            one = _below(heading, line.text)
-            if one is None or not line.terminated:
-                not_read.append(unread(line))
-            else:
-                found.append(one)
-            continue
-        match = _PROCESS.fullmatch(line.text)
-        if match is None:
-            not_read.append(unread(line))
+    for line, stripped in nonblank(text):
+        if "PID" in stripped:
+            words = stripped.split()
+            if words[:3] == ["PID", "PPID", "ELAPSED"]:
+                continue
+            if not processes and line.terminated and _is_heading(words):
+                heading = words
+                continue
+        process = _from_columns(heading, line) if heading else _from_our_format(line.text)
+        if process is None:
+            scan.reject(line)
         else:
-            found.append(
-                Process(pid=int(match.group(1)), parent_pid=int(match.group(2)), age_s=age(match.group(3)), command=match.group(4).rstrip())
-            )
-    return outcome(text, found, bool(found), not_read)
+            processes.append(process)
+    return scan.result(processes, understood=bool(processes))
 
 
-def _below(heading: List[str], line: str) -> Optional[Process]:
-    """The process of one line below a heading; no column but the last has blanks in it."""
-    words = line.split(None, len(heading) - 1)
-    if len(words) < len(heading):
+def _is_heading(words: List[str]) -> bool:
+    return "PID" in words and words[-1] in _COMMANDS
+
+
+def _from_our_format(line: str) -> Optional[Process]:
+    match = _PROCESS.fullmatch(line)
+    if match is None:
+        return None
+    pid, parent_pid, elapsed, command = match.groups()
+    return Process(pid=int(pid), parent_pid=int(parent_pid), age_s=_age_s(elapsed), command=command.rstrip())
+
+
+def _from_columns(heading: List[str], line: Line) -> Optional[Process]:
+    """Read a line below a heading. Only the last column may have blanks in it."""
+    words = line.text.split(None, len(heading) - 1)
+    if len(words) < len(heading) or not line.terminated:
         return None
     columns = dict(zip(heading, words))
-    pid, parent = maybe_integer(columns["PID"]), maybe_integer(columns.get("PPID", ""))
-    if pid is None or pid < 0 or ("PPID" in columns and parent is None):
+    pid = maybe_integer(columns["PID"])
+    parent_pid = maybe_integer(columns.get("PPID", ""))
+    if pid is None or pid < 0:
         return None
-    return Process(pid=pid, parent_pid=parent, age_s=age(columns.get("ELAPSED", "")), command=words[-1].rstrip())
+    if "PPID" in columns and parent_pid is None:
+        return None
+    return Process(pid=pid, parent_pid=parent_pid, age_s=_age_s(columns.get("ELAPSED", "")), command=words[-1].rstrip())
 
 
-def age(text: str) -> Optional[int]:
+def _age_s(text: str) -> Optional[int]:
     """Seconds of [[days-]hours:]minutes:seconds; None for anything else."""
     match = _AGE.fullmatch(text)
     if match is None:

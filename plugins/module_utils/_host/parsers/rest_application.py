@@ -12,7 +12,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import word
+from ._json import get_str
 from ._parsed import Parsed
 
 
@@ -35,8 +35,8 @@ def _application(record: _rest.Record) -> Optional[Application]:
     if not links and "uri" not in record:
         return None
     return Application(
-        version=word(record, "version"),
-        uri=word(record, "uri"),
+        version=get_str(record, "version"),
+        uri=get_str(record, "uri"),
         resources=[name for name in links if not name.endswith("Template")],
         templates=[name[: -len("Template")] for name in links if name.endswith("Template")],
     )

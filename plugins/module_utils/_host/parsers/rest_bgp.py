@@ -18,7 +18,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, word
+from ._json import get_int, get_str
 from ._parsed import Parsed
 
 
@@ -58,31 +58,31 @@ def parse_networks(text: str) -> Parsed[List[Network]]:
 
 
 def _peer(record: _rest.Record) -> Optional[Peer]:
-    old = "peerAddr" in record
-    if not old and not ("address" in record and "asNumber" in record):
+    is_legacy = "peerAddr" in record
+    if not is_legacy and not ("address" in record and "asNumber" in record):
         return None
     return Peer(
-        id=word(record, "id"),
-        router=word(record, "routerId"),
-        port=word(record, "portId"),
-        local_as=number(record, "localAS"),
-        remote_as=number(record, "peerAS" if old else "asNumber"),
-        address=word(record, "peerAddr" if old else "address"),
-        keepalive_s=number(record, "keepAlive"),
-        hold_time_s=number(record, "holdTime"),
-        connect_retry_s=number(record, "connectRetry"),
+        id=get_str(record, "id"),
+        router=get_str(record, "routerId"),
+        port=get_str(record, "portId"),
+        local_as=get_int(record, "localAS"),
+        remote_as=get_int(record, "peerAS" if is_legacy else "asNumber"),
+        address=get_str(record, "peerAddr" if is_legacy else "address"),
+        keepalive_s=get_int(record, "keepAlive"),
+        hold_time_s=get_int(record, "holdTime"),
+        connect_retry_s=get_int(record, "connectRetry"),
         password=bool(record["password"]) if "password" in record else None,
-        status=word(record, "status"),
+        status=get_str(record, "status"),
     )
 
 
 def _network(record: _rest.Record) -> Optional[Network]:
-    old = "nwPrefix" in record
-    if not old and "subnetAddress" not in record:
+    is_legacy = "nwPrefix" in record
+    if not is_legacy and "subnetAddress" not in record:
         return None
     return Network(
-        id=word(record, "id"),
-        router=word(record, "routerId"),
-        peer=word(record, "bgpId"),
-        network=_rest.prefix(record, "nwPrefix", "prefixLength") if old else _rest.prefix(record, "subnetAddress", "subnetLength"),
+        id=get_str(record, "id"),
+        router=get_str(record, "routerId"),
+        peer=get_str(record, "bgpId"),
+        network=_rest.prefix(record, "nwPrefix", "prefixLength") if is_legacy else _rest.prefix(record, "subnetAddress", "subnetLength"),
     )

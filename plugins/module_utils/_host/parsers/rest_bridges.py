@@ -20,7 +20,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, word
+from ._json import get_bool, get_int, get_str, get_strings
 from ._parsed import Parsed
 
 
@@ -86,16 +86,16 @@ def parse_tables(text: str) -> Parsed[List[Entry]]:
 
 
 def _bridge(record: _rest.Record) -> Optional[Bridge]:
-    identity = word(record, "id")
+    identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record:
         return None
     return Bridge(
         id=identity,
-        name=word(record, "name"),
-        tenant=word(record, "tenantId"),
-        admin_up=_rest.truth(record, "adminStateUp"),
-        in_filter=word(record, "inboundFilterId"),
-        out_filter=word(record, "outboundFilterId"),
+        name=get_str(record, "name"),
+        tenant=get_str(record, "tenantId"),
+        admin_up=get_bool(record, "adminStateUp"),
+        in_filter=get_str(record, "inboundFilterId"),
+        out_filter=get_str(record, "outboundFilterId"),
     )
 
 
@@ -103,29 +103,29 @@ def _subnet(record: _rest.Record) -> Optional[Subnet]:
     if "subnetPrefix" not in record:
         return None
     return Subnet(
-        bridge=word(record, "bridgeId"),
+        bridge=get_str(record, "bridgeId"),
         network=_rest.prefix(record, "subnetPrefix", "subnetLength"),
-        gateway=word(record, "defaultGateway"),
-        server=word(record, "serverAddr"),
-        dns_servers=_rest.ids(record, "dnsServerAddrs") or [],
-        mtu=number(record, "interfaceMTU") or None,
-        enabled=_rest.truth(record, "enabled"),
+        gateway=get_str(record, "defaultGateway"),
+        server=get_str(record, "serverAddr"),
+        dns_servers=get_strings(record, "dnsServerAddrs"),
+        mtu=get_int(record, "interfaceMTU") or None,
+        enabled=get_bool(record, "enabled"),
     )
 
 
 def _lease(record: _rest.Record) -> Optional[Lease]:
-    mac = word(record, "macAddr")
-    return None if mac is None else Lease(mac=mac.lower(), address=word(record, "ipAddr"), name=word(record, "name"))
+    mac = get_str(record, "macAddr")
+    return None if mac is None else Lease(mac=mac.lower(), address=get_str(record, "ipAddr"), name=get_str(record, "name"))
 
 
 def _entry(record: _rest.Record) -> Optional[Entry]:
-    mac = word(record, "macAddr") or word(record, "mac")
+    mac = get_str(record, "macAddr") or get_str(record, "mac")
     if mac is None:
         return None
     return Entry(
-        bridge=word(record, "bridgeId"),
+        bridge=get_str(record, "bridgeId"),
         mac=mac.lower(),
-        port=word(record, "portId"),
-        vlan=number(record, "vlanId"),
-        address=word(record, "ip"),
+        port=get_str(record, "portId"),
+        vlan=get_int(record, "vlanId"),
+        address=get_str(record, "ip"),
     )

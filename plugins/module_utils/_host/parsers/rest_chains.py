@@ -17,7 +17,7 @@ from typing import Any, Dict, List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, part, parts, word
+from ._json import get_bool, get_int, get_object, get_objects, get_str
 from ._parsed import Parsed
 
 
@@ -80,43 +80,45 @@ def parse_rules(text: str) -> Parsed[List[Rule]]:
 
 
 def _chain(record: _rest.Record) -> Optional[Chain]:
-    identity = word(record, "id")
-    if identity is None or not ("name" in record or "rules" in record) or "adminStateUp" in record:
+    identity = get_str(record, "id")
+    is_device = "adminStateUp" in record  # bridges and routers also have an ID and a name
+    if identity is None or is_device or not ("name" in record or "rules" in record):
         return None
-    return Chain(id=identity, name=word(record, "name"), tenant=word(record, "tenantId"))
+    return Chain(id=identity, name=get_str(record, "name"), tenant=get_str(record, "tenantId"))
 
 
 def _rule(record: _rest.Record) -> Optional[Rule]:
-    kind = word(record, "type")
+    kind = get_str(record, "type")
     if kind is None or not ("chainId" in record or "position" in record):
         return None
     return Rule(
-        id=word(record, "id"),
-        chain=word(record, "chainId"),
-        position=number(record, "position"),
+        id=get_str(record, "id"),
+        chain=get_str(record, "chainId"),
+        position=get_int(record, "position"),
         type=kind.lower(),
-        ether_type=number(record, "dlType"),
-        protocol=number(record, "nwProto"),
+        ether_type=get_int(record, "dlType"),
+        protocol=get_int(record, "nwProto"),
         source=_rest.prefix(record, "nwSrcAddress", "nwSrcLength"),
         destination=_rest.prefix(record, "nwDstAddress", "nwDstLength"),
-        source_ports=_range(record, "tpSrc"),
-        destination_ports=_range(record, "tpDst"),
-        source_group=word(record, "ipAddrGroupSrc"),
-        destination_group=word(record, "ipAddrGroupDst"),
-        forward_flow=_rest.truth(record, "matchForwardFlow"),
-        return_flow=_rest.truth(record, "matchReturnFlow"),
-        inverted=sorted(ours for theirs, ours in _INVERSIONS.items() if record.get(theirs) is True),
-        jump_chain=word(record, "jumpChainId"),
-        targets=[_target(target) for target in parts(record, "natTargets")],
+        source_ports=_port_range(record, "tpSrc"),
+        destination_ports=_port_range(record, "tpDst"),
+        source_group=get_str(record, "ipAddrGroupSrc"),
+        destination_group=get_str(record, "ipAddrGroupDst"),
+        forward_flow=get_bool(record, "matchForwardFlow"),
+        return_flow=get_bool(record, "matchReturnFlow"),
+        inverted=sorted(field for key, field in _INVERSIONS.items() if record.get(key) is True),
+        jump_chain=get_str(record, "jumpChainId"),
+        targets=[_nat_target(target) for target in get_objects(record, "natTargets")],
         other=[name for name in _OTHERS if record.get(name) not in (None, False, [], "", 0)],
     )
 
 
-def _range(record: _rest.Record, name: str) -> Optional[List[Optional[int]]]:
-    ports = part(record, name)
-    return [number(ports, "start"), number(ports, "end")] if ports else None
+def _port_range(record: _rest.Record, name: str) -> Optional[List[Optional[int]]]:
+    ports = get_object(record, name)
+    return [get_int(ports, "start"), get_int(ports, "end")] if ports else None
 
 
-def _target(target: Dict[str, Any]) -> str:
-    first, last = word(target, "addressFrom") or "?", word(target, "addressTo")
+def _nat_target(target: Dict[str, Any]) -> str:
+    first = get_str(target, "addressFrom") or "?"
+    last = get_str(target, "addressTo")
     return first if last in (None, first) else f"{first}-{last}"

@@ -16,7 +16,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, word
+from ._json import get_bool, get_int, get_lower, get_str
 from ._parsed import Parsed
 
 
@@ -54,6 +54,10 @@ class Binding(TypedDict):
     interface: Optional[str]
 
 
+_STATUS_UP = 0x1
+_STATUS_CARRIER = 0x2
+
+
 def parse(text: str) -> Parsed[List[Host]]:
     """/hosts, or one of them."""
     return _rest.read(text, _host)
@@ -70,41 +74,41 @@ def parse_bindings(text: str) -> Parsed[List[Binding]]:
 
 
 def _host(record: _rest.Record) -> Optional[Host]:
-    identity = word(record, "id")
+    identity = get_str(record, "id")
     if identity is None or "alive" not in record:
         return None
-    limit = number(record, "containerLimit")
+    limit = get_int(record, "containerLimit")
     return Host(
         id=identity,
-        name=word(record, "name"),
-        alive=_rest.truth(record, "alive"),
+        name=get_str(record, "name"),
+        alive=get_bool(record, "alive"),
         addresses=_rest.addresses(record, "addresses"),
-        flooding_proxy_weight=number(record, "floodingProxyWeight"),
-        container_weight=number(record, "containerWeight"),
+        flooding_proxy_weight=get_int(record, "floodingProxyWeight"),
+        container_weight=get_int(record, "containerWeight"),
         container_limit=None if limit == -1 else limit,
     )
 
 
 def _interface(record: _rest.Record) -> Optional[Interface]:
-    name = word(record, "name")
+    name = get_str(record, "name")
     if name is None or "status" not in record:
         return None
-    status, mac = number(record, "status"), word(record, "mac")
+    status = get_int(record, "status")
     return Interface(
-        host=word(record, "hostId"),
+        host=get_str(record, "hostId"),
         name=name,
-        mac=mac.lower() if mac else None,
-        mtu=number(record, "mtu"),
-        up=None if status is None else bool(status & 1),
-        link=None if status is None else bool(status & 2),
-        type=word(record, "type"),
-        endpoint=word(record, "endpoint"),
+        mac=get_lower(record, "mac"),
+        mtu=get_int(record, "mtu"),
+        up=None if status is None else bool(status & _STATUS_UP),
+        link=None if status is None else bool(status & _STATUS_CARRIER),
+        type=get_str(record, "type"),
+        endpoint=get_str(record, "endpoint"),
         addresses=_rest.addresses(record, "addresses"),
     )
 
 
 def _binding(record: _rest.Record) -> Optional[Binding]:
-    port = word(record, "portId")
+    port = get_str(record, "portId")
     if port is None:
         return None
-    return Binding(host=word(record, "hostId"), port=port, interface=word(record, "interfaceName"))
+    return Binding(host=get_str(record, "hostId"), port=port, interface=get_str(record, "interfaceName"))

@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import List, Optional, TypedDict
 
 from . import _rest
-from ._json import word
+from ._json import get_bool, get_lower, get_str
 from ._parsed import Parsed
 
 
@@ -57,26 +57,26 @@ def parse(text: str) -> Parsed[List[Port]]:
 
 
 def _port(record: _rest.Record) -> Optional[Port]:
-    identity = word(record, "id")
+    identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record or not ("deviceId" in record or "type" in record):
         return None
-    kind, mac = word(record, "type"), word(record, "portMac")
+    kind = get_str(record, "type")
     return Port(
         id=identity,
         kind=_KINDS.get(kind, kind.lower()) if kind else None,
-        device=word(record, "deviceId"),
-        host=word(record, "hostId"),
-        interface=word(record, "interfaceName"),
-        peer=word(record, "peerId"),
-        vif=word(record, "vifId"),
-        admin_up=_rest.truth(record, "adminStateUp"),
-        active=_rest.truth(record, "active"),
-        mac=mac.lower() if mac else None,
-        address=word(record, "portAddress"),
+        device=get_str(record, "deviceId"),
+        host=get_str(record, "hostId"),
+        interface=get_str(record, "interfaceName"),
+        peer=get_str(record, "peerId"),
+        vif=get_str(record, "vifId"),
+        admin_up=get_bool(record, "adminStateUp"),
+        active=get_bool(record, "active"),
+        mac=get_lower(record, "portMac"),
+        address=get_str(record, "portAddress"),
         network=_rest.prefix(record, "networkAddress", "networkLength"),
         vlan=_rest.positive(record, "vlanId"),
-        in_filter=word(record, "inboundFilterId"),
-        out_filter=word(record, "outboundFilterId"),
+        in_filter=get_str(record, "inboundFilterId"),
+        out_filter=get_str(record, "outboundFilterId"),
         tunnel_key=_rest.positive(record, "tunnelKey"),
-        bgp_status=word(record, "bgpStatus"),
+        bgp_status=get_str(record, "bgpStatus"),
     )

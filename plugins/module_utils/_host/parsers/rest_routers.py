@@ -15,7 +15,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, word
+from ._json import get_bool, get_int, get_lower, get_str
 from ._parsed import Parsed
 
 
@@ -46,7 +46,7 @@ class Route(TypedDict):
     learned: Annotated[Optional[bool], "It came from BGP; null if not reported."]
 
 
-_GATEWAY_OF_NONE = "255.255.255.255"  # what 2015.06 stores for "no gateway"
+_NO_GATEWAY = "255.255.255.255"  # what 2015.06 stores for "no gateway"
 
 
 def parse(text: str) -> Parsed[List[Router]]:
@@ -60,33 +60,33 @@ def parse_routes(text: str) -> Parsed[List[Route]]:
 
 
 def _router(record: _rest.Record) -> Optional[Router]:
-    identity = word(record, "id")
+    identity = get_str(record, "id")
     if identity is None or "adminStateUp" not in record:
         return None
     return Router(
         id=identity,
-        name=word(record, "name"),
-        tenant=word(record, "tenantId"),
-        admin_up=_rest.truth(record, "adminStateUp"),
+        name=get_str(record, "name"),
+        tenant=get_str(record, "tenantId"),
+        admin_up=get_bool(record, "adminStateUp"),
         asn=_rest.positive(record, "asNumber"),
-        in_filter=word(record, "inboundFilterId"),
-        out_filter=word(record, "outboundFilterId"),
-        load_balancer=word(record, "loadBalancerId"),
+        in_filter=get_str(record, "inboundFilterId"),
+        out_filter=get_str(record, "outboundFilterId"),
+        load_balancer=get_str(record, "loadBalancerId"),
     )
 
 
 def _route(record: _rest.Record) -> Optional[Route]:
     if "dstNetworkAddr" not in record:
         return None
-    kind, gateway = word(record, "type"), word(record, "nextHopGateway")
+    gateway = get_str(record, "nextHopGateway")
     return Route(
-        id=word(record, "id"),
-        router=word(record, "routerId"),
-        type=kind.lower() if kind else None,
+        id=get_str(record, "id"),
+        router=get_str(record, "routerId"),
+        type=get_lower(record, "type"),
         destination=_rest.prefix(record, "dstNetworkAddr", "dstNetworkLength"),
         source=_rest.prefix(record, "srcNetworkAddr", "srcNetworkLength"),
-        gateway=None if gateway == _GATEWAY_OF_NONE else gateway,
-        port=word(record, "nextHopPort"),
-        weight=number(record, "weight"),
-        learned=_rest.truth(record, "learned"),
+        gateway=None if gateway == _NO_GATEWAY else gateway,
+        port=get_str(record, "nextHopPort"),
+        weight=get_int(record, "weight"),
+        learned=get_bool(record, "learned"),
     )

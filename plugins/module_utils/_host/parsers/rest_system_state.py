@@ -12,7 +12,7 @@ from typing import Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import word
+from ._json import get_str
 from ._parsed import Parsed
 
 
@@ -37,7 +37,7 @@ def _state(record: _rest.Record) -> Optional[SystemState]:
     if "state" not in record and "availability" not in record:
         return None
     return SystemState(
-        active=_STATES.get(word(record, "state") or ""),
-        writable=_AVAILABILITIES.get(word(record, "availability") or ""),
-        version=word(record, "version") or word(record, "writeVersion"),
+        active=_STATES.get(get_str(record, "state") or ""),
+        writable=_AVAILABILITIES.get(get_str(record, "availability") or ""),
+        version=get_str(record, "version") or get_str(record, "writeVersion"),
     )

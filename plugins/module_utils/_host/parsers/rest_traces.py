@@ -13,7 +13,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import number, word
+from ._json import get_bool, get_int, get_lower, get_str
 from ._parsed import Parsed
 
 
@@ -38,16 +38,17 @@ def parse(text: str) -> Parsed[List[Trace]]:
 
 
 def _trace(record: _rest.Record) -> Optional[Trace]:
-    identity = word(record, "id")
+    identity = get_str(record, "id")
     if identity is None or "enabled" not in record:
         return None
-    kind, created, limit = word(record, "deviceType"), number(record, "creationTimestampMs"), number(record, "limit")
+    created_ms = get_int(record, "creationTimestampMs")
+    limit = get_int(record, "limit")
     return Trace(
         id=identity,
-        name=word(record, "name"),
-        device_kind=kind.lower() if kind else None,
-        device=word(record, "deviceId"),
-        created_s=None if created is None else created / 1000,
+        name=get_str(record, "name"),
+        device_kind=get_lower(record, "deviceType"),
+        device=get_str(record, "deviceId"),
+        created_s=None if created_ms is None else created_ms / 1000,
         limit=None if limit == _NO_LIMIT else limit,
-        enabled=_rest.truth(record, "enabled"),
+        enabled=get_bool(record, "enabled"),
     )

@@ -14,7 +14,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import word
+from ._json import get_lower, get_str
 from ._parsed import Parsed
 
 
@@ -45,14 +45,14 @@ def parse_members(text: str) -> Parsed[List[Member]]:
 
 
 def _zone(record: _rest.Record) -> Optional[Zone]:
-    identity, kind = word(record, "id"), word(record, "type")
+    identity = get_str(record, "id")
     if identity is None or "hostId" in record:
         return None
-    return Zone(id=identity, name=word(record, "name"), type=kind.lower() if kind else None)
+    return Zone(id=identity, name=get_str(record, "name"), type=get_lower(record, "type"))
 
 
 def _member(record: _rest.Record) -> Optional[Member]:
-    host = word(record, "hostId")
+    host = get_str(record, "hostId")
     if host is None:
         return None
-    return Member(zone=word(record, "tunnelZoneId"), host=host, address=word(record, "ipAddress"))
+    return Member(zone=get_str(record, "tunnelZoneId"), host=host, address=get_str(record, "ipAddress"))

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._parsed import Parsed, blank
 
 
@@ -30,27 +30,27 @@ _SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
 
 def parse(text: str) -> Parsed[Status]:
     """The status, from any of the three sources."""
-    data = blank(Status)
-    anything = False
-    not_read = []
+    scan = Scan(text)
+    status = blank(Status)
+    has_status_field = False
     for line, stripped in nonblank(text):
-        if line.terminated and _BOOLEAN.fullmatch(stripped):
-            continue
-        field, sysfs = _FIELD.fullmatch(stripped), _SYSFS.fullmatch(stripped)
         if stripped.lower() in _MODES:
-            data["mode"], anything = stripped.lower(), True
-        elif sysfs and line.terminated:
-            data["mode"], anything = ("enforcing" if sysfs.group(1) == "1" else "permissive"), True
-        elif field and line.terminated:
-            anything = anything or field.group(1) in ("SELinux status", "Current mode")
-            _field(data, field.group(1), field.group(2).strip().lower())
-        else:
-            not_read.append(unread(line))
-    return outcome(text, data, anything, not_read)
+            status["mode"] = stripped.lower()
+        elif not line.terminated:
+            scan.reject(line)
+        elif sysfs := _SYSFS.fullmatch(stripped):
+            status["mode"] = "enforcing" if sysfs.group(1) == "1" else "permissive"
+        elif field := _FIELD.fullmatch(stripped):
+            name, value = field.groups()
+            has_status_field = has_status_field or name in ("SELinux status", "Current mode")
+            _update_mode(status, name, value.lower())
+        elif not _BOOLEAN.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(status, understood=has_status_field or status["mode"] is not None)
 
 
-def _field(data: Status, name: str, value: str) -> None:
+def _update_mode(status: Status, name: str, value: str) -> None:
     if name == "SELinux status" and value == "disabled":
-        data["mode"] = "disabled"
+        status["mode"] = "disabled"
     elif name == "Current mode" and value in _MODES:
-        data["mode"] = value
+        status["mode"] = value

@@ -16,61 +16,68 @@ The file is not executed. Conditions are ignored, the last assignment wins, and 
 from __future__ import annotations
 
 import re
-from typing import Dict
+from typing import Dict, Optional
 
-from ._lines import first, nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._parsed import Parsed
 
 _ASSIGNMENT = re.compile(r"\s{0,200}(?:export\s+|declare\s+-x\s+)?([A-Za-z_][A-Za-z0-9_]{0,80})=(.*)")
 _VARIABLE = re.compile(r"\$(?:([A-Za-z_][A-Za-z0-9_]{0,80})|\{([A-Za-z_][A-Za-z0-9_]{0,80})(?::?-([^}$]{0,200}))?\})")
-_LONGEST = 4096
+_MAX_LENGTH = 4096
+_UNITS = {"": 1, "k": 1024, "m": 1024**2, "g": 1024**3, "t": 1024**4}
 
 
 def parse(text: str) -> Parsed[Dict[str, str]]:
     """Values by name, skipping other lines. Only the first line of a multi-line value is kept."""
-    values: Dict[str, str] = {}
-    anything = cut = False
+    scan = Scan(text)
+    variables: Dict[str, str] = {}
+    understood = False
     for line, stripped in nonblank(text):
         if stripped.startswith("#"):
-            anything = True
-            continue
-        found = _ASSIGNMENT.fullmatch(line.text[:_LONGEST])
-        if found is None:
-            continue
-        anything = True
-        raw = found.group(2).strip()
-        if not line.terminated and raw[:1] in ("'", '"') and _end(raw) < 0:
-            cut = True
-            continue
-        values[found.group(1)] = _value(raw, values)
-    return outcome(text, values, anything, [] if anything else [unread(line) for line in first(text)], cut=cut)
+            understood = True
+        elif assignment := _ASSIGNMENT.fullmatch(line.text[:_MAX_LENGTH]):
+            understood = True
+            name = assignment.group(1)
+            raw = assignment.group(2).strip()
+            if not line.terminated and _may_be_truncated(raw):
+                scan.truncated = True
+            else:
+                variables[name] = _value(raw, variables)
+    return scan.result(variables, understood)
 
 
-def _value(raw: str, known: Dict[str, str]) -> str:
+def _may_be_truncated(raw: str) -> bool:
+    return raw.startswith(("'", '"')) and _closing_double_quote(raw) is None
+
+
+def _value(raw: str, variables: Dict[str, str]) -> str:
     """The first word, unquoted and with known variables expanded."""
-    quote = raw[:1]
-    if quote == "'":
-        end = raw.find("'", 1)
-        return raw[1 : end if end > 0 else len(raw)]
-    if quote == '"':
-        end = _end(raw)
-        word = raw[1 : end if end > 0 else len(raw)]
-    else:
-        word = re.split(r"[\s;&|#]", raw, maxsplit=1)[0]
-
-    def replaced(match: re.Match[str]) -> str:
-        value = known.get(match[1] or match[2])
-        return value if value else match[3] if match[3] is not None else value if value is not None else match[0]
-
-    return _VARIABLE.sub(replaced, word)[:_LONGEST]
+    if raw.startswith("'"):
+        return raw[1:].partition("'")[0]
+    if raw.startswith('"'):
+        return _expand(raw[1 : _closing_double_quote(raw)], variables)
+    return _expand(re.split(r"[\s;&|#]", raw, maxsplit=1)[0], variables)
 
 
-def _end(raw: str) -> int:
-    """Where a double-quoted word ends; -1: it does not."""
-    at = raw.find('"', 1)
-    while at > 0 and raw[at - 1] == "\\":
-        at = raw.find('"', at + 1)
-    return at
+def _expand(word: str, variables: Dict[str, str]) -> str:
+    """Replace $NAME, ${NAME} and ${NAME:-default}. A variable that is not known stays as it is."""
+
+    def replacement(reference: re.Match[str]) -> str:
+        bare_name, braced_name, default = reference.groups()
+        name = bare_name or braced_name
+        if default is not None:
+            return variables.get(name) or default
+        return variables.get(name, reference.group())
+
+    return _VARIABLE.sub(replacement, word)[:_MAX_LENGTH]
+
+
+def _closing_double_quote(raw: str) -> Optional[int]:
+    """The offset of the first unescaped double quote after the opening one."""
+    offset = raw.find('"', 1)
+    while offset > 0 and raw[offset - 1] == "\\":
+        offset = raw.find('"', offset + 1)
+    return offset if offset > 0 else None
 
 
 def size_bytes(value: str) -> int:
@@ -78,4 +85,5 @@ def size_bytes(value: str) -> int:
     match = re.fullmatch(r"([0-9]{1,15})([kKmMgGtT]?)", value.strip())
     if match is None:
         raise ValueError("not a size: " + value[:40])
-    return int(match[1]) << 10 * " kmgt".index(match[2].lower() or " ")
+    amount, unit = match.groups()
+    return int(amount) * _UNITS[unit.lower()]

@@ -10,25 +10,23 @@ tcp    0      0 10.20.0.15:45212   10.20.0.12:2181   ESTABLISHED 1234/java      
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, List, Optional
 
-from . import _numbers as n
-from ._lines import Line, nonblank, outcome, unread
-from ._parsed import Parsed, Unread
+from . import _sockets
+from ._lines import Scan, nonblank
+from ._parsed import Parsed
 
 Connection = Dict[str, Any]
 
 # ss -i prints the keys of TCP MD5 before its heading, without a blank.
-# netstat's title in any language.
-_TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
-_HEADER = re.compile(r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + _TITLE)
+_HEADER = re.compile(
+    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + _sockets.TITLE
+)
 _NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
 _SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
-_USER = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
-# The indented second line that ss -i and -e print.
-_DETAILS = re.compile(r"[ \t]+\S.*")
+
 
 _STATES = {"ESTAB": "established", "LISTEN": "listen", "SYN-SENT": "syn_sent", "SYN-RECV": "syn_recv"}
 
@@ -37,64 +35,59 @@ def parse(text: str) -> Parsed[List[Connection]]:
     """Data: [{local_address, local_port, peer_address, peer_port (None: any), state (established, listen, …), owners
     [{name, pid}]}]. Owners are empty unless the tool was run as root.
     """
-    found: List[Connection] = []
-    not_read: List[Unread] = []
-    header = cut = False
+    scan = Scan(text)
+    connections: List[Connection] = []
+    has_heading = False
     for line, stripped in nonblank(text):
         if _HEADER.fullmatch(stripped):
-            header = True
+            has_heading = True
             continue
         connection = _connection(stripped)
-        if not line.terminated and connection is None:
-            cut = True
-        elif connection is not None and (line.terminated or not _may_be_cut(line)):
-            found.append(connection)
-        elif connection is not None:
-            cut = True
-        elif not _NOTE.fullmatch(stripped) and not (found and _DETAILS.fullmatch(line.text)):
-            not_read.append(unread(line))
-    return outcome(text, found, bool(found) or header, not_read, cut=cut)
+        # An unterminated line is only complete if it ends with an owner's closing bracket.
+        if connection and (line.terminated or stripped.endswith("))")):
+            connections.append(connection)
+        elif not line.terminated:
+            scan.truncated = True
+        elif connections and _sockets.DETAILS.fullmatch(line.text):
+            continue
+        elif not _NOTE.fullmatch(stripped):
+            scan.reject(line)
+    return scan.result(connections, understood=bool(connections) or has_heading)
 
 
-def _may_be_cut(line: Line) -> bool:
-    """An unterminated line is only complete if it ends with an owner's closing bracket."""
-    return not line.text.rstrip().endswith("))")
-
-
-def _connection(text: str) -> Optional[Connection]:
-    netstat = _NETSTAT.fullmatch(text)
-    if netstat:
-        local, peer, state, program = netstat.groups()
-        owner = _PROGRAM.fullmatch((program or "").strip())
-        owners = [{"name": owner.group(2), "pid": int(owner.group(1))}] if owner else []
+def _connection(line: str) -> Optional[Connection]:
+    if netstat := _NETSTAT.fullmatch(line):
+        local_column, peer_column, state, program = netstat.groups("")
+        owners = _netstat_owners(program)
+    elif ss := _SS.fullmatch(line):
+        state, local_column, peer_column, users = ss.groups("")
+        owners = [{"name": name, "pid": int(pid)} for name, pid in _sockets.USER.findall(users)]
     else:
-        socket = _SS.fullmatch(text)
-        if socket is None:
-            return None
-        state, local, peer, users = socket.groups()
-        owners = [{"name": name, "pid": int(pid)} for name, pid in _USER.findall(users or "")]
-    here, there = _endpoint(local), _endpoint(peer)
-    if here is None or there is None:
+        return None
+    local = _sockets.endpoint(local_column)
+    peer = _sockets.endpoint(peer_column)
+    if local is None or peer is None:
         return None
     return {
-        "local_address": here[0],
-        "local_port": here[1],
-        "peer_address": there[0],
-        "peer_port": there[1],
-        # ss leaves the column out when it was asked for one state, which here is always the same.
-        "state": _STATES.get(state, state.lower().replace("-", "_")) if state else "established",
+        "local_address": local.address,
+        "local_port": local.port,
+        "peer_address": peer.address,
+        "peer_port": peer.port,
+        "state": _state(state),
         "owners": owners,
     }
 
 
-def _endpoint(text: str) -> Optional[Tuple[str, Optional[int]]]:
-    """``10.0.0.1:2181``, ``[::ffff:10.0.0.1]:2181``, ``:::2181``, ``fe80::1%eth0:2181``, ``*:*`` to address and port."""
-    address, colon, port = text.rpartition(":")
-    number = n.maybe_integer(port)
-    if not colon or (number is None and port != "*") or (number is not None and not 0 <= number <= 65535):
-        return None
-    address = address.strip("[]").split("%", 1)[0]
-    # A dual-stack socket of Java shows IPv4 peers as mapped addresses.
-    if address.lower().startswith("::ffff:") and "." in address:
-        address = address[7:]
-    return address, number
+def _netstat_owners(column: str) -> List[Dict[str, Any]]:
+    program = _PROGRAM.fullmatch(column.strip())
+    if program is None:
+        return []
+    pid, name = program.groups()
+    return [{"name": name, "pid": int(pid)}]
+
+
+def _state(column: str) -> str:
+    if not column:
+        # ss leaves the column out when it was asked for one state, which here is always the same.
+        return "established"
+    return _STATES.get(column, column.lower().replace("-", "_"))

@@ -16,9 +16,10 @@ from __future__ import annotations
 import re
 from typing import Dict, Optional, TypedDict
 
-from ._errors import complaint
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, blank
+from ._errors import error_message
+from ._lines import Scan, nonblank
+from ._parsed import Parsed
+from ._strings import unquote
 
 
 class System(TypedDict):
@@ -43,45 +44,81 @@ _REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("sc
 
 def parse(text: str) -> Parsed[System]:
     """Parse whichever parts are present."""
-    data = blank(System)
-    node: Optional[str] = None
-    release: Dict[str, str] = {}
-    not_read = []
-    anything = False
-    for line in lines(text):
-        said = line.text.strip()
-        if not said or said.startswith("#"):
+    scan = Scan(text)
+    reader = _Reader()
+    understood = False
+    for line, stripped in nonblank(text):
+        if stripped.startswith("#"):
             continue
-        if data["kernel"] is None and (uname := _UNAME.fullmatch(said)):
-            node, data["kernel"] = uname.group(1), uname.group(2)
-        elif data["uptime_s"] is None and line.terminated and (uptime := _UPTIME.fullmatch(said)):
-            data["uptime_s"] = float(uptime.group(1))
-        elif line.terminated and (assignment := _ASSIGNMENT.fullmatch(said)):
-            release.setdefault(assignment.group(1), _unquoted(assignment.group(2)))
-        elif redhat := _RELEASE.fullmatch(said):
-            release.setdefault("ID", _redhat_id(redhat.group(1)))
-            # os-release has only the major number there
-            release["VERSION_ID"] = redhat.group(2)
-        elif data["hostname"] is None and not release and line.terminated and _NAME.fullmatch(said) and not complaint(said):
-            data["hostname"] = said
+        if reader.read(stripped, line.terminated):
+            understood = True
         else:
-            not_read.append(unread(line))
-            continue
-        anything = True
-    data["hostname"] = data["hostname"] or node
-    data["os_id"] = release.get("ID")
-    data["os_version"] = release.get("VERSION_ID")
-    data["uid"] = int(release["uid"]) if release.get("uid", "").isdigit() else None
-    if not_read and not (data["kernel"] or data["uptime_s"] or release):
+            scan.reject(line)
+    system = reader.system()
+    if scan.unread and not reader.has_distinctive_part():
         # Any word alone on a line could be a host's name.
-        data["hostname"], anything = None, False
-    return outcome(text, data, anything, not_read)
+        system["hostname"] = None
+        understood = False
+    return scan.result(system, understood)
 
 
-def _unquoted(value: str) -> str:
-    value = value.strip()
-    return value[1:-1] if len(value) > 1 and value[0] == value[-1] and value[0] in "\"'" else value
+class _Reader:
+    """Recognises each command's output by its format."""
+
+    def __init__(self) -> None:
+        self._hostname: Optional[str] = None
+        self._node_name: Optional[str] = None  # from uname
+        self._kernel: Optional[str] = None
+        self._uptime_s: Optional[float] = None
+        self._variables: Dict[str, str] = {}  # os-release, and the collector's uid=
+
+    def read(self, line: str, terminated: bool) -> bool:
+        """Read a stripped line. Returns False if it is not recognised, or if its value may be truncated."""
+        if self._kernel is None and (uname := _UNAME.fullmatch(line)):
+            self._node_name, self._kernel = uname.groups()
+        elif redhat := _RELEASE.fullmatch(line):
+            name, version = redhat.groups()
+            self._variables.setdefault("ID", _redhat_id(name))
+            # os-release has only the major number there
+            self._variables["VERSION_ID"] = version
+        elif not terminated:
+            return False
+        elif self._uptime_s is None and (uptime := _UPTIME.fullmatch(line)):
+            self._uptime_s = float(uptime.group(1))
+        elif assignment := _ASSIGNMENT.fullmatch(line):
+            name, value = assignment.groups()
+            self._variables.setdefault(name, unquote(value.strip()))
+        elif self._is_hostname(line):
+            self._hostname = line
+        else:
+            return False
+        return True
+
+    def _is_hostname(self, line: str) -> bool:
+        if self._hostname or self._variables:
+            return False
+        return _NAME.fullmatch(line) is not None and not error_message(line)
+
+    def has_distinctive_part(self) -> bool:
+        """Whether anything but the host's name was read."""
+        return bool(self._kernel or self._uptime_s or self._variables)
+
+    def system(self) -> System:
+        """What has been read."""
+        uid = self._variables.get("uid", "")
+        return System(
+            hostname=self._hostname or self._node_name,
+            kernel=self._kernel,
+            uptime_s=self._uptime_s,
+            os_id=self._variables.get("ID"),
+            os_version=self._variables.get("VERSION_ID"),
+            uid=int(uid) if uid.isdigit() else None,
+        )
 
 
 def _redhat_id(name: str) -> str:
-    return next((short for words, short in _REDHAT if words in name.lower()), name.lower().partition(" ")[0])
+    name = name.lower()
+    for phrase, os_id in _REDHAT:
+        if phrase in name:
+            return os_id
+    return name.partition(" ")[0]

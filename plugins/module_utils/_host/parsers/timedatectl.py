@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from typing import Dict, Optional, Tuple, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Line, Scan
 from ._parsed import Parsed
 
 
@@ -30,6 +30,7 @@ _ENABLED = ("NTP service", "NTP enabled", "Network time on")
 _TIMESYNCD = "systemd-timesyncd.service active"
 _ZONE = ("Time zone", "Timezone")
 _OTHER = ("Local time", "Universal time", "RTC time", "RTC in local TZ", "DST active", "Last DST change", "Next DST change", "Warning")
+_KNOWN = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_OTHER))
 _FIELD = re.compile(r"([A-Za-z][A-Za-z. -]{1,40}): ?(.*)")
 _CHANGE = re.compile(r"[A-Z][a-z]{2} [0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8} \S{1,10}")
 _YES = {"yes": True, "active": True, "no": False, "inactive": False}
@@ -37,26 +38,34 @@ _YES = {"yes": True, "active": True, "no": False, "inactive": False}
 
 def parse(text: str) -> Parsed[TimeStatus]:
     """The fields that matter; the rest is skipped."""
-    found: Dict[str, str] = {}
-    not_read = []
-    last = ""
-    for line, stripped in nonblank(text):
-        match = _FIELD.fullmatch(stripped) if line.terminated else None
-        if match is not None and match.group(1) in (*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_OTHER):
-            last = match.group(1)
-            found.setdefault(last, match.group(2).strip())
-        elif not (line.terminated and line.text[0].isspace() and (last == "Warning" or ("DST" in last and _CHANGE.fullmatch(stripped)))):
-            # Only warnings and DST changes span several lines.
-            not_read.append(unread(line))
-    zone = _first(found, _ZONE)
-    data = TimeStatus(
-        timezone=zone.split(" ", 1)[0] if zone and zone != "n/a" else None,
-        synchronized=_YES.get(_first(found, _SYNCHRONIZED) or ""),
-        ntp_enabled=_YES.get(_first(found, _ENABLED) or ""),
-        timesyncd_active=_YES.get(found.get(_TIMESYNCD, "")),
+    scan = Scan(text)
+    fields: Dict[str, str] = {}
+    current_field = ""
+    for line, stripped in scan.complete_lines():
+        field = _FIELD.fullmatch(stripped)
+        if field is not None and field.group(1) in _KNOWN:
+            current_field, value = field.groups()
+            fields.setdefault(current_field, value.strip())
+        elif not _continues(current_field, line):
+            scan.reject(line)
+    zone = _first_value(fields, _ZONE)
+    status = TimeStatus(
+        timezone=None if zone in ("", "n/a") else zone.partition(" ")[0],
+        synchronized=_YES.get(_first_value(fields, _SYNCHRONIZED)),
+        ntp_enabled=_YES.get(_first_value(fields, _ENABLED)),
+        timesyncd_active=_YES.get(fields.get(_TIMESYNCD, "")),
     )
-    return outcome(text, data, bool(found), not_read)
+    return scan.result(status, understood=bool(fields))
 
 
-def _first(found: Dict[str, str], names: Tuple[str, ...]) -> Optional[str]:
-    return next((found[name] for name in names if name in found), None)
+def _continues(field: str, line: Line) -> bool:
+    """Only warnings and DST changes span several lines."""
+    if not line.text[0].isspace():
+        return False
+    if "DST" in field:
+        return _CHANGE.fullmatch(line.text.strip()) is not None
+    return field == "Warning"
+
+
+def _first_value(fields: Dict[str, str], names: Tuple[str, ...]) -> str:
+    return next((fields[name] for name in names if name in fields), "")

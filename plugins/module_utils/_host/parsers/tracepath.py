@@ -11,9 +11,10 @@
 from __future__ import annotations
 
 import re
-from typing import List, Optional, TypedDict
+from typing import Iterator, List, Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan
+from ._numbers import optional_int
 from ._parsed import Parsed
 
 
@@ -44,60 +45,61 @@ _RTT = re.compile(r"([0-9]{1,7}\.[0-9]{1,6})ms")
 _RESUME = re.compile(r"Resume: pmtu ([0-9]{1,6})(?: hops ([0-9]{1,3}))?(?: back ([0-9]{1,3}))?")
 _TOO_MANY = re.compile(r"Too many hops: pmtu ([0-9]{1,6})")
 _ERRORS = {"!H": "host_unreachable", "!N": "network_unreachable", "!A": "prohibited", "!P": "protocol_unreachable"}
+_NUMBER = re.compile(r"[0-9]{1,6}")
+# The words of "(This broken router returned corrupted payload)" after the first.
+_REMARK = ("broken", "router", "returned", "corrupted", "payload)", "!")
 
 
 def parse(text: str) -> Parsed[Path]:
     """The hops in order, and the final summary."""
-    data = Path(hops=[], path_mtu=None, hop_count=None, back_count=None, reached=False, too_many_hops=False)
-    not_read = []
-    anything = False
-    for line, stripped in nonblank(text):
-        hop = _hop(stripped) if line.terminated else None
-        resume, too_many = _RESUME.fullmatch(stripped), _TOO_MANY.fullmatch(stripped)
-        if resume and line.terminated:
-            data["path_mtu"], data["hop_count"] = int(resume.group(1)), _maybe(resume.group(2))
-            data["back_count"] = _maybe(resume.group(3))
-        elif too_many and line.terminated:
-            data["path_mtu"], data["too_many_hops"] = int(too_many.group(1)), True
-        elif hop is not None:
-            data["hops"].append(hop)
-            data["reached"] = data["reached"] or hop["reached"]
+    scan = Scan(text)
+    path = Path(hops=[], path_mtu=None, hop_count=None, back_count=None, reached=False, too_many_hops=False)
+    for line, stripped in scan.complete_lines():
+        if summary := _RESUME.fullmatch(stripped):
+            path["path_mtu"], path["hop_count"], path["back_count"] = map(optional_int, summary.groups())
+        elif too_many := _TOO_MANY.fullmatch(stripped):
+            path["path_mtu"] = int(too_many.group(1))
+            path["too_many_hops"] = True
+        elif hop := _hop(stripped):
+            path["hops"].append(hop)
         else:
-            not_read.append(unread(line))
-            continue
-        anything = True
-    return outcome(text, data, anything, not_read)
+            scan.reject(line)
+    path["reached"] = any(hop["reached"] for hop in path["hops"])
+    return scan.result(path, understood=bool(path["hops"]) or path["path_mtu"] is not None)
 
 
-def _maybe(text: Optional[str]) -> Optional[int]:
-    return None if text is None else int(text)
-
-
-def _hop(stripped: str) -> Optional[Hop]:
-    match = _HOP.fullmatch(stripped)
+def _hop(line: str) -> Optional[Hop]:
+    match = _HOP.fullmatch(line)
     if match is None:
         return None
-    number, who, rest = int(match.group(1)), match.group(2), match.group(3).split()
-    hop = Hop(hop=number, address=who, rtt_s=None, path_mtu=None, reached=False, error=None)
-    if (who, rest) in (("no", ["reply"]), ("send", ["failed"])):
-        hop["address"], hop["error"] = None, "send_failed" if who == "send" else None
+    number, responder, rest = match.groups()
+    hop = Hop(hop=int(number), address=None, rtt_s=None, path_mtu=None, reached=False, error=None)
+    words = rest.split()
+    if [responder, *words] == ["no", "reply"]:
         return hop
-    if who == "[LOCALHOST]":
-        hop["address"] = None
-    at = 0
-    while at < len(rest):
-        word, value = rest[at], rest[at + 1] if at + 1 < len(rest) else ""
-        rtt = _RTT.fullmatch(word)
-        if rtt:
+    if [responder, *words] == ["send", "failed"]:
+        hop["error"] = "send_failed"
+        return hop
+    if responder != "[LOCALHOST]":
+        hop["address"] = responder
+    return hop if _read_details(hop, iter(words)) else None
+
+
+def _read_details(hop: Hop, words: Iterator[str]) -> bool:
+    """Read the words after the address. Returns False if one is not known."""
+    for word in words:
+        if rtt := _RTT.fullmatch(word):
             hop["rtt_s"] = round(float(rtt.group(1)) / 1000, 9)
-        elif word in ("pmtu", "asymm") and value.isdigit() and len(value) < 7 and value.isascii():
-            hop["path_mtu"] = int(value) if word == "pmtu" else hop["path_mtu"]
-            at += 1
+        elif word in ("pmtu", "asymm"):
+            value = next(words, "")
+            if not _NUMBER.fullmatch(value):
+                return False
+            if word == "pmtu":
+                hop["path_mtu"] = int(value)
         elif word == "reached":
             hop["reached"] = True
         elif word in _ERRORS:
             hop["error"] = _ERRORS[word]
-        elif not (word in ("(This", "broken", "router", "returned", "corrupted", "payload)", "!") or word.startswith("(")):
-            return None
-        at += 1
-    return hop
+        elif not word.startswith("(") and word not in _REMARK:
+            return False
+    return True

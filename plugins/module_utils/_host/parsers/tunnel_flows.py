@@ -13,7 +13,8 @@ from __future__ import annotations
 import re
 from typing import List, Optional, Sequence, TypedDict
 
-from ._lines import lines, outcome, unread
+from ._lines import Scan
+from ._numbers import maybe_integer
 from ._parsed import Parsed
 
 
@@ -56,20 +57,22 @@ _PEER = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3}) (to|from)" + r" (-?[0-9]{1,
 
 def parse(text: str) -> Parsed[TunnelFlows]:
     """Parse the totals."""
+    scan = Scan(text)
     data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": []}
-    not_read = []
-    for line in lines(text):
-        if line.terminated and (peer := _PEER.fullmatch(line.text)):
+    for line, _stripped in scan.complete_lines():
+        if peer := _PEER.fullmatch(line.text):
             data["peers"].append(_peer(peer.groups()))
-        elif line.terminated and (head := _HEAD.fullmatch(line.text)):
-            data["seen"] = int(head.group(1))
-            data["announced"] = None if head.group(2) == "?" else int(head.group(2))
-            data["at_ms"] = 10 * int(head.group(3))
-        elif line.terminated and (loss := _LOSS.fullmatch(line.text)):
-            data["losses"].append({"port": int(loss.group(1)), "kind": loss.group(2), "packets": int(loss.group(3))})
-        elif line.text.strip():
-            not_read.append(unread(line))
-    return outcome(text, data, data["seen"] is not None, not_read)
+        elif head := _HEAD.fullmatch(line.text):
+            seen, announced, uptime_cs = head.groups()
+            data["seen"] = int(seen)
+            data["announced"] = maybe_integer(announced)
+            data["at_ms"] = 10 * int(uptime_cs)
+        elif loss := _LOSS.fullmatch(line.text):
+            port, kind, packets = loss.groups()
+            data["losses"].append({"port": int(port), "kind": kind, "packets": int(packets)})
+        else:
+            scan.reject(line)
+    return scan.result(data, understood=data["seen"] is not None)
 
 
 def _peer(words: Sequence[str]) -> Peer:

@@ -15,12 +15,13 @@ Quagga has no "vrf-id", no table version, and nothing after State/PfxRcd. The ru
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from collections import deque
+from typing import Any, Deque, Dict, List, Optional, Tuple
 
-from . import _json
-from . import _numbers as n
-from ._lines import Line, lines, outcome, plain, unread
-from ._parsed import Parsed, Unread
+from . import _json, _numbers
+from ._lines import Line, Scan, lines, outcome, strip_ansi
+from ._numbers import maybe_integer
+from ._parsed import Parsed
 
 Summary = Dict[str, Any]
 Peer = Dict[str, Any]
@@ -72,26 +73,33 @@ def parse_summary(text: str) -> Parsed[Summary]:
     not established), prefixes_received (None unless established), prefixes_sent, uptime_s (seconds in this state; None: never),
     description.
     """
-    text = plain(text)
+    text = strip_ansi(text)
     return _parse_json(text) if _json.is_json(text) else _parse_text(text)
 
 
-def _empty() -> Summary:
+def _empty_summary() -> Summary:
     return {"software": None, "router_id": None, "local_as": None, "peers": []}
 
 
 def as_number(text: str) -> int:
     """An AS number in plain (4200000000) or dotted (64512.10) notation; ValueError otherwise."""
     high, dot, low = text.partition(".")
-    return (n.unsigned16(high) << 16) + n.unsigned16(low) if dot else n.integer(text)
+    if not dot:
+        return _numbers.integer(text)
+    return (_numbers.unsigned16(high) << 16) + _numbers.unsigned16(low)
+
+
+def maybe_as_number(text: str) -> Optional[int]:
+    """An AS number in either notation; None for anything else."""
+    try:
+        return as_number(text)
+    except ValueError:
+        return None
 
 
 def as_number_of_json(value: Any) -> Optional[int]:
     """An AS number of FRR's JSON: a number, or a text in dotted notation; None for anything else."""
-    try:
-        return None if value is None or isinstance(value, bool) else as_number(str(value))
-    except ValueError:
-        return None
+    return maybe_as_number(str(value))
 
 
 def uptime(text: str) -> Optional[int]:
@@ -100,7 +108,7 @@ def uptime(text: str) -> Optional[int]:
         return None
     clock = _UPTIME_CLOCK.fullmatch(text)
     if clock:
-        hours, minutes, seconds = (int(part) for part in clock.groups())
+        hours, minutes, seconds = map(int, clock.groups())
         return hours * 3600 + minutes * 60 + seconds
     if not _UPTIME_UNITS.fullmatch(text):
         raise ValueError("not a duration: " + text[:40])
@@ -108,98 +116,97 @@ def uptime(text: str) -> Optional[int]:
 
 
 def _parse_text(text: str) -> Parsed[Summary]:
-    reader = _TableReader()
+    scan = Scan(text)
+    reader = _TableReader(scan)
     for line in lines(text):
         if line.terminated:
-            reader.take(line, line.text.strip())
+            reader.read(line)
         else:
             # Any of its columns may be cut short.
-            reader.cut = True
-    return outcome(text, reader.data, reader.anything, reader.not_read, reader.error, reader.cut or reader.wrapped is not None)
+            scan.truncated = True
+    return scan.result(reader.summary, reader.understood, incomplete=bool(reader.wrapped_address))
 
 
 class _TableReader:
-    """Parser state: the data so far and the current part of the output."""
+    """Reads the summary line by line."""
 
-    def __init__(self) -> None:
-        self.data = _empty()
-        self.not_read: List[Unread] = []
-        self.error: Optional[str] = None
-        self.anything = False
-        self.cut = False
-        self.family: Optional[str] = None
-        self.columns: List[str] = []  # of the table that the next line belongs to
-        self.wrapped: Optional[Line] = None  # a neighbour too long for its column: the rest of its row is on the next line
+    def __init__(self, scan: Scan) -> None:
+        self.summary = _empty_summary()
+        self.understood = False
+        self.wrapped_address = ""  # too long for its column: the rest of its row is on the next line
+        self._scan = scan
+        self._family: Optional[str] = None
+        self._columns: List[str] = []  # of the table that the next line belongs to
 
-    def take(self, line: Line, text: str) -> None:
+    def read(self, line: Line) -> None:
+        """Read one complete line."""
+        text = line.text.strip()
         if not text:
-            self.columns = [] if self.wrapped is None else self.columns
-        elif self.columns and _is_wrapped(text):
-            self.wrapped = line
-        elif self.columns and (self.wrapped is not None or _is_row(text)):
-            self._peer(line, text)
-        elif text.startswith("Neighbor ") and "State/PfxRcd" in text:
-            self.columns = text.split()
-            self.anything = True
-        elif not self._heading(text):
-            if ERROR.match(text):
-                self.error = self.error or text[:300]
-            else:
-                self.not_read.append(unread(line))
-
-    def _peer(self, line: Line, text: str) -> None:
-        row = text if self.wrapped is None else self.wrapped.text.strip() + " " + text
-        self.wrapped = None
-        try:
-            self.data["peers"].append(_row(row, self.columns, self.family))
-        except ValueError:
-            self.not_read.append(unread(line))
-
-    def _heading(self, text: str) -> bool:
-        named = _FAMILY.fullmatch(text)
-        head = _HEAD.fullmatch(text)
-        if named:
-            self.anything, self.family, self.data["software"] = True, named.group(1), "frr"
-        elif head:
-            self.anything = True
-            _head(head, self.data)
-        elif _NO_NEIGHBOUR.fullmatch(text):
-            self.anything = True
+            if not self.wrapped_address:
+                self._columns = []
+        elif self._columns and _is_lone_address(text):
+            self.wrapped_address = text
+        elif self._columns and (self.wrapped_address or _is_row(text)):
+            self._add_peer(line)
+        elif self._read_heading(text):
+            self.understood = True
         elif _OTHER.fullmatch(text):
             if _FRR_ONLY.fullmatch(text):
-                self.data["software"] = "frr"
+                self.summary["software"] = "frr"
+        elif ERROR.match(text):
+            self._scan.note_error(text)
         else:
-            return False
+            self._scan.reject(line)
+
+    def _add_peer(self, line: Line) -> None:
+        words = f"{self.wrapped_address} {line.text}".split()
+        self.wrapped_address = ""
+        try:
+            self.summary["peers"].append(_peer(words, self._columns, self._family))
+        except ValueError:
+            self._scan.reject(line)
+
+    def _read_heading(self, text: str) -> bool:
+        if text.startswith("Neighbor ") and "State/PfxRcd" in text:
+            self._columns = text.split()
+        elif family := _FAMILY.fullmatch(text):
+            self._family = family.group(1)
+            self.summary["software"] = "frr"
+        elif identity := _HEAD.fullmatch(text):
+            self._read_identity(*identity.groups())
+        else:
+            return _NO_NEIGHBOUR.fullmatch(text) is not None
         return True
 
-
-def _head(head: Any, data: Summary) -> None:
-    identifier, number, rest = head.groups()
-    data["router_id"] = data["router_id"] or identifier
-    if data["local_as"] is None:
-        try:
-            data["local_as"] = as_number(number)
-        except ValueError:
-            data["local_as"] = None
-    if data["software"] is None:
-        data["software"] = "frr" if "vrf-id" in rest else "quagga"
+    def _read_identity(self, router_id: str, local_as: str, rest: str) -> None:
+        """Every family repeats the router's identity. The first one counts."""
+        summary = self.summary
+        if summary["router_id"] is None:
+            summary["router_id"] = router_id
+        if summary["local_as"] is None:
+            summary["local_as"] = maybe_as_number(local_as)
+        if summary["software"] is None:
+            summary["software"] = "frr" if "vrf-id" in rest else "quagga"
 
 
-def _is_wrapped(text: str) -> bool:
-    """A neighbour alone on its line: an address or an interface's name, nothing else."""
-    return " " not in text and (":" in text or "." in text or "(" in text)
+def _is_lone_address(text: str) -> bool:
+    """Whether a neighbour is alone on its line: an address or an interface's name, nothing else."""
+    return " " not in text and any(sign in text for sign in ":.(")
 
 
 def _is_row(text: str) -> bool:
     words = text.split(None, 3)
-    return len(words) > 3 and words[1] in ("4", "5") and words[2][0].isdigit()
+    if len(words) < 4:
+        return False
+    _neighbour, version, remote_as, _rest = words
+    return version in ("4", "5") and remote_as[0].isdigit()
 
 
-def _row(text: str, columns: List[str], family: Optional[str]) -> Peer:
-    """One peer of the table, by the names of the table's columns; ValueError when the row does not fit them."""
-    words = text.split()
+def _peer(words: List[str], columns: List[str], family: Optional[str]) -> Peer:
+    """Read a row by the names of the table's columns. Raises ValueError if it does not fit them."""
+    remaining = deque(words)
     peer: Peer = {
-        "address": _address(words[0]),
+        "address": _address(remaining.popleft()),
         "family": family,
         "remote_as": None,
         "state": None,
@@ -209,49 +216,55 @@ def _row(text: str, columns: List[str], family: Optional[str]) -> Peer:
         "uptime_s": None,
         "description": None,
     }
-    at = 1
     for column in columns[1:]:
-        if at >= len(words):
+        if not remaining:
             if column in ("PfxSnt", "Desc"):
                 break
             raise ValueError("a column is missing")
-        word = words[at]
-        at += 1
-        if column == "AS":
-            peer["remote_as"] = as_number(word)
-        elif column == "Up/Down":
-            peer["uptime_s"] = uptime(word)
-        elif column == "State/PfxRcd":
-            if at < len(words) and word == "Idle" and words[at].startswith("("):
-                word += " " + words[at]
-                at += 1
-            _state(peer, word)
-        elif column == "PfxSnt":
-            peer["prefixes_sent"] = n.maybe_integer(word)
-            if word == "(Policy)":
-                peer["policy_blocked"] = True
-        elif column == "Desc":
-            peer["description"] = None if words[at - 1 :] == ["N/A"] else " ".join(words[at - 1 :])
+        if column == "Desc":
+            description = " ".join(remaining)
+            peer["description"] = None if description == "N/A" else description
             return peer
-        else:
-            as_number(word)
-    if at < len(words):
+        _read_column(peer, column, remaining)
+    if remaining:
         raise ValueError("more words than columns")
     return peer
+
+
+def _read_column(peer: Peer, column: str, remaining: Deque[str]) -> None:
+    """Consume one column's words. Raises ValueError if they do not fit it."""
+    word = remaining.popleft()
+    if column == "AS":
+        peer["remote_as"] = as_number(word)
+    elif column == "Up/Down":
+        peer["uptime_s"] = uptime(word)
+    elif column == "State/PfxRcd":
+        if word == "Idle" and remaining and remaining[0].startswith("("):
+            word += " " + remaining.popleft()
+        _read_state(peer, word)
+    elif column == "PfxSnt":
+        peer["prefixes_sent"] = maybe_integer(word)
+        if word == "(Policy)":
+            peer["policy_blocked"] = True
+    elif maybe_as_number(word) is None:
+        raise ValueError("not a counter")
 
 
 def _address(word: str) -> str:
     """``rtr1(203.0.113.1)`` with host names shown, ``*203.0.113.1`` for a dynamic neighbour."""
     word = word.lstrip("*")
-    return word[word.index("(") + 1 : -1] if word.endswith(")") and "(" in word else word
+    if word.endswith(")") and "(" in word:
+        return word[word.index("(") + 1 : -1]
+    return word
 
 
-def _state(peer: Peer, word: str) -> None:
-    prefixes = n.maybe_integer(word)
+def _read_state(peer: Peer, word: str) -> None:
+    """An established session shows its number of prefixes in place of its state."""
+    prefixes = maybe_integer(word)
     if prefixes is not None and prefixes >= 0:
-        peer["state"], peer["prefixes_received"], peer["policy_blocked"] = "established", prefixes, False
+        peer.update(state="established", prefixes_received=prefixes, policy_blocked=False)
     elif word == "(Policy)":
-        peer["state"], peer["policy_blocked"] = "established", True
+        peer.update(state="established", policy_blocked=True)
     elif word in _STATES:
         peer["state"] = _STATES[word]
     elif not word[0].isalpha():
@@ -267,93 +280,91 @@ _FAMILIES = {
 }
 
 
-# How often _salvage may look into an object that turns out to be cut: the levels above the peers.
-# {"vrf": {"ipv4Unicast": {"warning": …}}}
-_DEEPEST = 4
+_IDLE_REASONS = {"Admin": "idle_admin", "PfxCt": "idle_max_prefixes"}
+# How deep a lone message may be nested: {"vrf": {"ipv4Unicast": {"warning": …}}}
+_MAX_DEPTH = 4
 
 
 def _parse_json(text: str) -> Parsed[Summary]:
     """FRR's JSON: one object by family, or (older FRR, one family asked for) the family's object itself; maybe by VRF."""
-    data = _empty()
-    data["software"] = "frr"
-    found = _json.read(text)
-    empty = nobody = False
-    strange = []
-    for document in found.documents:
-        tables = _tables(document.part)
+    summary = _empty_summary()
+    summary["software"] = "frr"
+    content = _json.read(text)
+    reports_no_peers = False
+    foreign = []
+    for document in content.documents:
+        tables = _find_tables(document.part)
         for family, table in tables:
-            _take(data, family, table)
-        if document.whole and _no_neighbour(document.part):
-            nobody = True
-        elif document.whole and not document.part.members:
-            empty = True
+            _add_table(summary, family, table)
+        if document.whole and _reports_no_peers(document.part):
+            reports_no_peers = True
         elif not tables:
-            strange.append(_json.place(found.text, document.begin))
-    not_read = [*strange, *found.unread]
-    understood = bool(data["peers"]) or ((nobody or empty or data["router_id"] is not None) and found.whole and not strange)
-    return outcome(text, data, understood, not_read)
+            foreign.append(_json.position(content.text, document.begin))
+    is_flawless = content.whole and not foreign
+    is_recognised = reports_no_peers or summary["router_id"] is not None
+    understood = bool(summary["peers"]) or (is_recognised and is_flawless)
+    return outcome(text, summary, understood, foreign + content.unread)
 
 
-def _no_neighbour(tree: Any) -> bool:
-    """Whether FRR only reports that no neighbour is configured: {"error": {"message": …}} (5.0), {"ipv4Unicast": {"warning": …}}, …"""
-    said = tree
-    for _depth in range(_DEEPEST):
-        inner = [value for _name, value in _json.items(said)]
-        if len(inner) != 1:
+def _reports_no_peers(document: _json.Part) -> bool:
+    """Whether FRR only reports that no neighbour is configured: {}, {"error": {"message": …}} (5.0), {"ipv4Unicast": {"warning": …}}, …"""
+    if not document.members:
+        return True
+    innermost: Any = document
+    for _depth in range(_MAX_DEPTH):
+        values = [value for _name, value in _json.items(innermost)]
+        if len(values) != 1:
             break
-        said = inner[0]
-    return isinstance(said, str) and _NO_NEIGHBOUR.fullmatch(said) is not None
+        innermost = values[0]
+    return isinstance(innermost, str) and _NO_NEIGHBOUR.fullmatch(innermost) is not None
 
 
-def _take(data: Summary, family: Optional[str], table: Any) -> None:
-    """Read one address family's object, which may be incomplete."""
-    head = {name: _json.get(table, name) for name in ("routerId", "as")}
-    data["router_id"] = data["router_id"] or _text(head, "routerId")
-    data["local_as"] = data["local_as"] or as_number_of_json(head["as"])
-    for address, peer in _json.items(_json.get(table, "peers")):
-        if isinstance(peer, dict):
-            data["peers"].append(_json_peer(address, peer, family))
-
-
-def _tables(tree: Any, depth: int = 0) -> List[Tuple[Optional[str], Any]]:
+def _find_tables(tree: Any, depth: int = 0) -> List[Tuple[Optional[str], Any]]:
     """(family, object with peers) of every family, found at most two levels down (VRF, family)."""
-    names = {name for name, _value in _json.items(tree)}
-    if names & {"peers", "routerId"}:
+    if any(name in ("peers", "routerId") for name, _value in _json.items(tree)):
         return [(None, tree)]
-    found: List[Tuple[Optional[str], Any]] = []
-    for name, inner in _json.items(tree) if depth < 2 else ():
-        found += [(family or _FAMILIES.get(name, name), table) for family, table in _tables(inner, depth + 1)]
-    return found
+    if depth == 2:
+        return []
+    tables: List[Tuple[Optional[str], Any]] = []
+    for name, subtree in _json.items(tree):
+        for family, table in _find_tables(subtree, depth + 1):
+            tables.append((family or _FAMILIES.get(name, name), table))
+    return tables
 
 
-def _json_peer(address: str, peer: Dict[str, Any], family: Optional[str]) -> Peer:
-    state = _STATES.get(_text(peer, "state") or "")
-    reason = _text(peer, "peerState")
-    if state == "idle" and reason in ("Admin", "PfxCt"):
-        state = "idle_admin" if reason == "Admin" else "idle_max_prefixes"
-    up = state == "established"
-    milliseconds = _number(peer, "peerUptimeMsec")
+def _add_table(summary: Summary, family: Optional[str], table: Any) -> None:
+    """Read one address family's object, which may be incomplete."""
+    router_id = _json.get(table, "routerId")
+    if not summary["router_id"]:
+        summary["router_id"] = router_id if isinstance(router_id, str) else None
+    if not summary["local_as"]:
+        summary["local_as"] = as_number_of_json(_json.get(table, "as"))
+    for address, record in _json.items(_json.get(table, "peers")):
+        if isinstance(record, dict):
+            summary["peers"].append(_json_peer(address, record, family))
+
+
+def _json_peer(address: str, record: Dict[str, Any], family: Optional[str]) -> Peer:
+    state = _STATES.get(_json.get_str(record, "state") or "")
+    reason = _json.get_str(record, "peerState")
+    if state == "idle" and reason in _IDLE_REASONS:
+        state = _IDLE_REASONS[reason]
+    is_established = state == "established"
     return {
         "address": address,
         "family": family,
-        "remote_as": as_number_of_json(peer.get("remoteAs")),
+        "remote_as": as_number_of_json(record.get("remoteAs")),
         "state": state,
-        "policy_blocked": reason == "Policy" if up and reason is not None else None,
-        "prefixes_received": _number(peer, "pfxRcd", "prefixReceivedCount") if up else None,
-        "prefixes_sent": _number(peer, "pfxSnt"),
-        "uptime_s": None if milliseconds is None or peer.get("peerUptime") == "never" else milliseconds // 1000,
-        "description": _text(peer, "desc"),
+        "policy_blocked": reason == "Policy" if is_established and reason is not None else None,
+        "prefixes_received": _json.first_int(record, "pfxRcd", "prefixReceivedCount") if is_established else None,
+        "prefixes_sent": _json.get_int(record, "pfxSnt"),
+        "uptime_s": _json_uptime_s(record),
+        "description": _json.get_str(record, "desc"),
     }
 
 
-def _text(record: Dict[str, Any], name: str) -> Optional[str]:
-    value = record.get(name)
-    return value if isinstance(value, str) else None
-
-
-def _number(record: Dict[str, Any], *names: str) -> Optional[int]:
-    for name in names:
-        value = record.get(name)
-        if isinstance(value, int) and not isinstance(value, bool):
-            return value
-    return None
+def _json_uptime_s(record: Dict[str, Any]) -> Optional[int]:
+    milliseconds = _json.get_int(record, "peerUptimeMsec")
+    if milliseconds is None or record.get("peerUptime") == "never":
+        return None
+    return milliseconds // 1000

@@ -13,14 +13,15 @@ router bgp 64513
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, FrozenSet, List, Optional, Set
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import Scan, nonblank
+from ._parsed import Parsed
 from .vtysh import ERROR, as_number
 
 Config = Dict[str, Any]
 Router = Dict[str, Any]
+Neighbour = Dict[str, Any]
 
 _START = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
 _FRR = re.compile(r"frr (?:version|defaults) (\S.*)")
@@ -69,131 +70,175 @@ def parse_running_config(text: str) -> Parsed[Config]:
     networks (prefixes), ebgp_requires_policy (None: not mentioned, so the version's own default holds).
     A configuration without its last line "end" is partial.
     """
-    data: Config = {"software": None, "version": None, "routers": []}
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    anything = ended = False
-    router: Optional[Router] = None
-    for line in lines(text):
-        stripped = line.text.strip()
+    scan = Scan(text)
+    reader = _ConfigReader()
+    has_end = False
+    for line, stripped in nonblank(text):
         if stripped == "end":
-            ended = True
-        elif not stripped or stripped.startswith("!") or not line.terminated:
+            has_end = True
+        elif stripped.startswith("!") or not line.terminated:
             continue
-        elif _START.fullmatch(stripped):
-            anything = True
-        elif ERROR.match(stripped) and not anything:
-            error = error or stripped[:300]
-        elif not _COMMAND.fullmatch(stripped):
-            not_read.append(unread(line))
+        elif not reader.software and ERROR.match(stripped):
+            scan.note_error(stripped)
         else:
             try:
-                router = _command(stripped, line.text[0] == " ", router, data)
-                anything = anything or data["software"] == "frr" or router is not None
+                reader.read(stripped, indented=line.text.startswith(" "))
             except ValueError:
-                not_read.append(unread(line))
-    for one in data["routers"]:
-        _inherit(one)
-    if anything and data["software"] is None:
-        data["software"] = "quagga"
-    if not anything and not error:
+                scan.reject(line)
+    if not reader.software and not scan.error:
         # The text is not recognisable as a configuration, so none of its lines count as parsed.
-        not_read = [unread(line) for line in lines(text) if line.text.strip()][:20]
-        data["routers"] = []
-    return outcome(text, data, anything, not_read, error, cut=not ended)
+        scan.reject_all()
+    config = {"software": reader.software, "version": reader.version, "routers": [section.router() for section in reader.sections]}
+    return scan.result(config, understood=reader.software is not None, incomplete=not has_end)
 
 
-def _command(command: str, indented: bool, router: Optional[Router], data: Config) -> Optional[Router]:
-    """Take in one command; returns the router section that the next one belongs to. ValueError when it is not understood."""
-    frr = _FRR.fullmatch(command)
-    if frr:
-        data["software"] = "frr"
-        if command.startswith("frr version "):
-            data["version"] = frr.group(1)
-        return None
-    if command.startswith("router bgp"):
+class _ConfigReader:
+    """Reads commands, and passes those inside a "router bgp" section on to it."""
+
+    def __init__(self) -> None:
+        self.software: Optional[str] = None  # None until the text is recognisable as a configuration
+        self.version: Optional[str] = None
+        self.sections: List[_RouterSection] = []
+        self._section: Optional[_RouterSection] = None  # the one that indented commands belong to
+
+    def read(self, command: str, indented: bool) -> None:
+        """Read one command. Raises ValueError if it is not understood."""
+        if not _COMMAND.fullmatch(command):
+            raise ValueError("not a command")
+        words = command.split()
+        if _START.fullmatch(command):
+            self.software = self.software or "quagga"
+        elif frr := _FRR.fullmatch(command):
+            self.software = "frr"
+            self._section = None
+            if words[1] == "version":
+                self.version = frr.group(1)
+        elif command.startswith("router bgp"):
+            self._start_section(command)
+        elif self._section is not None and indented:
+            _require_keyword(words, _IN_BGP)
+            self._section.read(words)
+        else:
+            _require_keyword(words, _ANYWHERE)
+            self._section = None
+
+    def _start_section(self, command: str) -> None:
         head = _ROUTER.fullmatch(command)
         if head is None:
             raise ValueError("not a BGP router")
-        started: Router = {
-            "as": as_number(head.group(1)),
-            "vrf": head.group(2),
-            "router_id": None,
-            "neighbours": [],
-            "networks": [],
-            "ebgp_requires_policy": None,
-            "_named": {},
-            "_family": "ipv4 unicast",
-            "_ipv4": True,
-        }
-        data["routers"].append(started)
-        return started
-    words = command.split()
-    inside = router is not None and indented
-    if (words[1] if words[0] == "no" and len(words) > 1 else words[0]) not in (_IN_BGP if inside else _ANYWHERE):
+        local_as, vrf = head.groups()
+        self._section = _RouterSection(as_number(local_as), vrf)
+        self.sections.append(self._section)
+        self.software = self.software or "quagga"
+
+
+def _require_keyword(words: List[str], keywords: FrozenSet[str]) -> None:
+    is_negation = words[0] == "no" and len(words) > 1
+    keyword = words[1] if is_negation else words[0]
+    if keyword not in keywords:
         raise ValueError("not a command of a known release")
-    if router is None or not indented:
-        return None
-    _setting(words, router)
-    return router
 
 
-def _setting(words: List[str], router: Router) -> None:
-    positive = words[0] != "no"
-    words = words if positive else words[1:]
-    if words[:2] == ["bgp", "router-id"] and len(words) == 3 and positive:
-        router["router_id"] = words[2]
-    elif words[:1] == ["address-family"]:
-        router["_family"] = " ".join([*words[1:], "unicast"][:2])
-    elif words[:1] == ["exit-address-family"]:
-        router["_family"] = "ipv4 unicast"
-    elif words[:3] == ["bgp", "default", "ipv4-unicast"]:
-        router["_ipv4"] = positive
-    elif words[:1] == ["neighbor"] and words[2:] == ["activate"]:
-        if router["_family"] == "ipv4 unicast":
-            _neighbour(words[1], [], router)["ipv4"] = positive
-    elif words[:2] == ["bgp", "ebgp-requires-policy"]:
-        router["ebgp_requires_policy"] = positive
-    elif words[:1] == ["network"] and len(words) >= 2 and positive:
-        if words[1] not in router["networks"]:
-            router["networks"].append(words[1])
-    elif words[:1] == ["neighbor"] and len(words) >= 3 and positive:
-        _neighbour(words[1], [word for word in words[2:] if word != "interface"], router)
+class _RouterSection:
+    """The commands below one "router bgp"."""
+
+    def __init__(self, local_as: int, vrf: Optional[str]) -> None:
+        self._local_as = local_as
+        self._vrf = vrf
+        self._router_id: Optional[str] = None
+        self._networks: List[str] = []
+        self._ebgp_requires_policy: Optional[bool] = None
+        self._ipv4_by_default = True
+        self._in_ipv4_unicast = True
+        self._peers: Dict[str, Neighbour] = {}  # neighbours and peer groups, by name
+        self._group_names: Set[str] = set()
+
+    def read(self, words: List[str]) -> None:
+        """Read one command. Raises ValueError for an invalid AS number."""
+        enabled = words[0] != "no"
+        if not enabled:
+            words = words[1:]
+        if not words:
+            return
+        keyword, *arguments = words
+        if keyword == "bgp":
+            self._read_bgp_option(arguments, enabled)
+        elif keyword == "address-family":
+            self._in_ipv4_unicast = arguments[:2] in (["ipv4"], ["ipv4", "unicast"])
+        elif keyword == "exit-address-family":
+            self._in_ipv4_unicast = True
+        elif keyword == "network" and enabled and arguments:
+            if arguments[0] not in self._networks:
+                self._networks.append(arguments[0])
+        elif keyword == "neighbor" and len(arguments) >= 2:
+            self._read_neighbour(arguments[0], arguments[1:], enabled)
+
+    def _read_bgp_option(self, words: List[str], enabled: bool) -> None:
+        if enabled and len(words) == 2 and words[0] == "router-id":
+            self._router_id = words[1]
+        elif words[:2] == ["default", "ipv4-unicast"]:
+            self._ipv4_by_default = enabled
+        elif words[:1] == ["ebgp-requires-policy"]:
+            self._ebgp_requires_policy = enabled
+
+    def _read_neighbour(self, name: str, words: List[str], enabled: bool) -> None:
+        if words == ["activate"]:
+            if self._in_ipv4_unicast:
+                self._peer(name)["ipv4"] = enabled
+        elif enabled:
+            peer = self._peer(name)
+            words = [word for word in words if word != "interface"]
+            if words:
+                self._read_peer_option(peer, words[0], words[1:])
+
+    def _read_peer_option(self, peer: Neighbour, option: str, values: List[str]) -> None:
+        if option == "remote-as" and len(values) == 1:
+            peer["remote_as"] = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
+        elif option == "shutdown":
+            # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
+            if values[:1] != ["rtt"]:
+                peer["shutdown"] = True
+        elif option == "password":
+            peer["password"] = True
+        elif option == "peer-group" and values:
+            peer["peer_group"] = values[0]
+            self._group_names.discard(peer["address"])
+        elif option == "peer-group":
+            peer["peer_group"] = None
+            self._group_names.add(peer["address"])
+
+    def _peer(self, name: str) -> Neighbour:
+        unconfigured = {"address": name, "remote_as": None, "shutdown": False, "peer_group": None, "password": False, "ipv4": None}
+        return self._peers.setdefault(name, unconfigured)
+
+    def router(self) -> Router:
+        """The router with its neighbours."""
+        return {
+            "as": self._local_as,
+            "vrf": self._vrf,
+            "router_id": self._router_id,
+            "neighbours": self._neighbours(),
+            "networks": self._networks,
+            "ebgp_requires_policy": self._ebgp_requires_policy,
+        }
+
+    def _neighbours(self) -> List[Neighbour]:
+        """The neighbours, with the settings of their peer groups applied. The groups themselves are not neighbours."""
+        group_names = set(self._group_names)
+        for peer in self._peers.values():
+            if peer["peer_group"] in self._peers:
+                group_names.add(peer["peer_group"])
+                _inherit(peer, self._peers[peer["peer_group"]])
+        neighbours = [peer for name, peer in self._peers.items() if name not in group_names]
+        for neighbour in neighbours:
+            if neighbour["ipv4"] is None:
+                neighbour["ipv4"] = self._ipv4_by_default
+        return neighbours
 
 
-def _neighbour(name: str, words: List[str], router: Router) -> Dict[str, Any]:
-    named = router["_named"]
-    if name not in named:
-        named[name] = {"address": name, "remote_as": None, "shutdown": False, "peer_group": None, "password": False, "ipv4": None}
-        named[name]["_group"] = False
-    neighbour: Dict[str, Any] = named[name]
-    what = words[0] if words else ""
-    if what == "remote-as" and len(words) == 2:
-        neighbour["remote_as"] = None if words[1] in ("external", "internal", "auto") else as_number(words[1])
-    elif what == "shutdown":
-        # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
-        neighbour["shutdown"] = neighbour["shutdown"] or words[1:2] != ["rtt"]
-    elif what == "password":
-        neighbour["password"] = True
-    elif what == "peer-group":
-        neighbour["peer_group"] = words[1] if len(words) > 1 else None
-        neighbour["_group"] = len(words) == 1
-    return neighbour
-
-
-def _inherit(router: Router) -> None:
-    """Apply each peer group's settings to its members. The groups themselves are not neighbours."""
-    named, ipv4 = router.pop("_named"), router.pop("_ipv4")
-    router.pop("_family")
-    for neighbour in named.values():
-        group = named.get(neighbour["peer_group"] or "")
-        if group is not None and group is not neighbour:
-            neighbour["remote_as"] = group["remote_as"] if neighbour["remote_as"] is None else neighbour["remote_as"]
-            neighbour["shutdown"] = neighbour["shutdown"] or group["shutdown"]
-            neighbour["password"] = neighbour["password"] or group["password"]
-            neighbour["ipv4"] = group["ipv4"] if neighbour["ipv4"] is None else neighbour["ipv4"]
-    groups = {neighbour["peer_group"] for neighbour in named.values()}
-    for name, neighbour in named.items():
-        neighbour["ipv4"] = ipv4 if neighbour["ipv4"] is None else neighbour["ipv4"]
-        if not neighbour.pop("_group") and name not in groups:
-            router["neighbours"].append(neighbour)
+def _inherit(member: Neighbour, group: Neighbour) -> None:
+    for setting in ("remote_as", "ipv4"):
+        if member[setting] is None:
+            member[setting] = group[setting]
+    for flag in ("shutdown", "password"):
+        member[flag] = member[flag] or group[flag]

@@ -24,10 +24,10 @@ import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
 
 from . import _json
-from . import _numbers as n
-from ._lines import lines, nonblank, outcome, plain, unread
-from ._parsed import Parsed, Unread
-from .vtysh import ERROR, as_number, as_number_of_json, uptime
+from ._lines import MAX_ERROR_LENGTH, Scan, lines, list_outcome, outcome, strip_ansi
+from ._numbers import maybe_integer
+from ._parsed import Parsed, blank
+from .vtysh import ERROR, as_number_of_json, maybe_as_number, uptime
 
 
 class Neighbour(TypedDict):
@@ -79,75 +79,82 @@ _STATES = {
     "clearing": "clearing",
     "deleted": "deleted",
 }
-_Take = Callable[[Neighbour, Tuple[str, ...]], None]
+# Gets the neighbour and the groups of a line's pattern. Raises ValueError for an invalid value.
+_Handler = Callable[..., None]
 
 
-def _set(*names: str) -> _Take:
-    """Whole numbers or words, one per group."""
+def _setter(*fields: str) -> _Handler:
+    """A handler that stores each group in a field, as a number if it is one."""
 
-    def take(peer: Neighbour, groups: Tuple[str, ...]) -> None:
-        for name, group in zip(names, groups):
-            if group is not None:
-                number = n.maybe_integer(group)
-                peer[name] = group if number is None else number  # type: ignore[literal-required]
+    def store(peer: Neighbour, *groups: str) -> None:
+        for field, group in zip(fields, groups):
+            number = maybe_integer(group)
+            peer[field] = group if number is None else number  # type: ignore[literal-required]
 
-    return take
+    return store
 
 
-def _state(peer: Neighbour, groups: Tuple[str, ...]) -> None:
+def _flag_setter(field: str) -> _Handler:
+    """A handler that sets a field to True."""
+
+    def store(peer: Neighbour) -> None:
+        peer[field] = True  # type: ignore[literal-required]
+
+    return store
+
+
+def _read_state(peer: Neighbour, state: str, up_for: Optional[str], nsf_passive: Optional[str]) -> None:
     # Graceful restart: the peer's routes stay in use until it is back, or its time is over.
-    peer["state"] = "restarting" if groups[2] else _STATES.get(groups[0].lower())
-    peer["up_s"] = uptime(groups[1]) if groups[1] else None
+    peer["state"] = "restarting" if nsf_passive else _STATES.get(state.lower())
+    peer["up_s"] = uptime(up_for) if up_for else None
 
 
-def _identifiers(peer: Neighbour, groups: Tuple[str, ...]) -> None:
-    peer["remote_router_id"] = None if groups[0] == "0.0.0.0" else groups[0]
-    peer["local_router_id"] = groups[1]
+def _read_router_ids(peer: Neighbour, remote: str, local: Optional[str]) -> None:
+    peer["remote_router_id"] = None if remote == "0.0.0.0" else remote
+    peer["local_router_id"] = local
 
 
-def _accepted(peer: Neighbour, groups: Tuple[str, ...]) -> None:
-    peer["accepted_prefixes"] = (peer["accepted_prefixes"] or 0) + int(groups[0])
+def _read_accepted(peer: Neighbour, prefixes: str) -> None:
+    peer["accepted_prefixes"] = (peer["accepted_prefixes"] or 0) + int(prefixes)
 
 
-def _reset(peer: Neighbour, groups: Tuple[str, ...]) -> None:
-    peer["last_reset_s"] = uptime(groups[0])
-    reason = (groups[1] or "").strip()
-    peer["last_reset_reason"] = (reason[7:] if reason.startswith("due to ") else reason)[:200] or None
-
-
-def _flag(name: str) -> _Take:
-    def take(peer: Neighbour, groups: Tuple[str, ...]) -> None:
-        peer[name] = True  # type: ignore[literal-required]
-
-    return take
+def _read_last_reset(peer: Neighbour, age: str, reason: Optional[str]) -> None:
+    peer["last_reset_s"] = uptime(age)
+    reason = (reason or "").strip()
+    if reason.startswith("due to "):
+        reason = reason[len("due to ") :]
+    peer["last_reset_reason"] = reason[:200] or None
 
 
 # Handlers for each line, matched without its indentation.
-_LINES: Tuple[Tuple[Any, _Take], ...] = tuple(
-    (re.compile(pattern), take)
-    for pattern, take in (
-        (r"BGP version [0-9]+, remote router ID ([0-9.]{7,15})(?:, local router ID ([0-9.]{7,15}))?", _identifiers),
-        (r"BGP state = (\w{1,20})(?:, up for (\S{1,30}))?(?: (\(NSF passive\)))?.*", _state),
-        (r"Hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds", _set("hold_time_s", "keepalive_s")),
-        (r"Last read .{1,60}, hold time is ([0-9]{1,6}), keepalive interval is ([0-9]{1,6}) seconds", _set("hold_time_s", "keepalive_s")),
+_LINES: Tuple[Tuple[re.Pattern[str], _Handler], ...] = tuple(
+    (re.compile(pattern), handler)
+    for pattern, handler in (
+        (r"BGP version [0-9]+, remote router ID ([0-9.]{7,15})(?:, local router ID ([0-9.]{7,15}))?", _read_router_ids),
+        (r"BGP state = (\w{1,20})(?:, up for (\S{1,30}))?(?: (\(NSF passive\)))?.*", _read_state),
+        (r"Hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds", _setter("hold_time_s", "keepalive_s")),
+        (
+            r"Last read .{1,60}, hold time is ([0-9]{1,6}), keepalive interval is ([0-9]{1,6}) seconds",
+            _setter("hold_time_s", "keepalive_s"),
+        ),
         (
             r"Configured hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds",
-            _set("configured_hold_time_s", "configured_keepalive_s"),
+            _setter("configured_hold_time_s", "configured_keepalive_s"),
         ),
-        (r"Notifications: +([0-9]{1,12}) +([0-9]{1,12})", _set("notifications_sent", "notifications_received")),
-        (r"Inq depth is ([0-9]{1,12})", _set("in_queue")),
-        (r"Outq depth is ([0-9]{1,12})", _set("out_queue")),
-        (r"([0-9]{1,12}) accepted(?: prefix(?:es)?.*|, [0-9]{1,12} sent prefixes.*)", _accepted),
-        (r"Connections established ([0-9]{1,12}); dropped ([0-9]{1,12})", _set("connections_established", "connections_dropped")),
-        (r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(\S.*))?", _reset),
-        (r"BGP Connect Retry Timer in Seconds: ([0-9]{1,9})", _set("connect_retry_s")),
-        (r"Administratively shut down.*", _flag("admin_down")),
-        (r"Peer Authentication Enabled.*", _flag("password")),
-        (r"(?:Inbound|Outbound) updates discarded due to missing policy", _flag("policy_blocked")),
-        (r"Hostname: (\S{1,255})", _set("hostname")),
-        (r"Description: (.{1,255})", _set("description")),
-        (r"Local host: (\S{1,64}), Local port: ([0-9]{1,5})", _set("local_address", "local_port")),
-        (r"Foreign host: \S{1,64}, Foreign port: ([0-9]{1,5})", _set("foreign_port")),
+        (r"Notifications: +([0-9]{1,12}) +([0-9]{1,12})", _setter("notifications_sent", "notifications_received")),
+        (r"Inq depth is ([0-9]{1,12})", _setter("in_queue")),
+        (r"Outq depth is ([0-9]{1,12})", _setter("out_queue")),
+        (r"([0-9]{1,12}) accepted(?: prefix(?:es)?.*|, [0-9]{1,12} sent prefixes.*)", _read_accepted),
+        (r"Connections established ([0-9]{1,12}); dropped ([0-9]{1,12})", _setter("connections_established", "connections_dropped")),
+        (r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(\S.*))?", _read_last_reset),
+        (r"BGP Connect Retry Timer in Seconds: ([0-9]{1,9})", _setter("connect_retry_s")),
+        (r"Administratively shut down.*", _flag_setter("admin_down")),
+        (r"Peer Authentication Enabled.*", _flag_setter("password")),
+        (r"(?:Inbound|Outbound) updates discarded due to missing policy", _flag_setter("policy_blocked")),
+        (r"Hostname: (\S{1,255})", _setter("hostname")),
+        (r"Description: (.{1,255})", _setter("description")),
+        (r"Local host: (\S{1,64}), Local port: ([0-9]{1,5})", _setter("local_address", "local_port")),
+        (r"Foreign host: \S{1,64}, Foreign port: ([0-9]{1,5})", _setter("foreign_port")),
     )
 )
 _FAMILY = r"(?:(?:IPv[46]|VPNv[46]|L2VPN|Link-State)[ -][\w/ -]{1,30}|VPNv[46])"
@@ -205,171 +212,195 @@ _MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?
 
 def parse(text: str) -> Parsed[List[Neighbour]]:
     """Every neighbour in its order."""
-    text = plain(text)
+    text = strip_ansi(text)
     return _parse_json(text) if _json.is_json(text) else _parse_text(text)
 
 
-def _new(address: str) -> Neighbour:
-    peer: Dict[str, Any] = dict.fromkeys(Neighbour.__annotations__)
-    peer.update(address=address, admin_down=False)
-    return peer  # type: ignore[return-value]
+def _new_neighbour(address: str) -> Neighbour:
+    return {**blank(Neighbour), "address": address, "admin_down": False}
 
 
 def _parse_text(text: str) -> Parsed[List[Neighbour]]:
+    scan = Scan(text)
     peers: List[Neighbour] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
-    for line, stripped in nonblank(text):
-        started = _START.fullmatch(stripped)
-        if not line.terminated:
-            cut = True
-        elif started:
-            peers.append(_started(started))
-        elif not peers:
-            if ERROR.match(stripped) or stripped.startswith("No such neighbor") or stripped.startswith("BGP instance not found"):
-                error = error or stripped[:300]
-            else:
-                not_read.append(unread(line))
-        elif not _detail(stripped, peers[-1]):
-            not_read.append(unread(line))
-    messages = dict(_MESSAGE.findall("\n".join(line.text for line in lines(text)))) if "lastShutdownDescription" in text else {}
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if heading := _START.fullmatch(stripped):
+            peers.append(_from_heading(heading))
+        elif not peers and _is_error(stripped):
+            scan.note_error(stripped)
+        elif not peers or not _read_detail(peers[-1], stripped):
+            scan.reject(line)
+    messages = _shutdown_messages(text)
     for peer in peers:
-        _finish(peer, cut and peer is peers[-1])
+        _apply_admin_down(peer)
+        is_truncated = scan.truncated and peer is peers[-1]
+        if peer["state"] is not None and not is_truncated:
+            _interpret_absent_lines(peer)
         if peer["address"] in messages:
-            peer["last_reset_reason"] = _with_message(peer["last_reset_reason"], _unquoted(messages[peer["address"]]))
-    return outcome(text, peers, bool(peers), not_read, error, cut or any(peer["state"] is None for peer in peers))
+            peer["last_reset_reason"] = _with_message(peer["last_reset_reason"], _unquote(messages[peer["address"]]))
+    return scan.result(peers, understood=bool(peers), incomplete=any(peer["state"] is None for peer in peers))
 
 
-def _started(match: Any) -> Neighbour:
-    peer = _new(match.group(1).strip(":,").lstrip("*"))
-    for name, word in (("remote_as", match.group(2) or ""), ("local_as", match.group(3))):
-        try:
-            peer[name] = as_number(word)  # type: ignore[literal-required]
-        except ValueError:
-            continue
-    peer["external"] = None if match.group(4) is None else match.group(4) == "external"
+def _is_error(line: str) -> bool:
+    return ERROR.match(line) is not None or line.startswith(("No such neighbor", "BGP instance not found"))
+
+
+def _from_heading(heading: re.Match[str]) -> Neighbour:
+    address, remote_as, local_as, link_type = heading.groups("")
+    peer = _new_neighbour(address.strip(":,").lstrip("*"))
+    peer["remote_as"] = maybe_as_number(remote_as)
+    peer["local_as"] = maybe_as_number(local_as)
+    peer["external"] = link_type == "external" if link_type else None
     return peer
 
 
-def _unquoted(text: str) -> Any:
+def _read_detail(peer: Neighbour, line: str) -> bool:
+    """Read a line below a neighbour's heading. Returns False if it is not recognised."""
+    for pattern, handler in _LINES:
+        match = pattern.fullmatch(line)
+        if match is None:
+            continue
+        try:
+            handler(peer, *match.groups())
+        except ValueError:
+            return False
+        return True
+    return _OTHER.fullmatch(line) is not None
+
+
+def _apply_admin_down(peer: Neighbour) -> None:
+    if peer["admin_down"] and peer["state"] == "idle":
+        peer["state"] = "idle_admin"
+
+
+def _interpret_absent_lines(peer: Neighbour) -> None:
+    """The lines about a password and a missing policy are only printed if they apply."""
+    if peer["connect_retry_s"] is not None:
+        peer["password"] = bool(peer["password"])
+    shows_prefixes = peer["state"] == "established" and peer["accepted_prefixes"] is not None
+    peer["policy_blocked"] = bool(peer["policy_blocked"]) if shows_prefixes else None
+
+
+def _shutdown_messages(text: str) -> Dict[str, str]:
+    """The JSON strings that the collector appended, by neighbour."""
+    if "lastShutdownDescription" not in text:
+        return {}
+    return dict(_MESSAGE.findall("\n".join(line.text for line in lines(text))))
+
+
+def _unquote(text: str) -> Any:
     try:
         return json.loads(text)
     except ValueError:
         return text.strip('"')
 
 
-def _with_message(reason: Any, message: Any) -> Optional[str]:
+def _with_message(reason: Optional[str], message: Optional[str]) -> Optional[str]:
     """The reset reason with the peer's shutdown message, worded as in the daemon's log."""
-    if not isinstance(reason, str):
+    if reason is None:
         return None
-    return (f'{reason} "{message}"' if message and isinstance(message, str) else reason)[:300]
-
-
-def _detail(text: str, peer: Neighbour) -> bool:
-    for pattern, take in _LINES:
-        match = pattern.fullmatch(text)
-        if match is not None:
-            try:
-                take(peer, match.groups())
-            except ValueError:
-                return False
-            return True
-    return _OTHER.fullmatch(text) is not None
-
-
-def _finish(peer: Neighbour, cut: bool) -> None:
-    if peer["admin_down"] and peer["state"] == "idle":
-        peer["state"] = "idle_admin"
-    if not cut and peer["state"] is not None:
-        # These lines are only printed if they apply.
-        peer["password"] = bool(peer["password"]) if peer["connect_retry_s"] is not None else peer["password"]
-        told = peer["state"] == "established" and peer["accepted_prefixes"] is not None
-        peer["policy_blocked"] = bool(peer["policy_blocked"]) if told else None
+    if message:
+        reason = f'{reason} "{message}"'
+    return reason[:300]
 
 
 def _parse_json(text: str) -> Parsed[List[Neighbour]]:
     """Neighbours by address, maybe one level down by VRF."""
-    found = _json.read(text)
+    content = _json.read(text)
     peers: List[Neighbour] = []
     error: Optional[str] = None
-    for document in found.documents:
-        for name, inner in _json.items(document.part):
-            of_vrf = [] if _is_neighbour(inner) else [(address, one) for address, one in _json.items(inner) if _is_neighbour(one)]
-            peers += [_json_neighbour(address, one) for address, one in of_vrf or [(name, inner)] if _is_neighbour(one)]
+    for document in content.documents:
+        for name, value in _json.items(document.part):
+            peers += _json_neighbours(name, value)
             if name in ("warning", "bgpNoSuchNeighbor"):
-                error = f"{name}: {inner}"[:300]
-    if error and not peers:
+                error = f"{name}: {value}"[:MAX_ERROR_LENGTH]
+    if peers:
+        return outcome(text, peers, True, content.unread)
+    if error:
         return outcome(text, peers, False, [], error)
-    strange = [document.begin for document in found.documents if document.part.members and not peers]
-    not_read = [*[_json.place(found.text, at) for at in strange[:1]], *found.unread]
-    return outcome(text, peers, bool(peers) or not not_read, not_read)
+    foreign = [document for document in content.documents if document.part.members]
+    first_foreign = [_json.position(content.text, document.begin) for document in foreign[:1]]
+    return list_outcome(text, peers, first_foreign + content.unread)
+
+
+def _json_neighbours(name: str, value: Any) -> List[Neighbour]:
+    """The neighbour in a top-level member, or the neighbours in it if it is a VRF."""
+    if _is_neighbour(value):
+        return [_json_neighbour(name, value)]
+    return [_json_neighbour(address, record) for address, record in _json.items(value) if _is_neighbour(record)]
 
 
 def _is_neighbour(value: Any) -> bool:
     return isinstance(value, dict) and ("remoteAs" in value or "bgpState" in value)
 
 
-_JSON_NUMBERS = (
-    ("up_s", "bgpTimerUpMsec", 1000),
-    ("hold_time_s", "bgpTimerHoldTimeMsecs", 1000),
-    ("keepalive_s", "bgpTimerKeepAliveIntervalMsecs", 1000),
-    ("configured_hold_time_s", "bgpTimerConfiguredHoldTimeMsecs", 1000),
-    ("configured_keepalive_s", "bgpTimerConfiguredKeepAliveIntervalMsecs", 1000),
-    ("connect_retry_s", "connectRetryTimer", 1),
-    ("connections_established", "connectionsEstablished", 1),
-    ("connections_dropped", "connectionsDropped", 1),
-    ("last_reset_s", "lastResetTimerMsecs", 1000),
-    ("local_port", "portLocal", 1),
-    ("foreign_port", "portForeign", 1),
-)
-_JSON_STATISTICS = (
-    ("notifications_sent", "notificationsSent"),
-    ("notifications_received", "notificationsRecv"),
-    ("in_queue", "depthInq"),
-    ("out_queue", "depthOutq"),
-)
-_JSON_WORDS = (("hostname", "hostname"), ("description", "nbrDesc"), ("local_router_id", "localRouterId"), ("local_address", "hostLocal"))
-
-
-def _json_neighbour(address: str, found: Dict[str, Any]) -> Neighbour:
-    peer = _new(address)
-    wanted: Dict[str, Any] = {name: _scaled(found.get(key), unit) for name, key, unit in _JSON_NUMBERS}
-    wanted.update(remote_as=as_number_of_json(found.get("remoteAs")), local_as=as_number_of_json(found.get("localAs")))
-    statistics = found.get("messageStats")
-    wanted.update({name: _scaled(_of(statistics, key), 1) for name, key in _JSON_STATISTICS})
-    wanted.update({name: found[key] if isinstance(found.get(key), str) else None for name, key in _JSON_WORDS})
-    external, internal = found.get("nbrExternalLink"), found.get("nbrInternalLink")
-    state = _STATES.get(str(found.get("bgpState", "")).lower())
-    identifier = found.get("remoteRouterId")
-    families = found.get("addressFamilyInfo")
-    inner = [one for one in families.values() if isinstance(one, dict)] if isinstance(families, dict) else []
-    accepted = [count for count in (_scaled(one.get("acceptedPrefixCounter"), 1) for one in inner) if count is not None]
-    reason = found.get("lastResetDueTo")
-    if found.get("lastNotificationReason") and isinstance(reason, str) and reason.startswith("BGP Notification"):
-        way = "sent" if reason.endswith("send") or reason.endswith("sent") else "received"
-        reason = f"Notification {way} ({found['lastNotificationReason']})"
-    wanted.update(
-        external=True if external is True else False if internal is True else None,
-        admin_down=found.get("adminShutDown") is True,
-        state="idle_admin" if found.get("adminShutDown") is True and state == "idle" else state,
-        remote_router_id=identifier if isinstance(identifier, str) and identifier != "0.0.0.0" else None,
-        accepted_prefixes=sum(accepted) if accepted else None,
-        policy_blocked=any(one.get("inboundEbgpRequiresPolicy") or one.get("outboundEbgpRequiresPolicy") for one in inner)
-        if state == "established"
-        else None,
-        last_reset_reason=_with_message(reason, found.get("lastShutdownDescription")),
-        password=bool(found.get("authenticationEnabled")) if "connectRetryTimer" in found else None,
+def _json_neighbour(address: str, record: Dict[str, Any]) -> Neighbour:
+    state = _STATES.get(str(record.get("bgpState")).lower())
+    statistics = _json.get_object(record, "messageStats")
+    families = [family for family in _json.get_object(record, "addressFamilyInfo").values() if isinstance(family, dict)]
+    remote_router_id = _json.get_str(record, "remoteRouterId")
+    connection = {} if record.get("portLocal") == -1 else record  # -1: there is no connection
+    peer = Neighbour(
+        address=address,
+        remote_as=as_number_of_json(record.get("remoteAs")),
+        local_as=as_number_of_json(record.get("localAs")),
+        external=_json_is_external(record),
+        state=state,
+        admin_down=_json.is_true(record, "adminShutDown"),
+        remote_router_id=None if remote_router_id == "0.0.0.0" else remote_router_id,
+        local_router_id=_json.get_str(record, "localRouterId"),
+        hostname=_json.get_str(record, "hostname"),
+        description=_json.get_str(record, "nbrDesc"),
+        up_s=_seconds(record, "bgpTimerUpMsec"),
+        hold_time_s=_seconds(record, "bgpTimerHoldTimeMsecs"),
+        keepalive_s=_seconds(record, "bgpTimerKeepAliveIntervalMsecs"),
+        configured_hold_time_s=_seconds(record, "bgpTimerConfiguredHoldTimeMsecs"),
+        configured_keepalive_s=_seconds(record, "bgpTimerConfiguredKeepAliveIntervalMsecs"),
+        connect_retry_s=_json.get_int(record, "connectRetryTimer"),
+        accepted_prefixes=_json_accepted_prefixes(families),
+        policy_blocked=any(map(_lacks_policy, families)) if state == "established" else None,
+        notifications_sent=_json.get_int(statistics, "notificationsSent"),
+        notifications_received=_json.get_int(statistics, "notificationsRecv"),
+        in_queue=_json.get_int(statistics, "depthInq"),
+        out_queue=_json.get_int(statistics, "depthOutq"),
+        connections_established=_json.get_int(record, "connectionsEstablished"),
+        connections_dropped=_json.get_int(record, "connectionsDropped"),
+        last_reset_s=_seconds(record, "lastResetTimerMsecs"),
+        last_reset_reason=_json_reset_reason(record),
+        password=bool(record.get("authenticationEnabled")) if "connectRetryTimer" in record else None,
+        local_address=_json.get_str(connection, "hostLocal"),
+        local_port=_json.get_int(connection, "portLocal"),
+        foreign_port=_json.get_int(connection, "portForeign"),
     )
-    if found.get("portLocal") == -1:  # there is no connection
-        wanted.update(local_address=None, local_port=None, foreign_port=None)
-    peer.update(wanted)  # type: ignore[typeddict-item]
+    _apply_admin_down(peer)
     return peer
 
 
-def _of(record: Any, key: str) -> Any:
-    return record.get(key) if isinstance(record, dict) else None
+def _json_is_external(record: Dict[str, Any]) -> Optional[bool]:
+    if _json.is_true(record, "nbrExternalLink"):
+        return True
+    return False if _json.is_true(record, "nbrInternalLink") else None
 
 
-def _scaled(value: Any, unit: int) -> Optional[int]:
-    return value // unit if isinstance(value, int) and not isinstance(value, bool) else None
+def _json_accepted_prefixes(families: List[Dict[str, Any]]) -> Optional[int]:
+    counts = [family["acceptedPrefixCounter"] for family in families if _json.is_int(family.get("acceptedPrefixCounter"))]
+    return sum(counts) if counts else None
+
+
+def _lacks_policy(family: Dict[str, Any]) -> bool:
+    return bool(family.get("inboundEbgpRequiresPolicy") or family.get("outboundEbgpRequiresPolicy"))
+
+
+def _json_reset_reason(record: Dict[str, Any]) -> Optional[str]:
+    """Why the session was last reset, worded as in the text form."""
+    reason = _json.get_str(record, "lastResetDueTo")
+    notification = record.get("lastNotificationReason")
+    if notification and reason and reason.startswith("BGP Notification"):
+        direction = "sent" if reason.endswith(("send", "sent")) else "received"
+        reason = f"Notification {direction} ({notification})"
+    return _with_message(reason, _json.get_str(record, "lastShutdownDescription"))
+
+
+def _seconds(record: Dict[str, Any], key: str) -> Optional[int]:
+    milliseconds = _json.get_int(record, key)
+    return None if milliseconds is None else milliseconds // 1000

@@ -19,11 +19,11 @@ A network is only printed in the row of its first path, and a long one wraps the
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import Any, Dict, Iterator, List, NamedTuple, Optional, TypedDict
 
-from . import _json
-from . import _numbers as n
-from ._lines import Line, lines, outcome, plain, unread
+from . import _json, _numbers
+from ._lines import MAX_ERROR_LENGTH, Line, lines, outcome, strip_ansi, unread
+from ._numbers import maybe_integer, optional_int
 from ._parsed import Parsed, Unread
 from .vtysh import ERROR
 
@@ -59,14 +59,14 @@ class Table(TypedDict):
 # A locally originated network: weight 32768 and no next hop.
 OWN_WEIGHT = 32768
 
-HEAD = re.compile(r"BGP table version is [0-9]+, local router ID is ([0-9.]{7,15})(?:, vrf id \S+)?(?:, .*)?")
+_HEAD = re.compile(r"BGP table version is [0-9]+, local router ID is ([0-9.]{7,15})(?:, vrf id \S+)?(?:, .*)?")
 _PREFERENCE = re.compile(r"Default local pref [0-9]+, local AS ([0-9.]{1,12})")
 _COLUMNS = re.compile(r" {2,12}Network +Next Hop +Metric +LocPrf +Weight +Path")
 _OTHER = re.compile(
     r"(?:Status|Origin|Nexthop|RPKI validation) codes: .*|i internal, r RIB-failure, .*|h history, .*|.* = multipath,.*|BGP route .*"
     r"|Originating default network .*|Network .*Path|\s*r RIB-failure.*|(?:Route Distinguisher|Paths|Instance|For address family).*:?.*"
 )
-FOOT = re.compile(
+_FOOT = re.compile(
     r"(?:Displayed +([0-9]{1,12}) (?:out of [0-9]+ total prefixes?|routes and ([0-9]{1,12}) total paths).*"
     r"|Total number of prefixes ([0-9]{1,12}).*|Total number of prefixes \S+ advertised .*)"
 )
@@ -85,285 +85,332 @@ _PATH = re.compile(r"(?:([0-9,{}() .]{1,2000}?) )?([ie?])")
 
 def parse(text: str) -> Parsed[Table]:
     """``show ip bgp``, ``show ip bgp neighbors A advertised-routes``, and their JSON. A table without its last lines is partial."""
-    text = plain(text)
+    text = strip_ansi(text)
     return _parse_json(text) if _json.is_json(text) else _parse_text(text)
 
 
 def parse_part(text: str) -> Parsed[Table]:
     """Parse an excerpt of ``show ip bgp``, whose footer counts more rows than it contains."""
-    return _parse_text(plain(text), part=True)
+    return _parse_text(strip_ansi(text), is_excerpt=True)
 
 
-def empty() -> Table:
+def _empty_table() -> Table:
     """A table with no data."""
     return Table(software=None, router_id=None, local_as=None, routes=[], displayed_networks=None, displayed_paths=None)
 
 
-def network_of(text: str) -> Optional[str]:
+def _network(text: str) -> Optional[str]:
     """A network in CIDR notation, with the classful length if Quagga omits it. None if invalid."""
-    match = _NETWORK.fullmatch(text)
-    if match is None:
+    if not _NETWORK.fullmatch(text):
         return None
-    address, length = match.group(1), match.group(2)
-    if address is None or length is not None:
-        return text
-    first = int(address.split(".", 1)[0])
-    return address + ("/0" if address == "0.0.0.0" else "/8" if first < 128 else "/16" if first < 192 else "/24")
+    return text if "/" in text else f"{text}/{_classful_length(text)}"
 
 
-class Rows:
-    """Reads rows below one heading, one after the other."""
+def _classful_length(address: str) -> int:
+    if address == "0.0.0.0":
+        return 0
+    first_octet = int(address.partition(".")[0])
+    if first_octet < 128:
+        return 8
+    return 16 if first_octet < 192 else 24
+
+
+class _WrappedRow(NamedTuple):
+    """The start of a row that continues on the next line."""
+
+    status: str
+    next_hop: Optional[str] = None
+
+
+class _RowReader:
+    """Reads the rows below one heading."""
 
     def __init__(self, heading: str) -> None:
-        self._network_at = heading.index("Network")
+        self._network_start = heading.index("Network")
         self._metric_end = heading.index("Metric") + len("Metric")
         self._preference_end = heading.index("LocPrf") + len("LocPrf")
         self._weight_end = heading.index("Weight") + len("Weight")
-        self.network: Optional[str] = None
-        self._started: Optional[Tuple[str, Optional[str]]] = None  # status and next hop of a row that goes on in the next line
+        self._network = ""
+        self._wrapped: Optional[_WrappedRow] = None
 
     @property
-    def open(self) -> bool:
-        """Whether the row that began is to be continued on the next line."""
-        return self._started is not None
+    def is_inside_row(self) -> bool:
+        """Whether the latest row continues on the next line."""
+        return self._wrapped is not None
 
-    def take(self, text: str) -> Optional[Route]:
+    def read(self, line: str) -> Optional[Route]:
         """Return a route, or None if the row continues on the next line. Raises ValueError if it is not a row."""
-        if self._started is not None:
-            status, hop = self._started
-            self._started = None
-            if text[: self._network_at].strip():
+        status = line[: self._network_start]
+        if self._wrapped is not None:
+            wrapped = self._wrapped
+            self._wrapped = None
+            if status.strip():
                 raise ValueError("the rest of a row begins at its next hop")
-            return self._rest(status, hop, text)
-        status, rest = text[: self._network_at], text[self._network_at :]
+            if wrapped.next_hop is None:
+                return self._read_from_next_hop(wrapped.status, line, 0)
+            return self._read_attributes(wrapped.status, wrapped.next_hop, line, 0)
         if not _STATUS_FIELD.fullmatch(status):
             raise ValueError("not a row")
-        if rest[:1] != " ":
-            word = rest.split(" ", 1)[0]
-            network = network_of(word)
-            if network is None:
-                raise ValueError("not a network")
-            self.network = network
-            if len(word) == len(rest.rstrip()):
-                self._started = (status, None)
-                return None
-            text = " " * (self._network_at + len(word)) + rest[len(word) :]
-        elif self.network is None:
-            raise ValueError("a path without a network")
-        return self._rest(status, None, " " * self._network_at + text[self._network_at :])
+        rest = line[self._network_start :]
+        if rest.startswith(" "):
+            if not self._network:
+                raise ValueError("a path without a network")
+            return self._read_from_next_hop(status, line, self._network_start)
+        printed_network = rest.partition(" ")[0]
+        network = _network(printed_network)
+        if network is None:
+            raise ValueError("not a network")
+        self._network = network
+        if printed_network == rest:
+            self._wrapped = _WrappedRow(status)
+            return None
+        return self._read_from_next_hop(status, line, self._network_start + len(printed_network))
 
-    def _rest(self, status: str, hop: Optional[str], text: str) -> Optional[Route]:
-        """From the next hop on."""
-        at = 0
-        if hop is None:
-            word = text.split(None, 1)[0] if text.strip() else ""
-            if not _NEXT_HOP.fullmatch(word):
-                raise ValueError("not a next hop")
-            hop = word
-            at = text.index(word) + len(word)
-            if not text[at:].strip():
-                self._started = (status, hop)
-                return None
+    def _read_from_next_hop(self, status: str, line: str, offset: int) -> Optional[Route]:
+        next_hop, *attributes = line[offset:].split(None, 1)
+        if not _NEXT_HOP.fullmatch(next_hop):
+            raise ValueError("not a next hop")
+        if not attributes:
+            self._wrapped = _WrappedRow(status, next_hop)
+            return None
+        return self._read_attributes(status, next_hop, line, line.index(next_hop, offset) + len(next_hop))
+
+    def _read_attributes(self, status: str, next_hop: str, line: str, offset: int) -> Route:
+        """Read the columns after the next hop."""
         # Each number ends below the end of its heading. Only a preference can be too long for its column (%10u, %7u, %7u): it follows
         # the metric without a blank then, and moves the weight.
-        metric, at = _number(text, at, max(at, self._metric_end))
-        end = max(at, self._preference_end)
-        while end < len(text) and text[end - 1 : end].isdigit() and text[end].isdigit():
-            end += 1
-        preference, at = _number(text, at, end)
-        weight, at = _number(text, at, max(at, self._weight_end + end - self._preference_end))
-        path = _PATH.fullmatch(text[at:].strip())
+        metric_end = max(offset, self._metric_end)
+        preference_end = _end_of_number(line, max(metric_end, self._preference_end))
+        weight_end = self._weight_end + preference_end - self._preference_end
+        path = _PATH.fullmatch(line[weight_end:].strip())
         if path is None:
             raise ValueError("not a path")
+        as_path, origin = path.groups("")
         return Route(
-            network=self.network or "",
+            network=self._network,
             valid="*" in status,
             best=">" in status,
             multipath="=" in status,
             # RPKI's I (invalid) comes before the other flags, and i comes last.
             internal=status.rstrip().endswith("i"),
             status=[_STATUS[sign] for sign in status if sign in _STATUS],
-            next_hop=hop.split("(", 1)[0].split("@", 1)[0].rstrip("<"),
-            metric=metric,
-            local_preference=preference,
-            weight=weight,
-            as_path=(path.group(1) or "").strip(),
-            origin=_ORIGINS[path.group(2)],
+            next_hop=next_hop.partition("(")[0].partition("@")[0].rstrip("<"),
+            metric=_number(line[offset:metric_end]),
+            local_preference=_number(line[metric_end:preference_end]),
+            weight=_number(line[preference_end:weight_end]),
+            as_path=as_path.strip(),
+            origin=_ORIGINS[origin],
         )
 
 
-def _number(text: str, at: int, end: int) -> Tuple[Optional[int], int]:
-    """The number between two places, None when there is only white space; and the second place."""
-    field = text[at:end].strip()
-    return (n.integer(field) if field else None), end
+def _end_of_number(line: str, offset: int) -> int:
+    """Move an offset that lies inside a number to its end."""
+    while offset < len(line) and line[offset - 1 : offset + 1].isdigit():
+        offset += 1
+    return offset
+
+
+def _number(column: str) -> Optional[int]:
+    """None for an empty column. Raises ValueError if it holds anything but a number."""
+    column = column.strip()
+    return _numbers.integer(column) if column else None
 
 
 class Reader:
-    """Takes the lines of a table."""
+    """Reads a table line by line."""
 
     def __init__(self) -> None:
-        self.table = empty()
-        self.not_read: List[Unread] = []
+        self.table = _empty_table()
+        self.unread: List[Unread] = []
         self.error: Optional[str] = None
-        self.anything = self.ended = False
-        self.rows: Optional[Rows] = None
+        self.understood = False
+        self.has_footer = False
+        self.rows: Optional[_RowReader] = None
 
-    def take(self, line: Line) -> None:
+    def read(self, line: Line) -> None:
         """Read one complete line."""
         text = line.text.rstrip()
         if not text:
             return
-        if self.rows is not None and (self.rows.open or text[0] in " *sdhurSRVIN=>"):
-            try:
-                route = self.rows.take(text)
-            except ValueError:
-                if not self._heading(text.strip(), text):
-                    self.not_read.append(unread(line))
-                return
-            if route is not None:
-                self.table["routes"].append(route)
-        elif not self._heading(text.strip(), text):
-            if _REFUSAL.fullmatch(text.strip()) or ERROR.match(text.strip()):
-                self.error = self.error or text.strip()[:300]
-            else:
-                self.not_read.append(unread(line))
+        if self.rows is not None and (self.rows.is_inside_row or text[0] in " *sdhurSRVIN=>"):
+            if not self._read_row(self.rows, text) and not self._read_frame(text):
+                self.unread.append(unread(line))
+        elif not self._read_frame(text):
+            self._read_error(line)
 
-    def _heading(self, text: str, whole: str) -> bool:
-        head, foot, preference = HEAD.fullmatch(text), FOOT.fullmatch(text), _PREFERENCE.fullmatch(text)
-        if head:
-            self.table["router_id"] = head.group(1)
-            self.table["software"] = self.table["software"] or ("frr" if "vrf id" in text else "quagga")
-        elif preference:
-            self.table["local_as"] = _as_number(preference.group(1))
-            self.table["software"] = "frr"
-        elif _COLUMNS.fullmatch(whole):
-            self.rows = Rows(whole)
-        elif foot:
-            self.ended = True
-            networks = foot.group(1) or foot.group(3)
-            self.table["displayed_networks"] = int(networks) if networks else None
-            self.table["displayed_paths"] = int(foot.group(2)) if foot.group(2) else None
-        elif _EMPTY.fullmatch(text):
-            self.ended = True
-            self.table["displayed_networks"] = self.table["displayed_paths"] = 0
-        elif not _OTHER.fullmatch(text):
+    def _read_row(self, rows: _RowReader, line: str) -> bool:
+        try:
+            route = rows.read(line)
+        except ValueError:
             return False
-        self.anything = True
+        if route is not None:
+            self.table["routes"].append(route)
         return True
+
+    def _read_frame(self, line: str) -> bool:
+        """Read a line above or below the rows. Returns False if it is not recognised."""
+        table = self.table
+        stripped = line.strip()
+        if head := _HEAD.fullmatch(stripped):
+            table["router_id"] = head.group(1)
+            if table["software"] is None:
+                table["software"] = "frr" if "vrf id" in stripped else "quagga"
+        elif preference := _PREFERENCE.fullmatch(stripped):
+            table["local_as"] = _as_number(preference.group(1))
+            table["software"] = "frr"
+        elif _COLUMNS.fullmatch(line):
+            self.rows = _RowReader(line)
+        elif footer := _FOOT.fullmatch(stripped):
+            displayed_networks, paths, total_networks = footer.groups()
+            self._set_totals(optional_int(displayed_networks or total_networks), optional_int(paths))
+        elif _EMPTY.fullmatch(stripped):
+            self._set_totals(0, 0)
+        elif not _OTHER.fullmatch(stripped):
+            return False
+        self.understood = True
+        return True
+
+    def _set_totals(self, networks: Optional[int], paths: Optional[int]) -> None:
+        self.has_footer = True
+        self.table["displayed_networks"] = networks
+        self.table["displayed_paths"] = paths
+
+    def _read_error(self, line: Line) -> None:
+        stripped = line.text.strip()
+        if not _REFUSAL.fullmatch(stripped) and not ERROR.match(stripped):
+            self.unread.append(unread(line))
+        elif self.error is None:
+            self.error = stripped[:MAX_ERROR_LENGTH]
 
 
 def _as_number(text: str) -> Optional[int]:
-    high, dot, low = text.partition(".")
-    number, rest = n.maybe_integer(high), n.maybe_integer(low)
-    return number if not dot or number is None or rest is None else (number << 16) + rest
+    high_digits, _dot, low_digits = text.partition(".")
+    high = maybe_integer(high_digits)
+    low = maybe_integer(low_digits)
+    if high is None or low is None:
+        return high
+    return (high << 16) + low
 
 
-def _parse_text(text: str, part: bool = False) -> Parsed[Table]:
+def _parse_text(text: str, is_excerpt: bool = False) -> Parsed[Table]:
     reader = Reader()
-    cut = False
+    ends_inside_line = False
     for line in lines(text):
         if line.terminated:
-            reader.take(line)
+            reader.read(line)
         else:
-            cut = True
-    table = reader.table
-    cut = cut or (_short_of_rows(table) and not part) or (reader.rows is not None and not reader.ended)
-    return outcome(text, table, reader.anything, reader.not_read, reader.error, cut)
+            ends_inside_line = True
+    lacks_footer = reader.rows is not None and not reader.has_footer
+    lacks_rows = not is_excerpt and _lacks_rows(reader.table)
+    return outcome(text, reader.table, reader.understood, reader.unread, reader.error, ends_inside_line or lacks_footer or lacks_rows)
 
 
-def _short_of_rows(table: Table) -> bool:
-    """Whether the daemon counted more than the text holds. Below a part of a table (cidr-only, the routes of a neighbour) FRR 8.4 counts
-    the paths of the whole table, and the networks of the part."""
-    routes = table["routes"]
-    return table["displayed_paths"] not in (None, len(routes)) and table["displayed_networks"] != len({one["network"] for one in routes})
+def _lacks_rows(table: Table) -> bool:
+    """Whether the daemon counted more than the text holds."""
+    if table["displayed_paths"] in (None, len(table["routes"])):
+        return False
+    # Below a part of a table (cidr-only, the routes of a neighbour) FRR 8.4 counts the paths of the whole table, and the networks of
+    # the part.
+    return table["displayed_networks"] != count_networks(table["routes"])
+
+
+def count_networks(routes: List[Route]) -> int:
+    """The number of different networks."""
+    return len({route["network"] for route in routes})
 
 
 _TABLES = ("routes", "advertisedRoutes", "receivedRoutes")
 _COUNTERS = ("totalPrefixCounter", "totalRoutes")
 
 
+_JSON_STATUS = {
+    "suppressed": "suppressed",
+    "damped": "damped",
+    "history": "history",
+    "ribFailure": "rib_failure",
+    "stale": "stale",
+    "removed": "removed",
+}
+
+
 def _parse_json(text: str) -> Parsed[Table]:
     """Read one network at a time, so that truncated input keeps its complete networks."""
-    table = empty()
+    table = _empty_table()
     table["software"] = "frr"
-    found = _json.read(text)
+    content = _json.read(text)
     warnings: List[str] = []
-    strange: List[Unread] = []
-    listed = False
-    for document in found.documents:
-        tables = _json_tables(document.part)
-        listed = listed or bool(tables)
-        for one in tables:
-            _take_json(table, one)
+    foreign: List[Unread] = []
+    has_table = False
+    for document in content.documents:
+        json_tables = _find_tables(document.part)
+        for json_table in json_tables:
+            _add_json_table(table, json_table)
+            has_table = True
         warning = _json.get(document.part, "warning")
         if isinstance(warning, str):
-            warnings.append(warning[:300] or "warning")
-        elif document.part.members and not tables:
-            strange.append(_json.place(found.text, document.begin))
-    if warnings and not listed:
+            warnings.append(warning[:MAX_ERROR_LENGTH] or "warning")
+        elif document.part.members and not json_tables:
+            foreign.append(_json.position(content.text, document.begin))
+    if warnings and not has_table:
         return outcome(text, table, False, [], warnings[0])
     # An empty object is FRR's answer without a table.
-    not_read = [*strange, *found.unread]
+    not_read = foreign + content.unread
     return outcome(text, table, bool(table["routes"]) or not not_read, not_read)
 
 
-def _json_tables(tree: Any, depth: int = 0) -> List[Any]:
+def _find_tables(tree: Any, depth: int = 0) -> List[Any]:
     """The objects that have a table, found at most two levels down (VRF, family)."""
     if any(name in _TABLES for name, _value in _json.items(tree)):
         return [tree]
-    return [table for _name, inner in _json.items(tree) if depth < 2 for table in _json_tables(inner, depth + 1)]
+    if depth == 2:
+        return []
+    return [table for _name, subtree in _json.items(tree) for table in _find_tables(subtree, depth + 1)]
 
 
-def _take_json(table: Table, tree: Any) -> None:
-    for name, value in _json.items(tree):
+def _add_json_table(table: Table, json_table: Any) -> None:
+    for name, value in _json.items(json_table):
         if name in ("routerId", "bgpLocalRouterId") and isinstance(value, str):
             table["router_id"] = table["router_id"] or value
         elif name == "localAS":
             table["local_as"] = value if isinstance(value, int) else _as_number(str(value))
-        elif name in _COUNTERS and isinstance(value, int):
-            table["displayed_networks"] = value if table["displayed_networks"] is None else table["displayed_networks"]
+        elif name in _COUNTERS and isinstance(value, int) and table["displayed_networks"] is None:
+            table["displayed_networks"] = value
         elif name in _TABLES:
-            for network, paths in _json.items(value):
-                if not _json.is_network(network):
-                    continue
-                entries = [paths] if isinstance(paths, dict) else _json.elements(paths)
-                table["routes"] += [_json_route(network, path) for path in entries if isinstance(path, dict)]
+            table["routes"].extend(_json_routes(value))
+
+
+def _json_routes(paths_by_network: Any) -> Iterator[Route]:
+    for network, paths in _json.items(paths_by_network):
+        if not _json.is_network(network):
+            continue
+        if isinstance(paths, dict):
+            yield _json_route(network, paths)
+        for path in _json.objects_in(paths):
+            yield _json_route(network, path)
 
 
 def _json_route(network: str, path: Dict[str, Any]) -> Route:
-    hops = path.get("nexthops")
-    hop = next((one for one in hops if isinstance(one, dict) and one.get("used")), None) if isinstance(hops, list) else None
-    address = hop.get("ip") if isinstance(hop, dict) else path.get("nextHop")
     origin = path.get("origin") or path.get("bgpOriginCode")
     # Advertised routes use the same status symbols as the text format.
-    symbols = path.get("appliedStatusSymbols")
-    symbols = symbols if isinstance(symbols, dict) else {}
+    symbols = _json.get_object(path, "appliedStatusSymbols")
     return Route(
         network=network,
-        valid=path.get("valid") is True or symbols.get("*") is True,
-        best=path.get("bestpath") is True or path.get("best") is True or symbols.get(">") is True,
-        multipath=path.get("multipath") is True or symbols.get("=") is True,
-        internal=path.get("pathFrom") == "internal" or path.get("internal") is True or symbols.get("i") is True,
-        status=[name for name, key in _JSON_STATUS if path.get(key) is True],
-        next_hop=address if isinstance(address, str) else None,
-        metric=_whole(path, "metric", "med"),
-        local_preference=_whole(path, "locPrf", "localPref"),
-        weight=_whole(path, "weight"),
+        valid=_json.is_true(path, "valid") or _json.is_true(symbols, "*"),
+        best=_json.is_true(path, "bestpath", "best") or _json.is_true(symbols, ">"),
+        multipath=_json.is_true(path, "multipath") or _json.is_true(symbols, "="),
+        internal=path.get("pathFrom") == "internal" or _json.is_true(path, "internal") or _json.is_true(symbols, "i"),
+        status=[name for key, name in _JSON_STATUS.items() if path.get(key) is True],
+        next_hop=_json_next_hop(path),
+        metric=_json.first_int(path, "metric", "med"),
+        local_preference=_json.first_int(path, "locPrf", "localPref"),
+        weight=_json.get_int(path, "weight"),
         as_path=str(path.get("path") or ""),
         origin=_ORIGIN_NAMES.get(origin.lower()) if isinstance(origin, str) else None,
     )
 
 
-_JSON_STATUS = (
-    ("suppressed", "suppressed"),
-    ("damped", "damped"),
-    ("history", "history"),
-    ("rib_failure", "ribFailure"),
-    ("stale", "stale"),
-    ("removed", "removed"),
-)
-
-
-def _whole(path: Dict[str, Any], *names: str) -> Optional[int]:
-    found = (path.get(name) for name in names)
-    return next((value for value in found if isinstance(value, int) and not isinstance(value, bool)), None)
+def _json_next_hop(path: Dict[str, Any]) -> Optional[str]:
+    for next_hop in _json.get_objects(path, "nexthops"):
+        if next_hop.get("used"):
+            return _json.get_str(next_hop, "ip")
+    return _json.get_str(path, "nextHop")

@@ -10,12 +10,12 @@ pieces of a stream, in bounded memory.
 from __future__ import annotations
 
 import re
-from typing import Iterable, List, Optional, Tuple, TypedDict
+from typing import Iterable, List, Optional, TypedDict
 
 from . import vtysh_rib
-from ._lines import Line, plain
+from ._lines import Line, strip_ansi
 from ._parsed import NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
-from .vtysh_rib import OWN_WEIGHT, Reader, Route
+from .vtysh_rib import OWN_WEIGHT, Reader, Route, Table
 
 
 class Summary(TypedDict):
@@ -35,136 +35,134 @@ class Summary(TypedDict):
 # Some announce the default route in two halves.
 _DEFAULTS = ("0.0.0.0/0", "0.0.0.0/1", "::/0")
 # Above this size rows are counted and not read.
-_SMALL = 200_000
+_MAX_PARSED_LENGTH = 200_000
 # Rows that are read at the beginning: the default route is the first of a table, and hardly has more paths.
-_READ = 500
+_PARSED_ROWS = 500
 # The rest of a row whose network was too long for its column; without its line end it is the row of a path that is not valid.
-_REST = "\n" + " " * 20
-_OWN = f" {OWN_WEIGHT} "
-_NETWORK_AT = re.compile(r"[ *>=sdhurSRVINi]{2,12}[0-9a-fA-F]")
-_TAIL = 4096
+_CONTINUATION = "\n" + " " * 20
+_OWN_MARK = f" {OWN_WEIGHT} "
+_ROW_WITH_NETWORK = re.compile(r"[ *>=sdhurSRVINi]{2,12}[0-9a-fA-F]")
+_TAIL_LENGTH = 4096
 _FOOT = re.compile(r"\n[ \r]*\n *(?:Displayed|Total number) [^\n]*\n[\s]*\Z")
 
 
 def parse(text: str) -> Parsed[Summary]:
     """``show ip bgp`` and similar tables, as text or JSON."""
-    if len(text) > _SMALL and text.lstrip()[:1] != "{":
+    if len(text) > _MAX_PARSED_LENGTH and not text.lstrip().startswith("{"):
         return summarise([text])
     parsed = vtysh_rib.parse(text)
     table = parsed.data
-    routes = table["routes"]
-    short = table["displayed_paths"] is not None and table["displayed_paths"] != len(routes)
-    data = Summary(
+    summary = _summary(table, table["routes"], path_count=len(table["routes"]), has_end=parsed.state == OK)
+    if parsed.state in (NOT_UNDERSTOOD, TOOL_ERROR):
+        summary["networks"] = summary["paths"] = None
+    elif summary["networks"] is None:
+        summary["networks"] = vtysh_rib.count_networks(table["routes"])
+    return Parsed(parsed.state, summary, parsed.unread, parsed.error)
+
+
+def _summary(table: Table, leading_routes: List[Route], path_count: int, has_end: bool) -> Summary:
+    """Summarise a table of `path_count` rows, of which at least the leading ones and the locally originated ones were parsed."""
+    displayed_paths = table["displayed_paths"]
+    return Summary(
         software=table["software"],
         router_id=table["router_id"],
         local_as=table["local_as"],
-        networks=table["displayed_networks"] if table["displayed_networks"] is not None else len({one["network"] for one in routes}),
-        paths=table["displayed_paths"] if table["displayed_paths"] is not None else len(routes),
-        best=sum(one["best"] for one in routes),
-        default=[one for one in routes if one["network"] in _DEFAULTS],
-        own=[one for one in routes if one["weight"] == OWN_WEIGHT],
-        complete=parsed.state == OK and not short,
+        networks=table["displayed_networks"],
+        paths=path_count if displayed_paths is None else displayed_paths,
+        best=sum(route["best"] for route in leading_routes),
+        default=[route for route in leading_routes if route["network"] in _DEFAULTS],
+        own=[route for route in table["routes"] if route["weight"] == OWN_WEIGHT],
+        complete=has_end and displayed_paths in (None, path_count),
     )
-    if parsed.state in (NOT_UNDERSTOOD, TOOL_ERROR):
-        data["networks"] = data["paths"] = None
-    return Parsed(parsed.state, data, parsed.unread, parsed.error)
 
 
 class _Counter:
-    """Counts blocks of complete lines, and only parses the rows of locally originated networks."""
+    """Counts the rows in blocks of complete lines, and keeps those of locally originated networks."""
 
     def __init__(self) -> None:
-        self.rows = self.best = 0
-        self.own: List[str] = []
-        self.network_row = ""  # the last one seen that has a network
+        self.rows = 0
+        self.best = 0
+        self.own_lines: List[str] = []
+        self._last_network_row = ""  # of the previous blocks
 
-    def take(self, block: str) -> None:
-        """A block is whole lines."""
+    def count(self, block: str) -> None:
+        """Count a block of complete lines."""
         text = "\n" + block
-        self.rows += block.count("\n") - text.count(_REST)
+        self.rows += block.count("\n") - text.count(_CONTINUATION)
         self.best += block.count("*>")
-        at = text.find(_OWN)
-        while at >= 0:
-            end = text.find("\n", at)
-            self.own.append(self._row(text, text.rfind("\n", 0, at) + 1, end))
-            at = text.find(_OWN, end)
-        self._remember(text)
+        mark = text.find(_OWN_MARK)
+        while mark >= 0:
+            row_start = text.rfind("\n", 0, mark) + 1
+            row_end = text.find("\n", mark)
+            row = text[row_start:row_end]
+            if not _ROW_WITH_NETWORK.match(row):
+                self.own_lines.append(self._network_row_before(text, row_start))
+            self.own_lines.append(row)
+            mark = text.find(_OWN_MARK, row_end)
+        self._remember_last_network_row(text)
 
-    def _row(self, text: str, start: int, end: int) -> str:
-        """The row between two places, after the line of its network when that is another one."""
-        row = text[start:end]
-        if _NETWORK_AT.match(row):
-            return row + "\n"
-        before = start
-        while before > 0:
-            line_start = text.rfind("\n", 0, before - 1) + 1
-            line = text[line_start : before - 1]
-            if _NETWORK_AT.match(line):
-                break
-            before = line_start
-        else:
-            line = self.network_row
-        return line + "\n" + row + "\n"
+    def _network_row_before(self, text: str, row_start: int) -> str:
+        while row_start > 0:
+            row_end = row_start - 1
+            row_start = text.rfind("\n", 0, row_end) + 1
+            if _ROW_WITH_NETWORK.match(text, row_start, row_end):
+                return text[row_start:row_end]
+        return self._last_network_row
 
-    def _remember(self, text: str) -> None:
-        for line in reversed(text[-_TAIL:].split("\n")[1:]):
-            if _NETWORK_AT.match(line):
-                self.network_row = line
+    def _remember_last_network_row(self, text: str) -> None:
+        for line in reversed(text[-_TAIL_LENGTH:].split("\n")[1:]):
+            if _ROW_WITH_NETWORK.match(line):
+                self._last_network_row = line
                 return
 
 
 def summarise(pieces: Iterable[str]) -> Parsed[Summary]:
     """Summarise a table in one pass and bounded memory. Chunks may split lines, and must not contain ANSI codes."""
-    reader, counter = Reader(), _Counter()
-    carry = tail = ""
-    number = 0
+    reader = Reader()
+    counter = _Counter()
+    partial_line = ""
+    tail = ""
+    line_number = 0
     for piece in pieces:
-        text = carry + piece
-        whole = text.rfind("\n") + 1
-        carry = text[whole:]
-        block = text[:whole]
-        number, at = _read_head(reader, block, number)
-        if at < len(block):
-            counter.take(block[at:])
-        tail = (tail + block)[-_TAIL:] if len(block) < _TAIL else block[-_TAIL:]
-    return _outcome(reader, counter, tail, cut=bool(carry.strip()))
+        text = partial_line + piece
+        block_end = text.rfind("\n") + 1
+        block = text[:block_end]
+        partial_line = text[block_end:]
+        offset = 0
+        while offset < len(block) and _wants_more_rows(reader):
+            line_end = block.find("\n", offset)
+            line_number += 1
+            reader.read(Line(line_number, strip_ansi(block[offset:line_end]).rstrip("\r"), True))
+            offset = line_end + 1
+        if offset < len(block):
+            counter.count(block[offset:])
+        tail = (tail + block[-_TAIL_LENGTH:])[-_TAIL_LENGTH:]
+    return _combine(reader, counter, tail, truncated=bool(partial_line.strip()))
 
 
-def _read_head(reader: Reader, block: str, number: int) -> Tuple[int, int]:
-    """Read lines up to the first rows; (the number of the last line, the place in the block from which rows are counted)."""
-    at = 0
-    while at < len(block) and (reader.rows is None or reader.rows.open or len(reader.table["routes"]) < _READ):
-        end = block.find("\n", at)
-        number += 1
-        reader.take(Line(number, plain(block[at:end]).rstrip("\r"), True))
-        at = end + 1
-    return number, at
+def _wants_more_rows(reader: Reader) -> bool:
+    return reader.rows is None or reader.rows.is_inside_row or len(reader.table["routes"]) < _PARSED_ROWS
 
 
-def _outcome(reader: Reader, counter: _Counter, tail: str, cut: bool) -> Parsed[Summary]:
-    table = reader.table
-    read = len(table["routes"])
-    foot = _FOOT.search(tail)
-    if foot and not reader.ended:
-        counter.rows -= foot.group(0).count("\n") - 1
-        reader.take(Line(0, foot.group(0).strip(), True))
-    for text in counter.own:
-        for line in text.split("\n"):
-            reader.take(Line(0, line, True))
-    routes = table["routes"]
-    paths = read + counter.rows
-    complete = reader.ended and not cut and table["displayed_paths"] in (None, paths)
-    data = Summary(
-        software=table["software"],
-        router_id=table["router_id"],
-        local_as=table["local_as"],
-        networks=table["displayed_networks"],
-        paths=table["displayed_paths"] if table["displayed_paths"] is not None else paths,
-        best=sum(one["best"] for one in routes[:read]) + counter.best,
-        default=[one for one in routes[:read] if one["network"] in _DEFAULTS],
-        own=[one for one in routes if one["weight"] == OWN_WEIGHT],
-        complete=complete,
-    )
-    anything = reader.anything and reader.rows is not None
-    state = OK if complete and not reader.not_read else PARTIAL if anything else TOOL_ERROR if reader.error else NOT_UNDERSTOOD
-    return Parsed(state, data, reader.not_read[:100], reader.error)
+def _combine(reader: Reader, counter: _Counter, tail: str, truncated: bool) -> Parsed[Summary]:
+    """Parse the footer and the rows that the counter kept, and add its counts to the rows that were parsed."""
+    leading_routes = list(reader.table["routes"])
+    path_count = len(leading_routes) + counter.rows
+    footer = _FOOT.search(tail)
+    if footer and not reader.has_footer:
+        # Its lines were counted as rows.
+        path_count -= footer.group().count("\n") - 1
+        reader.read(Line(0, footer.group().strip(), True))
+    for line in counter.own_lines:
+        reader.read(Line(0, line, True))
+    summary = _summary(reader.table, leading_routes, path_count, has_end=reader.has_footer and not truncated)
+    summary["best"] += counter.best
+    return Parsed(_state(reader, summary), summary, reader.unread[:100], reader.error)
+
+
+def _state(reader: Reader, summary: Summary) -> str:
+    if summary["complete"] and not reader.unread:
+        return OK
+    if reader.rows is not None:
+        return PARTIAL
+    return TOOL_ERROR if reader.error else NOT_UNDERSTOOD

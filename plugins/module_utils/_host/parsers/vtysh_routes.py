@@ -14,11 +14,13 @@ S>* 198.51.100.0/24 [1/0] unreachable (blackhole), weight 1, 00:00:33
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, TypedDict
+from typing import Any, Dict, Iterator, List, Optional, Tuple, TypedDict
 
 from . import _json
-from ._lines import lines, outcome, plain, unread
+from ._lines import MAX_ERROR_LENGTH, Scan, lines, list_outcome, outcome, strip_ansi
+from ._numbers import optional_int
 from ._parsed import Parsed, Unread
+from ._strings import split_commas
 from .vtysh import ERROR, uptime
 
 
@@ -29,7 +31,7 @@ class NextHop(TypedDict):
     link: Optional[str]
     installed: bool  # in the kernel's table
     active: bool
-    recursive: bool  # looked up in other routes; the ways that were found follow
+    recursive: bool  # looked up in other routes; the next hops that were found follow
     discards: Optional[str]  # blackhole, icmp unreachable, icmp admin-prohibited: what becomes of the packets
 
 
@@ -47,10 +49,25 @@ class Route(TypedDict):
 
 
 _PROTOCOLS = {
-    "K": "kernel", "C": "connected", "L": "local", "S": "static", "R": "rip", "O": "ospf", "I": "isis", "B": "bgp", "E": "eigrp",
+    "K": "kernel",
+    "C": "connected",
+    "L": "local",
+    "S": "static",
+    "R": "rip",
+    "O": "ospf",
+    "I": "isis",
+    "B": "bgp",
+    "E": "eigrp",
     "N": "nhrp",
-    "T": "table", "v": "vnc", "V": "vnc-direct", "A": "babel", "D": "sharp", "F": "pbr", "f": "openfabric", "t": "table-direct",
-}  # fmt: skip
+    "T": "table",
+    "v": "vnc",
+    "V": "vnc-direct",
+    "A": "babel",
+    "D": "sharp",
+    "F": "pbr",
+    "f": "openfabric",
+    "t": "table-direct",
+}
 _CODES = re.compile(r"Codes: .*|(?:[!-~] - [^,]{1,40}(?:,\s*|$)){1,12}")
 _VRF = re.compile(r"(?:IPv[46] unicast )?VRF (\S{1,64}?)(?: table [0-9]+)?:")
 _TABLE = re.compile(r"Table [0-9]+:|Routing entry for .*")
@@ -59,15 +76,15 @@ _ROUTE = re.compile(
     r"([A-Za-z])(?:\[[0-9]{1,5}\])?([> ])([*qrbtod ]{1,3})((?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F:.]{2,45})/[0-9]{1,3})"
     r"(?: from \S{1,50})? (?:\[([0-9]{1,10})/([0-9]{1,10})\] )?(?:\([0-9]{1,10}\) )?(\S.*)"
 )
-_MORE = re.compile(r" {1,6}([*qrbtod ]{1,3}) +((?:via|is directly connected|unreachable|blackhole)\b.*)")
-_WAY = re.compile(
+_FURTHER_NEXT_HOP = re.compile(r" {1,6}([*qrbtod ]{1,3}) +((?:via|is directly connected|unreachable|blackhole)\b.*)")
+_NEXT_HOP = re.compile(
     r"(?:via (?P<address>[0-9a-fA-F:.]{2,45})|(?P<connected>is directly connected)"
     r"|(?:unreachable|is directly connected, Null0)(?: \((?P<discards>[\w -]{1,40})\))?)"
     r"(?P<recursive>,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
 )
-_UP = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
+_AGE = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
 # Attributes between the next hop and the age.
-_BESIDE = re.compile(
+_ATTRIBUTE = re.compile(
     r"weight [0-9]+|\(vrf \S{1,64}\)(?: inactive)?|(?:inactive|onlink|linkdown|dup|bh|rej|rejected|unreachable|blackhole)|src \S{1,45}"
     r"|label \S{1,200}|tag [0-9]+|SR-TE color [0-9]+|[0-9]+"
     r"|seg6\S* .*|encap (?:source|behavior) \S{1,64}|nh_?id [0-9]+|b(?:ackup)?[ :]\S+|rmap \S{1,64}|mtu [0-9]+"
@@ -76,140 +93,163 @@ _BESIDE = re.compile(
 
 def parse(text: str) -> Parsed[List[Route]]:
     """The routes in order. Each VRF's routes are contiguous."""
-    text = plain(text)
+    text = strip_ansi(text)
     return _parse_json(text) if _json.is_json(text) else _parse_text(text)
 
 
 def _parse_text(text: str) -> Parsed[List[Route]]:
+    scan = Scan(text)
     routes: List[Route] = []
-    not_read: List[Unread] = []
-    error: Optional[str] = None
     vrf: Optional[str] = None
-    anything = cut = False
+    has_heading = False
     for line in lines(text):
         stripped = line.text.strip()
         if not line.terminated:
             # A time, or the rest of a network, may be missing.
-            cut = True
-            continue
-        if not stripped:
-            continue
-        route = _route(line.text, vrf)
-        more = None if route else _MORE.fullmatch(line.text)
-        hop = _way(more.group(2), more.group(1)) if more and routes else None
-        named = _VRF.fullmatch(stripped)
-        if route is not None:
+            scan.truncated = True
+        elif route := _route(line.text, vrf):
             routes.append(route)
-            anything = True
-        elif hop is not None:
-            routes[-1]["next_hops"].append(hop)
-        elif named:
-            vrf, anything = named.group(1), True
+        elif routes and (next_hop := _further_next_hop(line.text)):
+            routes[-1]["next_hops"].append(next_hop)
+        elif vrf_heading := _VRF.fullmatch(stripped):
+            vrf = vrf_heading.group(1)
+            has_heading = True
         elif _CODES.fullmatch(stripped) or _TABLE.fullmatch(stripped):
-            anything = True
+            has_heading = True
         elif ERROR.match(stripped):
-            error = error or stripped[:300]
-        else:
-            not_read.append(unread(line))
-    return outcome(text, routes, anything, not_read, error, cut)
+            scan.note_error(stripped)
+        elif stripped:
+            scan.reject(line)
+    return scan.result(routes, understood=bool(routes) or has_heading)
 
 
-def _route(text: str, vrf: Optional[str]) -> Optional[Route]:
-    match = _ROUTE.fullmatch(text)
-    hop = _way(match.group(7), match.group(3)) if match else None
-    if match is None or hop is None:
+def _route(line: str, vrf: Optional[str]) -> Optional[Route]:
+    match = _ROUTE.fullmatch(line)
+    if match is None:
         return None
-    last = match.group(7).rsplit(", ", 1)[-1]
+    code, selection, status, network, distance, metric, rest = match.groups()
+    next_hop = _next_hop(status, rest)
+    if next_hop is None:
+        return None
     return Route(
-        network=match.group(4),
+        network=network,
         vrf=vrf,
-        protocol=_PROTOCOLS.get(match.group(1)),
-        selected=match.group(2) == ">",
-        distance=int(match.group(5)) if match.group(5) else None,
-        metric=int(match.group(6)) if match.group(6) else None,
-        up_s=uptime(last) if _UP.fullmatch(last) else None,
-        next_hops=[hop],
+        protocol=_PROTOCOLS.get(code),
+        selected=selection == ">",
+        distance=optional_int(distance),
+        metric=optional_int(metric),
+        up_s=_age_s(rest.rpartition(", ")[2]),
+        next_hops=[next_hop],
     )
 
 
-def _way(text: str, status: str) -> Optional[NextHop]:
-    """One next hop; None when a word of it is not known."""
-    match = _WAY.match(text)
-    if match is None or (text[match.end() :] and text[match.end()] not in ", "):
+def _age_s(text: str) -> Optional[int]:
+    return uptime(text) if _AGE.fullmatch(text) else None
+
+
+def _further_next_hop(line: str) -> Optional[NextHop]:
+    match = _FURTHER_NEXT_HOP.fullmatch(line)
+    return _next_hop(*match.groups()) if match else None
+
+
+def _next_hop(status: str, text: str) -> Optional[NextHop]:
+    """One next hop; None if a word of it is not known."""
+    head = _NEXT_HOP.match(text)
+    if head is None:
         return None
-    words = [word.strip() for word in text[match.end() :].split(",")]
-    # "via A inactive": the words of Quagga follow without a comma.
-    flat = [word for word in words if word and not _UP.fullmatch(word)]
-    link = None
-    if flat and not _BESIDE.fullmatch(flat[0].split(" (vrf", 1)[0]):
-        link, *extra = flat[0].split(" ", 1)
-        flat = [*extra, *flat[1:]]
-    if any(_BESIDE.fullmatch(word) is None for word in flat) or len(link or "") > 64:
+    rest = text[head.end() :]
+    if rest and rest[0] not in ", ":
         return None
-    thrown = "Null0" in text[: match.end()] or link == "Null0" or match.group("discards") is not None or text.startswith("unreachable")
+    link, attributes = _link_and_attributes(rest)
+    if not all(map(_ATTRIBUTE.fullmatch, attributes)) or len(link or "") > 64:
+        return None
     return NextHop(
-        address=match.group("address"),
+        address=head["address"],
         link=None if link == "Null0" else link,
         installed="*" in status,
-        active=not any(word.endswith("inactive") for word in flat),
-        recursive="(recursive" in (match.group("recursive") or ""),
-        discards=(match.group("discards") or ("blackhole" if "bh" in flat or "Null0" in text else "unreachable")).lower()
-        if thrown
-        else None,
+        active=not any(attribute.endswith("inactive") for attribute in attributes),
+        recursive="(recursive" in (head["recursive"] or ""),
+        discards=_discards(head, link, attributes),
     )
+
+
+def _link_and_attributes(text: str) -> Tuple[Optional[str], List[str]]:
+    """Split ", eth0, weight 1, 00:00:34" into the interface and the attributes, without the age."""
+    parts = [part for part in split_commas(text) if not _AGE.fullmatch(part)]
+    if not parts or _ATTRIBUTE.fullmatch(parts[0].partition(" (vrf")[0]):
+        return None, parts
+    # "eth0 inactive": the words of Quagga follow without a comma.
+    link, *attached = parts[0].split(" ", 1)
+    return link, attached + parts[1:]
+
+
+def _discards(head: re.Match[str], link: Optional[str], attributes: List[str]) -> Optional[str]:
+    """What becomes of the packets, if the next hop discards them."""
+    if head["discards"]:
+        return head["discards"].lower()
+    if "Null0" in head.group() or link == "Null0":
+        return "blackhole"
+    if not head.group().startswith("unreachable"):
+        return None
+    return "blackhole" if "bh" in attributes or "Null0" in head.string else "unreachable"
 
 
 def _parse_json(text: str) -> Parsed[List[Route]]:
     """Parse lists by network, optionally nested by VRF. A truncated network keeps its complete routes."""
-    found = _json.read(text)
+    content = _json.read(text)
     routes: List[Route] = []
-    strange: List[Unread] = []
+    foreign: List[Unread] = []
     error: Optional[str] = None
-    for document in found.documents:
-        for name, inner in _json.items(document.part):
+    for document in content.documents:
+        for name, value in _json.items(document.part):
             if name == "warning":
-                error = str(inner)[:300]
-            networks = _json.items(inner) if not _json.elements(inner) else iter([(name, inner)])
-            routes += [
-                _json_route(network, entry)
-                for network, entries in networks
-                if _json.is_network(network)
-                for entry in _json.elements(entries)
-                if isinstance(entry, dict)
-            ]
+                error = str(value)[:MAX_ERROR_LENGTH]
+            routes.extend(_json_routes(name, value))
         if document.part.members and not routes and error is None:
-            strange.append(_json.place(found.text, document.begin))
+            foreign.append(_json.position(content.text, document.begin))
     if error and not routes:
         return outcome(text, routes, False, [], error)
-    not_read = [*strange, *found.unread]
-    return outcome(text, routes, bool(routes) or not not_read, not_read)
+    return list_outcome(text, routes, foreign + content.unread)
+
+
+def _json_routes(name: str, value: Any) -> Iterator[Route]:
+    """The routes in a top-level member, which is a network or a VRF."""
+    networks = [(name, value)] if _json.elements(value) else _json.items(value)
+    for network, entries in networks:
+        if _json.is_network(network):
+            for entry in _json.objects_in(entries):
+                yield _json_route(network, entry)
 
 
 def _json_route(network: str, entry: Dict[str, Any]) -> Route:
-    up = _json.word(entry, "uptime")
     return Route(
-        network=_json.word(entry, "prefix") or network,
-        vrf=_json.word(entry, "vrfName"),
-        protocol=_json.word(entry, "protocol"),
-        selected=entry.get("selected") is True,
-        distance=_json.number(entry, "distance"),
-        metric=_json.number(entry, "metric"),
-        up_s=uptime(up) if up is not None and _UP.fullmatch(up) else None,
-        next_hops=[_json_way(one) for one in _json.parts(entry, "nexthops")],
+        network=_json.get_str(entry, "prefix") or network,
+        vrf=_json.get_str(entry, "vrfName"),
+        protocol=_json.get_str(entry, "protocol"),
+        selected=_json.is_true(entry, "selected"),
+        distance=_json.get_int(entry, "distance"),
+        metric=_json.get_int(entry, "metric"),
+        up_s=_age_s(_json.get_str(entry, "uptime") or ""),
+        next_hops=list(map(_json_next_hop, _json.get_objects(entry, "nexthops"))),
     )
 
 
-def _json_way(one: Dict[str, Any]) -> NextHop:
-    thrown = one.get("unreachable") is True or one.get("blackhole") is True
-    kind = next((name for key, name in _JSON_DISCARDS if one.get(key) is True), "unreachable")
+def _json_next_hop(record: Dict[str, Any]) -> NextHop:
     return NextHop(
-        address=_json.word(one, "ip"),
-        link=_json.word(one, "interfaceName"),
-        installed=one.get("fib") is True,
-        active=one.get("active") is True,
-        recursive=one.get("recursive") is True,
-        discards=kind if thrown else None,
+        address=_json.get_str(record, "ip"),
+        link=_json.get_str(record, "interfaceName"),
+        installed=_json.is_true(record, "fib"),
+        active=_json.is_true(record, "active"),
+        recursive=_json.is_true(record, "recursive"),
+        discards=_json_discards(record),
     )
 
 
-_JSON_DISCARDS = (("blackhole", "blackhole"), ("admin-prohibited", "icmp admin-prohibited"), ("reject", "icmp unreachable"))
+def _json_discards(record: Dict[str, Any]) -> Optional[str]:
+    if _json.is_true(record, "blackhole"):
+        return "blackhole"
+    if not _json.is_true(record, "unreachable"):
+        return None
+    if _json.is_true(record, "admin-prohibited"):
+        return "icmp admin-prohibited"
+    return "icmp unreachable" if _json.is_true(record, "reject") else "unreachable"

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import Optional, TypedDict
 
-from ._lines import nonblank, outcome, unread
+from ._lines import Scan, nonblank
 from ._parsed import Parsed, blank
 
 
@@ -31,14 +31,14 @@ _OTHER = re.compile(r"Copyright .*|This is (?:free|a git build).*|configured wit
 
 def parse(text: str) -> Parsed[Version]:
     """Read the version from the first line, and skip the other expected lines."""
+    scan = Scan(text)
     data = blank(Version)
-    not_read = []
-    cut = False
     for line, stripped in nonblank(text):
         head = _HEAD.fullmatch(stripped)
         if head is not None and line.terminated:
-            data = Version(software="quagga" if head.group(1) == "Quagga" else "frr", version=head.group(2), hostname=head.group(3) or None)
+            product, version, hostname = head.groups()
+            software = "quagga" if product == "Quagga" else "frr"
+            data = Version(software=software, version=version, hostname=hostname or None)
         elif data["software"] is None or not _OTHER.fullmatch(stripped):
-            cut = cut or not line.terminated
-            not_read.append(unread(line))
-    return outcome(text, data, data["software"] is not None, not_read, cut=cut)
+            scan.reject(line)
+    return scan.result(data, understood=data["software"] is not None)

@@ -12,10 +12,10 @@ The rest of the log is shell and JVM output, which is skipped.
 from __future__ import annotations
 
 import re
-from typing import List, Optional, Tuple, TypedDict
+from typing import List, NamedTuple, Optional, TypedDict
 
 from . import _logtime
-from ._lines import lines, outcome, unread
+from ._lines import Scan
 from ._memo import memoised
 from ._parsed import Parsed
 
@@ -57,63 +57,105 @@ _JVM_ERROR = re.compile(
     r"|java: (?:No such file|(?:command )?not found)"
 )
 _MARK = "[wdog] "
+_MAX_LENGTH = 400
+
+
+class _Meaning(NamedTuple):
+    event: str  # died or unresponsive
+    status: Optional[int] = None
 
 
 def parse(text: str) -> Parsed[WatchdogLog]:
     """The watchdog's events in their order."""
-    clock: Optional[_logtime.Now] = None
-    events: List[Event] = []
-    not_read = []
-    error: Optional[str] = None
-    deaths = 0  # since that error
-    since_start: List[str] = []  # the watchdog's messages about its latest child
-    for number, line in enumerate(lines(text)):
-        if number == 0:
-            clock = _logtime.now(line.text)
-            if clock is not None:
-                continue
-        mark, found, said = line.text.partition(_MARK)
-        if not found:
-            if _JVM_ERROR.search(line.text, 0, 400):
-                error, deaths = line.text.strip("# \t")[:200], 0
-            not_read += [unread(line)] if line.text.strip() and not line.terminated else []
-            continue
-        if not line.terminated or mark.strip():
-            not_read.append(unread(line))
-            continue
-        if _STARTED.search(said, 0, 400):
-            since_start.clear()
-        since_start.append(said.strip()[:400])
-        if not ("status" in said or "code" in said or "signal" in said or "respon" in said or "SIGTERM" in said):
-            continue
-        said = said.strip()[:400]
-        event, status = _event(said.lstrip("0123456789-:, "))
-        deaths += event == "died"
-        if deaths > 1 or "SIGTERM" in said:
-            error = None
-        if event:
-            events.append({"event": event, "time_s": _logtime.local(said.lstrip("[("), clock), "status": status})
-    data = WatchdogLog(now_s=clock.epoch_s if clock else None, events=events, jvm_error=error, ending=_ending(since_start, clock))
-    anything = clock is not None or bool(events)
-    if not anything:
-        not_read = [unread(line) for line in lines(text) if line.text.strip()][:20]
-    return outcome(text, data, anything, not_read)
+    scan = Scan(text)
+    clock, body = _logtime.split_clock(text)
+    history = _History(clock)
+    for line in body:
+        before_mark, mark, message = line.text.partition(_MARK)
+        if not mark:
+            history.add_child_output(line.text)
+            if not line.terminated and line.text.strip():
+                scan.reject(line)
+        elif line.terminated and not before_mark.strip():
+            history.add_message(message)
+        else:
+            scan.reject(line)
+    log = WatchdogLog(
+        now_s=clock.epoch_s if clock else None,
+        events=history.events,
+        jvm_error=history.jvm_error,
+        ending=_ending(history.messages_since_start, clock),
+    )
+    understood = bool(clock or history.events)
+    if not understood:
+        scan.reject_all()
+    return scan.result(log, understood)
+
+
+class _History:
+    """Follows what happened to the watchdog's children."""
+
+    def __init__(self, clock: Optional[_logtime.Now]) -> None:
+        self.events: List[Event] = []
+        self.jvm_error: Optional[str] = None
+        self.messages_since_start: List[str] = []  # the watchdog's messages about its latest child
+        self._clock = clock
+        self._deaths_since_error = 0
+
+    def add_child_output(self, line: str) -> None:
+        """Read a line of the shell or the JVM."""
+        if _JVM_ERROR.search(line, 0, _MAX_LENGTH):
+            self.jvm_error = line.strip("# \t")[:200]
+            self._deaths_since_error = 0
+
+    def add_message(self, text: str) -> None:
+        """Read one of the watchdog's own messages."""
+        if _STARTED.search(text, 0, _MAX_LENGTH):
+            self.messages_since_start.clear()
+        message = text.strip()[:_MAX_LENGTH]
+        self.messages_since_start.append(message)
+        if not _may_be_event(message):
+            return
+        meaning = _meaning(_without_time(message))
+        if meaning is not None:
+            self.events.append({"event": meaning.event, "time_s": _time_s(message, self._clock), "status": meaning.status})
+            if meaning.event == "died":
+                self._deaths_since_error += 1
+        # The error only explains the first death after it.
+        if self._deaths_since_error > 1 or "SIGTERM" in message:
+            self.jvm_error = None
+
+
+def _may_be_event(message: str) -> bool:
+    """A quick filter: most messages have none of these words."""
+    return "status" in message or "code" in message or "signal" in message or "respon" in message or "SIGTERM" in message
+
+
+def _without_time(message: str) -> str:
+    return message.lstrip("0123456789-:, ")
+
+
+def _time_s(message: str, clock: Optional[_logtime.Now]) -> Optional[float]:
+    return _logtime.local(message.lstrip("[("), clock)
 
 
 def _ending(messages: List[str], clock: Optional[_logtime.Now]) -> Optional[Ending]:
     """How a child ended, from the watchdog's messages since its start."""
-    ends = [number for number, message in enumerate(messages) if _is_end(message)]
+    ends = [index for index, message in enumerate(messages) if _is_end(message)]
     if not ends:
         return None
     # The watchdog of 2015.06 does not log starts.
     first = ends[-2] + 1 if len(ends) > 1 else 0
-    last_message = messages[ends[-1]]
-    cause = _cause_of_end(" ".join(messages[first : ends[-1] + 1]))
-    return Ending(cause=cause, time_s=_logtime.local(last_message.lstrip("[("), clock))
+    last = ends[-1]
+    cause = _cause_of_end(" ".join(messages[first : last + 1]))
+    return Ending(cause=cause, time_s=_time_s(messages[last], clock))
 
 
 def _is_end(message: str) -> bool:
-    return _TERMINATED in message or _event(message.lstrip("0123456789-:, "))[0] == "died"
+    if _TERMINATED in message:
+        return True
+    meaning = _meaning(_without_time(message))
+    return meaning is not None and meaning.event == "died"
 
 
 def _cause_of_end(text: str) -> str:
@@ -126,10 +168,12 @@ def _cause_of_end(text: str) -> str:
 
 
 @memoised
-def _event(message: str) -> Tuple[str, Optional[int]]:
-    """The event that a message reports, or "", and the exit status."""
+def _meaning(message: str) -> Optional[_Meaning]:
+    """The event that a message reports, if any."""
     if died := _DIED.search(message):
-        return "died", int(died[1])
+        return _Meaning("died", status=int(died[1]))
     if killed := _KILLED.search(message):
-        return "died", 128 + int(killed[1])
-    return "unresponsive" if _UNRESPONSIVE.search(message) else "", None
+        return _Meaning("died", status=128 + int(killed[1]))
+    if _UNRESPONSIVE.search(message):
+        return _Meaning("unresponsive")
+    return None

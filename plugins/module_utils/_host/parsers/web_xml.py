@@ -13,28 +13,33 @@ from __future__ import annotations
 
 from typing import Dict, Optional
 
-from ._lines import first, outcome, unread
+from ._lines import outcome
 from ._parsed import Parsed
 from ._xml import tags
 
 
 def parse(text: str) -> Parsed[Dict[str, str]]:
-    """Values by name ("zookeeper-zookeeper_hosts"), white space around them left out. Parameters of servlets and filters are none of these.
+    """Context parameters by name ("zookeeper-zookeeper_hosts"), stripped. Parameters of servlets and filters are skipped.
 
     The file is truncated if </web-app> is missing.
     """
     values: Dict[str, str] = {}
     name: Optional[str] = None
-    anything = complete = inside = False
+    understood = False
+    complete = False
+    in_context_param = False
     for tag in tags(text):
-        anything = anything or tag.name == "web-app"
-        if tag.name == "web-app" and tag.closes:
-            complete = True
+        if tag.name == "web-app":
+            understood = True
+            complete = complete or tag.closes
         elif tag.name == "context-param":
-            inside, name = not tag.closes, None
-            anything = True
-        elif inside and not tag.closes and tag.name == "param-name":
+            understood = True
+            in_context_param = not tag.closes
+            name = None
+        elif tag.closes or not in_context_param:
+            continue
+        elif tag.name == "param-name":
             name = tag.text
-        elif inside and not tag.closes and tag.name == "param-value" and name:
+        elif tag.name == "param-value" and name:
             values[name] = tag.text
-    return outcome(text, values, anything, [] if anything else [unread(line) for line in first(text)], cut=anything and not complete)
+    return outcome(text, values, understood, [], truncated=not complete)

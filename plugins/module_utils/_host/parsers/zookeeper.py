@@ -10,17 +10,18 @@ data["allowed"].
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, List, NamedTuple, Optional
 
-from . import _numbers as n
-from ._lines import Line, lines, outcome, plain, unread
-from ._parsed import Parsed, Unread
+from ._lines import MAX_ERROR_LENGTH, Line, Scan, lines, nonblank, outcome, strip_ansi, unread
+from ._numbers import maybe_integer, optional_int
+from ._parsed import Parsed
+from ._strings import split_commas
 
 Answer = Dict[str, Any]
 
 _NOT_SERVING = re.compile(r"This ZooKeeper instance is not currently serving requests\.?")
 _NOT_ALLOWED = re.compile(r"\w+ is not executed because it is not in the whitelist\.?")
-_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
+ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
 
 _VERSION = re.compile(r"Zookeeper version: ([^,]*?)(?:, built on (.*))?", re.IGNORECASE)
 # A distributor's build that did not expand its own variable: 3.8.0-${mvngit.commit.id}
@@ -33,47 +34,56 @@ _READ_ONLY = re.compile(r"READ-ONLY mode; serving only read-only clients")
 _MODES = ("leader", "follower", "observer", "standalone", "read-only")
 
 
-def refusal(text: str) -> Tuple[Optional[bool], Optional[bool]]:
-    """(serving, allowed) as far as a text is one of the two refusals; (None, None) otherwise."""
-    words = plain(text).strip()
-    if _NOT_SERVING.fullmatch(words):
-        return False, True
-    if _NOT_ALLOWED.fullmatch(words):
-        return None, False
-    return None, None
+class Refusal(NamedTuple):
+    """What a refusal says about the server. Both are None if the text is not a refusal."""
+
+    serving: Optional[bool]
+    allowed: Optional[bool]
+
+
+def refusal(text: str) -> Refusal:
+    """Recognise the two messages with which a server refuses a four-letter word."""
+    message = strip_ansi(text).strip()
+    if _NOT_SERVING.fullmatch(message):
+        return Refusal(serving=False, allowed=True)
+    if _NOT_ALLOWED.fullmatch(message):
+        return Refusal(serving=None, allowed=False)
+    return Refusal(serving=None, allowed=None)
 
 
 def parse_ruok(text: str) -> Parsed[Answer]:
     """The answer to ruok. Data: answer, one of imok, not_allowed, silent (the connection was closed without a word), None."""
-    words = plain(text).strip()
+    reply = strip_ansi(text).strip()
     answer: Optional[str] = None
-    if words == "imok":
+    if reply == "imok":
         answer = "imok"
-    elif not words:
+    elif not reply:
         answer = "silent"
-    elif refusal(words)[1] is False:
+    elif refusal(reply).allowed is False:
         answer = "not_allowed"
-    return _one_word(text, {"answer": answer}, bool(words) and answer is not None)
+    return _one_word_result(text, {"answer": answer}, understood=answer is not None)
 
 
 def parse_isro(text: str) -> Parsed[Answer]:
     """The answer to isro. Data: read_only (True for ro, False for rw, None otherwise); serving (False for "null": no quorum); allowed."""
-    words = plain(text).strip()
-    serving, allowed = refusal(words)
+    reply = strip_ansi(text).strip()
+    serving, allowed = refusal(reply)
     data: Answer = {"read_only": None, "serving": serving, "allowed": allowed}
-    if words in ("ro", "rw"):
-        data.update(read_only=words == "ro", serving=True, allowed=True)
-    elif words == "null":
+    if reply in ("ro", "rw"):
+        data.update(read_only=reply == "ro", serving=True, allowed=True)
+    elif reply == "null":
         data.update(serving=False, allowed=True)
-    return _one_word(text, data, data["allowed"] is not None)
+    return _one_word_result(text, data, understood=data["allowed"] is not None)
 
 
-def _one_word(text: str, data: Answer, understood: bool) -> Parsed[Answer]:
-    if understood or not text.strip():
-        return outcome(text, data, True, [])
-    every = [line for line in lines(text) if line.text.strip()]
-    error = next((line.text.strip()[:300] for line in every if _ERROR.match(line.text)), None)
-    return outcome(text, data, False, [] if error else [unread(line) for line in every], error)
+def _one_word_result(text: str, data: Answer, understood: bool) -> Parsed[Answer]:
+    scan = Scan(text)
+    if not understood:
+        for line, stripped in nonblank(text):
+            if ERROR.match(line.text):
+                return outcome(text, data, False, [], stripped[:MAX_ERROR_LENGTH])
+            scan.reject(line)
+    return scan.result(data, understood)
 
 
 def parse_srvr(text: str) -> Parsed[Answer]:
@@ -99,30 +109,25 @@ def parse_srvr(text: str) -> Parsed[Answer]:
         "read_only": None,
         "clients": None,
     }
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
-    answers = allowed is not None
-    refused = False
-    for line in lines(text) if not answers else ():
-        stripped = line.text.strip()
-        if not stripped:
-            continue
+    scan = Scan(text)
+    if allowed is not None:
+        return scan.result(data, understood=True)
+    refuses = False
+    for line, stripped in nonblank(text):
         if _NOT_SERVING.fullmatch(stripped):
-            refused = True
+            refuses = True
         elif not line.terminated and not stripped.startswith("Zookeeper version"):
-            cut = True
-        elif _srvr_line(stripped, data):
-            data["serving"] = data["allowed"] = answers = True
-        elif _ERROR.match(stripped):
-            error = error or stripped[:300]
+            scan.truncated = True
+        elif _read_srvr_line(stripped, data):
+            data["serving"] = data["allowed"] = True
+        elif ERROR.match(stripped):
+            scan.note_error(stripped)
         else:
-            not_read.append(unread(line))
-    if refused:
+            scan.reject(line)
+    if refuses:
         data["serving"] = False
-    elif data["mode"] is None and data["serving"]:
-        cut = True
-    return outcome(text, data, answers, not_read, error, cut)
+    lacks_mode = not refuses and data["mode"] is None
+    return scan.result(data, understood=bool(data["allowed"]), incomplete=lacks_mode)
 
 
 _COUNTS = {
@@ -134,37 +139,38 @@ _COUNTS = {
 }
 
 
-def _srvr_line(text: str, data: Answer) -> bool:
-    label, _colon, value = text.partition(":")
+def _read_srvr_line(line: str, data: Answer) -> bool:
+    """Returns False if the line is not recognised."""
+    label, _colon, value = line.partition(":")
     value = value.strip()
     if label in _COUNTS:
-        data[_COUNTS[label]] = n.maybe_integer(value)
-        return data[_COUNTS[label]] is not None
+        count = maybe_integer(value)
+        data[_COUNTS[label]] = count
+        return count is not None
     if label == "Mode":
-        data["mode"] = value if value in _MODES else None
-        if data["mode"] is not None:
+        is_known_mode = _read_mode(value, data)
+        if is_known_mode:
             data["read_only"] = value == "read-only"
-        return data["mode"] is not None
+        return is_known_mode
     if label == "Zxid" and _ZXID.fullmatch(value):
         data["zxid"] = value
-        return True
-    latency = _LATENCY.fullmatch(text)
-    if latency:
-        data["latency_ms"] = dict(zip(("min", "avg", "max"), (_decimal(part) for part in latency.groups())))
-        return True
-    version = _VERSION.fullmatch(text)
-    if version:
+    elif latency := _LATENCY.fullmatch(line):
+        data["latency_ms"] = dict(zip(("min", "avg", "max"), map(_number, latency.groups())))
+    elif version := _VERSION.fullmatch(line):
         data["version"] = clean_version(version.group(1))
-        return True
-    client = _CLIENT.fullmatch(text)
-    if client:
+    elif client := _CLIENT.fullmatch(line):
         data["clients"] = data["clients"] or []
         data["clients"].append({"address": client.group(1)})
-        return True
-    if text == "Clients:":
+    elif line == "Clients:":
         data["clients"] = []
-        return True
-    return bool(_PROPOSALS.fullmatch(text) or _READ_ONLY.fullmatch(text))
+    else:
+        return bool(_PROPOSALS.fullmatch(line) or _READ_ONLY.fullmatch(line))
+    return True
+
+
+def _read_mode(mode: str, data: Answer) -> bool:
+    data["mode"] = mode if mode in _MODES else None
+    return mode in _MODES
 
 
 def clean_version(text: str) -> Optional[str]:
@@ -174,11 +180,11 @@ def clean_version(text: str) -> Optional[str]:
     return number.group(1) if number else None
 
 
-def _decimal(text: str) -> Optional[float]:
+def _number(text: str) -> Optional[float]:
     """A number of milliseconds: an int where the server printed one (before 3.6 all are)."""
-    whole = n.maybe_integer(text)
-    if whole is not None:
-        return whole
+    integer = maybe_integer(text)
+    if integer is not None:
+        return integer
     return float(text) if re.fullmatch(r"-?[0-9]{1,15}\.[0-9]{1,18}(?:E-?[0-9]{1,2})?", text) else None
 
 
@@ -186,33 +192,28 @@ def parse_mntr(text: str) -> Parsed[Answer]:
     """The answer to mntr: serving, allowed, version, mode (zk_server_state), values: every number by its name without "zk_"."""
     serving, allowed = refusal(text)
     data: Answer = {"serving": serving, "allowed": allowed, "version": None, "mode": None, "values": {}}
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    answers = allowed is not None
-    cut = False
-    for line in lines(text) if not answers else ():
+    scan = Scan(text)
+    if allowed is not None:
+        return scan.result(data, understood=True)
+    for line, stripped in scan.complete_lines(reject_truncated=False):
         name, tab, value = line.text.partition("\t")
-        if not line.text.strip():
-            continue
-        if not line.terminated:
-            cut = True
-        elif tab and name.startswith("zk_") and _mntr_value(name[3:], value.strip(), data):
+        if tab and name.startswith("zk_") and _read_mntr_value(name[len("zk_") :], value.strip(), data):
             data["serving"] = data["allowed"] = True
-        elif _ERROR.match(line.text):
-            error = error or line.text.strip()[:300]
+        elif ERROR.match(line.text):
+            scan.note_error(stripped)
         else:
-            not_read.append(unread(line))
-    return outcome(text, data, answers or bool(data["serving"]), not_read, error, cut)
+            scan.reject(line)
+    return scan.result(data, understood=bool(data["serving"]))
 
 
-def _mntr_value(name: str, value: str, data: Answer) -> bool:
+def _read_mntr_value(name: str, value: str, data: Answer) -> bool:
+    """Returns False if the value is invalid."""
+    if name == "server_state":
+        return _read_mode(value, data)
     if name == "version":
         data["version"] = clean_version(value)
-    elif name == "server_state":
-        data["mode"] = value if value in _MODES else None
-        return data["mode"] is not None
     elif name != "peer_state":
-        number = _decimal(value)
+        number = _number(value)
         if number is None and value not in ("NaN", "Infinity", "-Infinity"):
             return False
         data["values"][name] = number
@@ -233,12 +234,14 @@ def parse_conf(text: str) -> Parsed[Answer]:
     serving, allowed = refusal(text)
     if allowed is not None:
         return outcome(text, {**_config({}), "serving": serving, "allowed": allowed}, True, [])
-    settings, not_read, cut = _settings([line for line in lines(text) if line.text.strip() != "membership:"])
-    settings, not_read = _ours(settings, not_read, lines(text))
+    scan = Scan(text)
+    settings = _read_settings([line for line in lines(text) if line.text.strip() != "membership:"], scan)
+    if "version" in settings:
+        scan.truncated = False
+    answered = True if settings else None
     data = _config(settings)
-    data["my_id"] = n.maybe_integer(settings.get("serverId", ""))
-    data.update(serving=True if settings else None, allowed=True if settings else None)
-    return outcome(text, data, bool(settings), not_read, cut=cut and "version" not in settings)
+    data.update(my_id=maybe_integer(settings.get("serverId", "")), serving=answered, allowed=answered)
+    return scan.result(data, understood=bool(settings))
 
 
 def parse_config(text: str) -> Parsed[Answer]:
@@ -248,96 +251,112 @@ def parse_config(text: str) -> Parsed[Answer]:
     tick_ms, init_ticks, sync_ticks, max_client_connections (from one address; 0: no limit), min_session_timeout_ms,
     max_session_timeout_ms, data_size_bytes, log_size_bytes (both only in the answer to conf), purge_interval_h,
     snapshots_kept, whitelist (words, or None), my_id (always None here).
-    Unset values are None; the defaults are the version's business. No servers: it stands alone.
+    Unset values are None; the defaults depend on the version. A server without `servers` is standalone.
     """
-    every = lines(text)
-    settings, not_read, cut = _settings(every)
-    settings, not_read = _ours(settings, not_read, every)
-    return outcome(text, _config(settings), bool(settings), not_read, cut=cut)
-
-
-def _ours(settings: Dict[str, str], not_read: List[Unread], every: List[Line]) -> Tuple[Dict[str, str], List[Unread]]:
-    """Keep the settings only if they are recognisably ZooKeeper's, because any two words look like a setting."""
-    if any(name in _WANTED or _SERVER.fullmatch(name) for name in settings):
-        return settings, not_read
-    return {}, [unread(line) for line in every if line.text.strip()][:20]
+    scan = Scan(text)
+    settings = _read_settings(lines(text), scan)
+    return scan.result(_config(settings), understood=bool(settings))
 
 
 def parse_my_id(text: str) -> Parsed[Optional[int]]:
     """The file myid: this server's own number."""
-    number = n.maybe_integer(plain(text).strip())
-    not_read = [unread(line) for line in lines(text) if line.text.strip()]
-    return outcome(text, number, number is not None, [] if number is not None else not_read)
+    number = maybe_integer(strip_ansi(text).strip())
+    if number is None:
+        return outcome(text, None, False, [unread(line) for line, _stripped in nonblank(text)])
+    return outcome(text, number, True, [])
 
 
-def _settings(every: List[Line]) -> Tuple[Dict[str, str], List[Unread], bool]:
+def _read_settings(config_lines: List[Line], scan: Scan) -> Dict[str, str]:
     """Settings by name. Continuation lines (a backslash at the end) are joined, comments left out."""
     settings: Dict[str, str] = {}
-    not_read: List[Unread] = []
-    parts: List[str] = []
-    for line in every:
-        text = line.text
-        if not parts and (not text.strip() or text.lstrip()[0] in "#!"):
+    continued: List[str] = []
+    for line in config_lines:
+        stripped = line.text.strip()
+        is_blank_or_comment = not stripped or stripped[0] in "#!"
+        if is_blank_or_comment and not continued:
             continue
-        if text.endswith("\\"):
-            parts.append(text[:-1].strip())
+        if line.text.endswith("\\"):
+            continued.append(line.text[:-1].strip())
             continue
-        parts.append(text.strip())
-        found = _SETTING.fullmatch("".join(parts))
-        if found and not (_SERVER.fullmatch(found.group(1)) and _server(0, found.group(2)) is None):
-            settings[found.group(1)] = found.group(2)
-        else:
-            not_read.append(unread(line))
-        parts = []
-    return settings, not_read, bool(parts)
+        if not _add_setting(settings, "".join(continued) + stripped):
+            scan.reject(line)
+        continued = []
+    scan.truncated = bool(continued)
+    # Any two words look like a setting, so at least one must be recognisably ZooKeeper's.
+    if not any(name in _WANTED or _SERVER.fullmatch(name) for name in settings):
+        scan.reject_all()
+        return {}
+    return settings
+
+
+def _add_setting(settings: Dict[str, str], line: str) -> bool:
+    """Returns False if the line is not a setting, or names a server with an invalid address."""
+    setting = _SETTING.fullmatch(line)
+    if setting is None:
+        return False
+    name, value = setting.groups()
+    if _SERVER.fullmatch(name) and _server(0, value) is None:
+        return False
+    settings[name] = value
+    return True
 
 
 def _config(settings: Dict[str, str]) -> Answer:
-    servers = []
-    for name, value in settings.items():
-        number = _SERVER.fullmatch(name)
-        server = _server(int(number.group(1)), value) if number else None
-        if server is not None:
-            servers.append(server)
     whitelist = settings.get("4lw.commands.whitelist")
     return {
-        # With dynamicConfigFile, they are in that file.
-        "servers": sorted(servers, key=lambda server: server["id"]) if servers or "dynamicConfigFile" not in settings else None,
+        "servers": _servers(settings),
         "my_id": None,
-        "client_port": n.maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),
+        "client_port": maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),
         "data_dir": settings.get("dataDir"),
         "data_log_dir": settings.get("dataLogDir"),
-        "tick_ms": n.maybe_integer(settings.get("tickTime", "")),
-        "init_ticks": n.maybe_integer(settings.get("initLimit", "")),
-        "sync_ticks": n.maybe_integer(settings.get("syncLimit", "")),
-        "max_client_connections": n.maybe_integer(settings.get("maxClientCnxns", "")),
-        "min_session_timeout_ms": n.maybe_integer(settings.get("minSessionTimeout", "")),
-        "max_session_timeout_ms": n.maybe_integer(settings.get("maxSessionTimeout", "")),
-        "data_size_bytes": n.maybe_integer(settings.get("dataDirSize", "")),
-        "log_size_bytes": n.maybe_integer(settings.get("dataLogSize", "")),
-        "purge_interval_h": n.maybe_integer(settings.get("autopurge.purgeInterval", "")),
-        "snapshots_kept": n.maybe_integer(settings.get("autopurge.snapRetainCount", "")),
-        "whitelist": None if whitelist is None else [word.strip() for word in whitelist.split(",") if word.strip()],
+        "tick_ms": maybe_integer(settings.get("tickTime", "")),
+        "init_ticks": maybe_integer(settings.get("initLimit", "")),
+        "sync_ticks": maybe_integer(settings.get("syncLimit", "")),
+        "max_client_connections": maybe_integer(settings.get("maxClientCnxns", "")),
+        "min_session_timeout_ms": maybe_integer(settings.get("minSessionTimeout", "")),
+        "max_session_timeout_ms": maybe_integer(settings.get("maxSessionTimeout", "")),
+        "data_size_bytes": maybe_integer(settings.get("dataDirSize", "")),
+        "log_size_bytes": maybe_integer(settings.get("dataLogSize", "")),
+        "purge_interval_h": maybe_integer(settings.get("autopurge.purgeInterval", "")),
+        "snapshots_kept": maybe_integer(settings.get("autopurge.snapRetainCount", "")),
+        "whitelist": None if whitelist is None else split_commas(whitelist),
     }
+
+
+def _servers(settings: Dict[str, str]) -> Optional[List[Answer]]:
+    """The servers in order of their IDs; None if they are in a dynamic configuration file."""
+    servers = []
+    for name, value in settings.items():
+        server_name = _SERVER.fullmatch(name)
+        server = _server(int(server_name.group(1)), value) if server_name else None
+        if server is not None:
+            servers.append(server)
+    if not servers and "dynamicConfigFile" in settings:
+        return None
+    return sorted(servers, key=lambda server: server["id"])
 
 
 def _server(number: int, value: str) -> Optional[Answer]:
     """``zk1:2888:3888[:observer][;[address:]2181]``, also with an IPv6 address in brackets; only the first of several addresses (3.6)."""
     value = value.split(";", 1)[0].split("|", 1)[0].strip()
-    found = re.fullmatch(r"(\[[0-9a-fA-F:.%]+\]|[^\s:\[\]]+)(?::([0-9]{1,5}))?(?::([0-9]{1,5}))?(?::(participant|observer))?", value)
-    if found is None:
+    match = re.fullmatch(r"(\[[0-9a-fA-F:.%]+\]|[^\s:\[\]]+)(?::([0-9]{1,5}))?(?::([0-9]{1,5}))?(?::(participant|observer))?", value)
+    if match is None:
         return None
-    host, peer, election, kind = found.groups()
+    host, peer, election, kind = match.groups()
     return {
         "id": number,
         "host": host.strip("[]"),
-        "peer_port": n.maybe_integer(peer or ""),
-        "election_port": n.maybe_integer(election or ""),
+        "peer_port": optional_int(peer),
+        "election_port": optional_int(election),
         "observer": kind == "observer",
     }
 
 
 def _dynamic_client_port(settings: Dict[str, str]) -> Optional[int]:
     """The client port from a server line of a dynamic configuration, when all agree."""
-    ports = {value.rsplit(";", 1)[1].rsplit(":", 1)[-1] for name, value in settings.items() if _SERVER.fullmatch(name) and ";" in value}
-    return n.maybe_integer(ports.pop().strip()) if len(ports) == 1 else None
+    ports = set()
+    for name, value in settings.items():
+        if _SERVER.fullmatch(name) and ";" in value:
+            client_address = value.rpartition(";")[2]
+            ports.add(client_address.rpartition(":")[2])
+    return maybe_integer(ports.pop().strip()) if len(ports) == 1 else None

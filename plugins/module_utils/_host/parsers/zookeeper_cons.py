@@ -11,10 +11,10 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Optional, TypedDict
 
-from . import _numbers as n
-from ._lines import lines, outcome, plain, unread
-from ._parsed import Parsed, Unread
-from .zookeeper import refusal
+from ._lines import Scan
+from ._numbers import maybe_integer
+from ._parsed import Parsed
+from .zookeeper import ERROR, refusal
 
 
 class Connection(TypedDict):
@@ -42,43 +42,36 @@ class Clients(TypedDict):
 
 
 _CLIENT = re.compile(r"\s?/?(\S{0,80}?):([0-9]{1,5})\[[0-9a-f]{1,9}\]\(([^()]{0,600})\)")
-_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
 
 
 def parse(text: str) -> Parsed[Clients]:
     """Every connection in the order of the answer."""
     serving, allowed = refusal(text)
-    data = Clients(serving=serving, allowed=allowed, connections=[])
+    clients = Clients(serving=serving, allowed=allowed, connections=[])
+    scan = Scan(text)
     if allowed is not None:
-        return outcome(text, data, True, [])
-    not_read: List[Unread] = []
-    error: Optional[str] = None
-    cut = False
-    for line in lines(plain(text)):
-        if not line.text.strip():
-            continue
-        client = _CLIENT.fullmatch(line.text.rstrip())
-        if client is not None and line.terminated:
-            data["connections"].append(_connection(client.group(1), int(client.group(2)), client.group(3)))
-            data["serving"] = data["allowed"] = True
-        elif not line.terminated:
-            cut = True
-        elif _ERROR.match(line.text):
-            error = error or line.text.strip()[:300]
+        return scan.result(clients, understood=True)
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if client := _CLIENT.fullmatch(line.text.rstrip()):
+            address, port, statistics = client.groups()
+            clients["connections"].append(_connection(address, int(port), statistics))
+            clients["serving"] = clients["allowed"] = True
+        elif ERROR.match(line.text):
+            scan.note_error(stripped)
         else:
-            not_read.append(unread(line))
-    return outcome(text, data, bool(data["connections"]), not_read, error, cut)
+            scan.reject(line)
+    return scan.result(clients, understood=bool(clients["connections"]))
 
 
-def _connection(address: str, port: int, values: str) -> Connection:
-    said: Dict[str, str] = {}
-    for part in values.split(","):
-        name, equals, value = part.partition("=")
+def _connection(address: str, port: int, statistics: str) -> Connection:
+    fields: Dict[str, str] = {}
+    for pair in statistics.split(","):
+        name, equals, value = pair.partition("=")
         if equals:
-            said[name] = value
+            fields[name] = value
 
     def number(name: str) -> Optional[int]:
-        return n.maybe_integer(said.get(name, ""))
+        return maybe_integer(fields.get(name, ""))
 
     return Connection(
         address=address.strip("[]"),
@@ -86,10 +79,10 @@ def _connection(address: str, port: int, values: str) -> Connection:
         queued=number("queued"),
         received=number("recved"),
         sent=number("sent"),
-        session=said.get("sid"),
+        session=fields.get("sid"),
         session_timeout_ms=number("to"),
         established_ms=number("est"),
-        last_operation=said.get("lop"),
+        last_operation=fields.get("lop"),
         latency_avg_ms=number("avglat"),
         latency_max_ms=number("maxlat"),
     )

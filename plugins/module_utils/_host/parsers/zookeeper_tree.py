@@ -12,10 +12,10 @@ Each message has its length before it (zookeeper.jute of ZooKeeper: ConnectRespo
 from __future__ import annotations
 
 import re
-from typing import Dict, List, Optional, Tuple, TypedDict
+from typing import List, Optional, Tuple, TypedDict
 
-from ._lines import lines, outcome, unread
-from ._parsed import Parsed, Unread
+from ._lines import Scan, nonblank
+from ._parsed import Parsed
 
 
 class Node(TypedDict):
@@ -30,66 +30,77 @@ class Node(TypedDict):
 _ASKED = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")
 _BYTE = re.compile(r"[0-9a-f]{2}")
 _BYTES = re.compile(r"(?: ?[0-9a-f]{2}){1,64}")
-_OK, _NO_NODE = 0, -101
+_OK = 0
+_NO_NODE = -101
+_INT_BYTES = 4
+# A reply starts with the request's number (4 bytes), the transaction's number (8) and an error code (4).
+_ERROR_OFFSET = 12
+_HEADER_BYTES = 16
 
 
 def parse(text: str) -> Parsed[List[Node]]:
     """The requested nodes that got a reply. There are none if the session was refused."""
-    paths: Optional[List[str]] = None
-    digits: List[str] = []
-    not_read: List[Unread] = []
-    for line in lines(text):
-        said = line.text.strip()
-        asked = _ASKED.fullmatch(said) if paths is None else None
-        if asked is not None:
-            paths = asked.group(1).split()
-        elif paths is not None and _BYTES.fullmatch(said):
-            # Ignore the last byte of a truncated line.
-            digits += _BYTE.findall(said)[: None if line.terminated else -1]
-        elif said:
-            not_read.append(unread(line))
-    messages, cut = _messages(bytes.fromhex("".join(digits)))
-    replies = {_number(one, 0): one for one in messages[1:]}
-    nodes = [_node(path, replies[number]) for number, path in enumerate(paths or (), 1) if number in replies]
-    cut = cut or len(nodes) < len(paths or ())
-    closed = "the server granted no session" if paths and not messages and not not_read else None
-    return outcome(text, nodes, bool(nodes), not_read, closed, cut)
+    scan = Scan(text)
+    paths, stream = _read_dump(scan)
+    messages, rest = _split_messages(stream)
+    # The first message grants the session.
+    replies = {_int_at(reply, 0): reply for reply in messages[1:]}
+    nodes = [_node(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
+    if paths and not messages and not scan.unread:
+        scan.note_error("the server granted no session")
+    return scan.result(nodes, understood=bool(nodes), incomplete=bool(rest) or len(nodes) < len(paths))
 
 
-def _messages(data: bytes) -> Tuple[List[bytes], bool]:
-    """Return the complete messages, and whether the last one was truncated."""
-    found: List[bytes] = []
-    at = 0
-    while at + 4 <= len(data):
-        length = _number(data, at)
-        if length < 0 or at + 4 + length > len(data):
-            return found, True
-        found.append(data[at + 4 : at + 4 + length])
-        at += 4 + length
-    return found, at < len(data)
+def _read_dump(scan: Scan) -> Tuple[List[str], bytes]:
+    """The paths that were asked for, and the bytes that the server sent."""
+    paths: List[str] = []
+    hex_bytes: List[str] = []
+    for line, stripped in nonblank(scan.text):
+        if not paths and (request := _ASKED.fullmatch(stripped)):
+            paths = request.group(1).split()
+        elif paths and _BYTES.fullmatch(stripped):
+            hex_bytes += _BYTE.findall(stripped)
+            if not line.terminated:
+                hex_bytes.pop()  # ignore the last byte of a truncated line
+        else:
+            scan.reject(line)
+    return paths, bytes.fromhex("".join(hex_bytes))
+
+
+def _split_messages(stream: bytes) -> Tuple[List[bytes], bytes]:
+    """Split bytes into complete messages, each preceded by its length, and the rest."""
+    messages: List[bytes] = []
+    offset = 0
+    while offset + _INT_BYTES <= len(stream):
+        start = offset + _INT_BYTES
+        end = start + _int_at(stream, offset)
+        if not start <= end <= len(stream):
+            break
+        messages.append(stream[start:end])
+        offset = end
+    return messages, stream[offset:]
 
 
 def _node(path: str, reply: bytes) -> Node:
-    error = _number(reply, 12) if len(reply) >= 16 else None
-    children = _names(reply[16:]) if error == _OK else None
-    exists: Dict[Optional[int], Optional[bool]] = {_OK: True, _NO_NODE: False}
-    return Node(path=path, exists=exists.get(error), children=children, error=None if error in exists else error)
+    error = _int_at(reply, _ERROR_OFFSET) if len(reply) >= _HEADER_BYTES else None
+    if error == _OK:
+        return Node(path=path, exists=True, children=_children(reply[_HEADER_BYTES:]), error=None)
+    if error == _NO_NODE:
+        return Node(path=path, exists=False, children=None, error=None)
+    return Node(path=path, exists=None, children=None, error=error)
 
 
-def _names(data: bytes) -> Optional[List[str]]:
-    """A vector of strings; None when it is not whole."""
-    if len(data) < 4:
+def _children(vector: bytes) -> Optional[List[str]]:
+    """The sorted names in a vector of strings; None if it is truncated."""
+    if len(vector) < _INT_BYTES:
         return None
-    count, at = _number(data, 0), 4
-    names: List[str] = []
-    while len(names) < count:
-        length = _number(data, at) if at + 4 <= len(data) else -1
-        if length < 0 or at + 4 + length > len(data):
-            return None
-        names.append(data[at + 4 : at + 4 + length].decode("utf-8", "replace"))
-        at += 4 + length
-    return sorted(names)
+    count = max(_int_at(vector, 0), 0)
+    # Strings are framed like messages.
+    names, _rest = _split_messages(vector[_INT_BYTES:])
+    if len(names) < count:
+        return None
+    return sorted(name.decode("utf-8", "replace") for name in names[:count])
 
 
-def _number(data: bytes, at: int) -> int:
-    return int.from_bytes(data[at : at + 4], "big", signed=True)
+def _int_at(data: bytes, offset: int) -> int:
+    return int.from_bytes(data[offset : offset + _INT_BYTES], "big", signed=True)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._errors import complaint
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._errors import error_message
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import EMPTY, NOT_UNDERSTOOD, TOOL_ERROR
 from parser_cases import FIXTURES, FUNCTIONS, NAMES
 
@@ -122,11 +122,11 @@ def test_white_space_is_an_empty_answer(name: tuple[str, str]) -> None:
 
 
 def test_the_line_that_tells() -> None:
-    assert complaint("\n\nsh: 1: ip: not found\nmore\n") == "sh: 1: ip: not found"
-    assert complaint("one two three\nsh: 1: ip: not found\n") is None
-    assert complaint("2: eth0: <UP> mtu 1500\n") is None
-    assert complaint(" \n") is None
-    assert len(complaint("bash: " + "x" * 1000) or "") == 300
+    assert error_message("\n\nsh: 1: ip: not found\nmore\n") == "sh: 1: ip: not found"
+    assert error_message("one two three\nsh: 1: ip: not found\n") is None
+    assert error_message("2: eth0: <UP> mtu 1500\n") is None
+    assert error_message(" \n") is None
+    assert len(error_message("bash: " + "x" * 1000) or "") == 300
 
 
 LOGS = ("logs", "watchdog_log", "kernel_log", "metrics_log", "access_denials")
