@@ -10,6 +10,7 @@ own lists.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from itertools import chain
 from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
@@ -18,30 +19,51 @@ from . import coverage, last_errors, plan, times
 from .agent import agents, bindings, software
 from .bgp import gateways, routers, sessions, uplink_ports
 from .entry import About
-from .hosts import Entry, Fleet, Host, Lists, about, index, read_host
+from .hosts import Entry, Fleet, Host, Lists, about, index_hosts, read_host
 from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, zones
+from .round_two import RoundTwo
 from .topology import chains, neutron, taps, virtual_routers
-from .underlay import common, firewall, links, nics, observed_traffic, reachability
+from .underlay import (
+    access_control,
+    clocks,
+    default_routes,
+    duplicates,
+    filesystems,
+    firewall,
+    kernel_messages,
+    links,
+    netmasks,
+    nics,
+    reachability,
+    uplinks,
+)
+from .underlay.observed_traffic import Traffic
 
 __all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host"]
 
 
 class FleetFacts(
+    access_control.AccessControlFacts,
     agents.AgentFacts,
     bindings.BindingFacts,
-    nics.CardFacts,
     cassandra.CassandraFacts,
     chains.ChainFacts,
     clients.ClientFacts,
-    common.CommonFacts,
+    clocks.ClockFacts,
     coverage.CoverageFacts,
+    default_routes.DefaultRouteFacts,
     dhcp.DhcpFacts,
+    duplicates.DuplicateFacts,
+    filesystems.FilesystemFacts,
     firewall.FirewallFacts,
     gateways.GatewayFacts,
-    last_errors.LastWordsFacts,
+    kernel_messages.KernelMessageFacts,
+    last_errors.LastErrorFacts,
     links.LinkFacts,
+    netmasks.NetmaskFacts,
     neutron.NeutronFacts,
+    nics.NicFacts,
     reachability.ServerPathFacts,
     routers.RouterFacts,
     server_logs.ServerLogFacts,
@@ -52,6 +74,7 @@ class FleetFacts(
     tunnel_traffic.TunnelTrafficFacts,
     tunnels.TunnelFacts,
     uplink_ports.UplinkPortFacts,
+    uplinks.UplinkFacts,
     virtual_routers.VirtualRouterFacts,
     zones.ZoneFacts,
     zookeeper.ZookeeperFacts,
@@ -59,7 +82,33 @@ class FleetFacts(
     zookeeper_sessions.SessionFacts,
 ):
     about: Annotated[dict[str, About], "Where each list came from."]
-    round_two: Annotated[dict[str, plan.RoundTwo], "By host, the parameters of the second round."]
+    round_two: Annotated[dict[str, RoundTwo], "By host, the parameters of the second round."]
+
+
+# Builders that need no other builder's result.
+_INDEPENDENT_BUILDERS = (
+    last_errors.build,
+    taps.build,
+    neutron.build,
+    zones.build,
+    bindings.build,
+    software.build,
+    access_control.build,
+    kernel_messages.build,
+    duplicates.build,
+    clocks.build,
+    filesystems.build,
+    times.build,
+    coverage.build,
+    zookeeper.build,
+    zookeeper_config.build,
+    zookeeper_sessions.build,
+    cassandra.build,
+    server_logs.build,
+    routers.build,
+    sessions.build,
+    chains.build,
+)
 
 
 def build(hosts: Iterable[HostFacts]) -> dict[str, Any]:
@@ -69,11 +118,11 @@ def build(hosts: Iterable[HostFacts]) -> dict[str, Any]:
 
 def of_hosts(hosts: Iterable[Host]) -> dict[str, Any]:
     """All facts of the fleet at once, from what read_host() kept of each host."""
-    found: dict[str, Any] = {"about": {}}
+    facts: dict[str, Any] = {"about": {}}
     for name, value, source in lists(hosts):
-        found[name] = list(value) if isinstance(value, (Iterator, PackedList)) else value
-        found["about"][name] = source
-    return found
+        facts[name] = list(value) if isinstance(value, (Iterator, PackedList)) else value
+        facts["about"][name] = source
+    return facts
 
 
 def lists(hosts: Iterable[Host]) -> Iterator[tuple[str, Any, Entry]]:
@@ -82,58 +131,91 @@ def lists(hosts: Iterable[Host]) -> Iterator[tuple[str, Any, Entry]]:
     The result does not depend on the order of the hosts. Its size and the time it takes grow linearly with their number, because pairs
     are sampled (tunnels.offsets).
     """
-    fleet = index(sorted(hosts, key=lambda host: host.name))
-    has_midonet = fleet.agents or any(host.is_in("api") for host in fleet.hosts)
-    for lists_by_name in _themes(fleet):
-        for name in list(lists_by_name):
-            value, source = lists_by_name.pop(name)
-            if not has_midonet and source["state"] == "unknown" and source["reason"] == fleet.topology_reason:
-                value, source = None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
-            yield name, value, source
+    fleet = index_hosts(hosts)
+    has_midonet = bool(fleet.agents or fleet.in_group("api"))
+    for built in _run_builders(fleet):
+        for name in list(built):
+            value, source = built.pop(name)  # so that the list is freed as soon as the caller is done with it
+            lacks_topology = source["state"] == "unknown" and source["reason"] == fleet.topology_reason
+            if lacks_topology and not has_midonet:
+                yield name, None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
+            else:
+                yield name, value, source
 
 
-def _themes(fleet: Fleet) -> Iterator[Lists]:
-    for builder in (last_errors, taps, neutron, zones, bindings, software, common, times, coverage):
-        yield builder.build(fleet)
-    for builder in (zookeeper, zookeeper_config, zookeeper_sessions, cassandra, server_logs, routers, sessions, chains):
-        yield builder.build(fleet)
-    bound = bindings.router_bindings(fleet)
-    yield gateways.build(fleet, bound)
-    yield uplink_ports.build(fleet, bound)
-    yield virtual_routers.build(fleet, bound)
-    endpoints: list[Any] = tunnels.endpoints_of(fleet)
+def _run_builders(fleet: Fleet) -> Iterator[Lists]:
+    """Run each builder after those whose results it needs. Large results are deleted early, to save memory."""
+    for build_lists in _INDEPENDENT_BUILDERS:
+        yield build_lists(fleet)
+
+    router_bindings = bindings.router_bindings(fleet)
+    yield gateways.build(fleet, router_bindings)
+    yield uplink_ports.build(fleet, router_bindings)
+    yield virtual_routers.build(fleet, router_bindings)
+
+    endpoints = tunnels.endpoints_of(fleet)
     yield dhcp.build(fleet, endpoints)
-    asked = plan.build(fleet, endpoints)
-    probed = reachability.build(fleet, asked)
-    yield {"round_two": (asked, about())}
-    del asked
-    peers = tunnels.plan_probes({entry["host"]: entry for entry in endpoints if entry["address"]})
-    probed |= tunnel_traffic.build(fleet, endpoints, peers) | clients.build(fleet)
-    ends = tunnels.build(fleet, endpoints, peers)
-    pairs, about_pairs = ends.pop("tunnel_pairs")
-    yield ends
-    traffic = observed_traffic.Traffic(fleet, pairs or (), probed)
+
+    endpoint_of = _by_host(endpoints)
+    round_two = plan.build(fleet, endpoint_of)
+    probed = reachability.build(fleet, round_two)
+    yield {"round_two": (round_two, about())}
+    del round_two
+
+    peers = tunnels.plan_probes(endpoint_of)
+    probed |= tunnel_traffic.build(fleet, endpoints, peers)
+    probed |= clients.build(fleet)
+    tunnel_lists = tunnels.build(fleet, endpoints, peers)
+    pairs, about_pairs = tunnel_lists.pop("tunnel_pairs")
+    yield tunnel_lists
+
+    connections = chain(_entries(probed, "zookeeper_clients"), _entries(probed, "cassandra_clients"))
+    traffic = Traffic(fleet, pairs or (), connections, _entries(probed, "tunnel_traffic"))
     yield agents.build(fleet, traffic.missed())
     if traffic.unanswered:
-        pairs = reachability.explain_unanswered(fleet, pairs, probed["server_paths"][0], traffic)
+        pairs = reachability.explain_unanswered(fleet, pairs, _entries(probed, "server_paths"), traffic)
     yield {"tunnel_pairs": (pairs and iter(pairs), about_pairs)}
     del pairs
     yield probed
-    yield firewall.build(fleet, endpoints, peers, traffic)
-    underlay = links.build(fleet, endpoints, peers, traffic)
-    del endpoints, peers, traffic
-    yield nics.build(fleet, underlay["used_links"][0])
-    yield underlay
+
+    yield firewall.build(fleet, endpoint_of, peers, traffic)
+    uplink_names = uplinks.names_by_host(fleet)
+    link_lists = links.build(fleet, endpoint_of, peers, traffic, uplink_names)
+    del endpoints, endpoint_of, peers, connections, traffic
+
+    link_uses = links.uses_by_host(_entries(link_lists, "used_links"))
+    yield nics.build(fleet, link_uses)
+    yield netmasks.build(fleet, link_uses)
+    del link_uses
+    yield link_lists
+    yield default_routes.build(fleet)
+    yield uplinks.build(fleet, uplink_names)
+
+
+def _entries(built: Lists, name: str) -> Iterable[Any]:
+    """The entries of one of a builder's lists; none if it is unknown."""
+    entries, _source = built[name]
+    return entries or ()
+
+
+def _by_host(endpoints: Iterable[tunnels.Endpoint]) -> dict[str, tunnels.Endpoint]:
+    """The tunnel endpoint of each host that has a tunnel address."""
+    return {endpoint["host"]: endpoint for endpoint in endpoints if endpoint["address"]}
 
 
 def plan_whole(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
     """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it."""
-    fleet = index(sorted(hosts, key=lambda host: host.name))
-    return plan.build(fleet, tunnels.endpoints_of(fleet))
+    return _plan_round_two(index_hosts(hosts), sliced=False)
 
 
 def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
     """The parameters of the second round by host, for hosts that may be only a slice of the fleet that NSDB lists."""
-    fleet = index(sorted(hosts, key=lambda host: host.name))
-    sliced = any(row["alive"] and row["id"] not in fleet.by_id for row in fleet.topology["hosts"] or ())
-    return plan.build(fleet, tunnels.endpoints_of(fleet), sliced)
+    fleet = index_hosts(hosts)
+    registered = fleet.topology["hosts"] or ()
+    sliced = any(agent["alive"] and agent["id"] not in fleet.by_id for agent in registered)
+    return _plan_round_two(fleet, sliced)
+
+
+def _plan_round_two(fleet: Fleet, sliced: bool) -> dict[str, dict[str, Any]]:
+    round_two = plan.build(fleet, _by_host(tunnels.endpoints_of(fleet)), sliced)
+    return {name: dict(parameters) for name, parameters in round_two.items()}

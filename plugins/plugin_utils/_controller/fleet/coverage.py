@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from typing import Annotated, TypedDict
 
-from ....module_utils._host.facts.topology import Host
+from ....module_utils._host.facts.topology import Host as NsdbHost
 from .entry import HostEntry
-from .hosts import Entry, Fleet, Lists, about
+from .hosts import Fleet, Lists, about, short_name
 
 
 class ExpectedAgent(HostEntry):
@@ -31,46 +32,40 @@ class CoverageFacts(TypedDict):
 
 
 def build(fleet: Fleet) -> Lists:
-    listed = fleet.topology["hosts"]
-    state, reason = ("known", "") if listed is not None else ("not_applicable", fleet.topology_reason)
+    nsdb_hosts = fleet.topology["hosts"]
+    shared = fleet.shared("topology.rest")
+    if nsdb_hosts is None:
+        registered = None
+        about_registered = about("not_applicable", fleet.topology_reason, shared=shared)
+    else:
+        registered = [_registered_host(fleet, nsdb_host) for nsdb_host in nsdb_hosts]
+        about_registered = about(shared=shared)
     return {
-        "expected_agents": (_expected_agents(fleet), about("known", "", ("agent.packages", "agent.processes", "agent.files"))),
-        "registered_hosts": (_registered(fleet, listed), about(state, reason, (), fleet.shared("topology.rest"))),
+        "expected_agents": (list(_expected_agents(fleet)), about(evidence=["agent.packages", "agent.processes", "agent.files"])),
+        "registered_hosts": (registered, about_registered),
     }
 
 
-def _expected_agents(fleet: Fleet) -> list[Entry]:
+def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
     """For each compute and gateway host: whether it has MidoNet, and how many others in its group do."""
-    agents = Counter(group for host in fleet.agents for group in host.groups)
-    return [
-        {
-            "host": host.name,
-            "group": group,
-            "found": group in host.groups if host.info["answer"] in ("complete", "partial") else None,
-            "others": agents[group] - (group in host.groups),
-            "reason": host.info["answer_reason"] or None,
-        }
-        for host in fleet.hosts
-        for group in ("compute", "gateway")
-        if group in host.groups or group in (host.info["without_agent"] or ())
-    ]
+    agents_in_group = Counter(group for host in fleet.agents for group in host.groups)
+    for host in fleet.hosts:
+        answered = host.info["answer"] in ("complete", "partial")
+        groups_without_agent = host.info["without_agent"] or ()
+        for group in ("compute", "gateway"):
+            has_agent = group in host.groups
+            if has_agent or group in groups_without_agent:
+                yield ExpectedAgent(
+                    host=host.name,
+                    group=group,
+                    found=has_agent if answered else None,
+                    others=agents_in_group[group] - int(has_agent),
+                    reason=host.info["answer_reason"] or None,
+                )
 
 
-def _registered(fleet: Fleet, listed: list[Host] | None) -> list[Entry] | None:
-    """Every agent host in NSDB: whether it is alive, and whether the inventory has it."""
-    if listed is None:
-        return None
-    return [
-        {
-            "id": row["id"],
-            "name": row["name"] or "",
-            "alive": row["alive"],
-            "in_inventory": _is_in_inventory(fleet, row),
-        }
-        for row in listed
-    ]
-
-
-def _is_in_inventory(fleet: Fleet, row: Host) -> bool:
-    name = row["name"] or ""
-    return row["id"] in fleet.by_id or any(one in fleet.by_address for one in (name, name.split(".", 1)[0], *row["addresses"]))
+def _registered_host(fleet: Fleet, nsdb_host: NsdbHost) -> RegisteredHost:
+    name = nsdb_host["name"] or ""
+    aliases = (name, short_name(name), *nsdb_host["addresses"])
+    in_inventory = nsdb_host["id"] in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
+    return RegisteredHost(id=nsdb_host["id"], name=name, alive=nsdb_host["alive"], in_inventory=in_inventory)

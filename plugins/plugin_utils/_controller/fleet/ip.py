@@ -8,10 +8,11 @@ import ipaddress
 import socket
 from functools import lru_cache
 
-_KEPT = 2048
+IPV4_BITS = 32
+_CACHE_SIZE = 2048
 
 
-@lru_cache(maxsize=_KEPT)
+@lru_cache(maxsize=_CACHE_SIZE)
 def address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     """An address of either family; None for anything else, such as a name."""
     try:
@@ -20,7 +21,7 @@ def address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return None
 
 
-@lru_cache(maxsize=_KEPT)
+@lru_cache(maxsize=_CACHE_SIZE)
 def ipv4(text: str) -> int | None:
     """An IPv4 address as a number; None for anything else."""
     try:
@@ -29,15 +30,21 @@ def ipv4(text: str) -> int | None:
         return None
 
 
+def prefix(number: int, length: int, bits: int = IPV4_BITS) -> int:
+    """The first `length` bits of an address, which are equal for all addresses in one network."""
+    return number >> (bits - length)
+
+
 def subnet(text: str, length: int | None) -> str:
     """The network of an address as "address/length"; empty when the two make none."""
     number = ipv4(text)
-    if number is None or length is None or not 0 <= length <= 32:
+    if number is None or length is None or not 0 <= length <= IPV4_BITS:
         return str(network(f"{text}/{length}") or "")
-    return f"{socket.inet_ntoa((number >> 32 - length << 32 - length).to_bytes(4, 'big'))}/{length}"
+    first = prefix(number, length) << (IPV4_BITS - length)
+    return f"{socket.inet_ntoa(first.to_bytes(4, 'big'))}/{length}"
 
 
-@lru_cache(maxsize=_KEPT)
+@lru_cache(maxsize=_CACHE_SIZE)
 def network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network | None:
     """The network of "address/length", where the address may be a host's; None for anything else."""
     try:

@@ -5,43 +5,54 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import lru_cache
-from typing import Annotated, Any, Literal, TypedDict
+from typing import Annotated, Literal, NamedTuple, TypedDict
 
+from ....module_utils._host.facts._log import Log, Message
 from ....module_utils._host.facts.agent import Agent
-from .hosts import Entry, Facts, Fleet, Host, Lists, about
+from .hosts import Fleet, Host, Lists, about
+
+Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 
 
-class LastWords(TypedDict):
+class LastError(TypedDict):
     host: Annotated[str, "Inventory name of the host the entry is about."]
-    service: Annotated[Literal["agent", "api", "bgp", "cassandra", "zookeeper"], "Whose log it is."]
+    service: Annotated[Service, "Whose log it is."]
     item: Annotated[str, "Where it was read."]
     age_s: Annotated[float | None, "How long ago, in seconds."]
     message: Annotated[str, "The error, its exception first."]
     remedy: Annotated[str | None, "The remedy, if one is known."]
 
 
-class LastWordsFacts(TypedDict):
-    last_words: Annotated[list[LastWords], "The last error in the log of each service, of the last day."]
+class LastErrorFacts(TypedDict):
+    last_words: Annotated[list[LastError], "The last error in the log of each service, of the last day."]
 
 
-SERVICES = ("agent", "api", "bgp", "cassandra", "zookeeper")
-_DAY_S = 86400
-_HOUR_S, _NOW_S = 3600, 300
-_PROGRAMS = {
+class _LoggedError(NamedTuple):
+    message: str
+    age_s: float | None = None
+    exception: str = ""
+
+
+_PROGRAMS: dict[Service, tuple[str, ...]] = {
     "agent": ("agent",),
     "api": ("cluster", "tomcat"),
     "bgp": ("bgpd",),
     "cassandra": ("cassandra",),
     "zookeeper": ("zookeeper",),
 }
+_DAY_S = 86400
+_HOUR_S = 3600
+_START_UP_S = 600
+_MOMENT_S = 300
 _EXCEPTION = re.compile(r"(?:Caused by: )?(?:[\w$]+\.)*([A-Z][\w$]*(?:Exception|Error|Throwable)\b.*)")
-_ERRORS = ("error", "fatal")
+_ERROR_LEVELS = ("error", "fatal")
 # Messages with which a service shuts itself down, and the noise that it logs during shutdown.
-_GAVE_UP = re.compile(r"shutting down|so exiting")
-_ENDING = ("Failed to stop minion", "Failed to shutdown executor")
-_ENDING_S = 60
-_LONGEST = 300
+_SHUTDOWN = re.compile(r"shutting down|so exiting")
+_SHUTDOWN_NOISE = ("Failed to stop minion", "Failed to shutdown executor")
+_SHUTDOWN_S = 60
+_LONGEST_MESSAGE = 300
 
 # Remedies by error pattern. The first match wins.
 _REFILL = "Check that the other servers have a quorum. Move dataDir/version-2 away, and the server will resync from them"
@@ -99,75 +110,112 @@ _REMEDIES = (
 
 
 def build(fleet: Fleet) -> Lists:
-    found = [entry for host in fleet.hosts for service in SERVICES if (entry := _of(host, service)) is not None]
-    return {"last_words": (found, about("known", "", tuple(f"{service}.log" for service in SERVICES)))}
-
-
-def _of(host: Host, service: str) -> Entry | None:
-    """The last error in a log; None if there was none in the last day."""
-    log: Facts = host.section(service).get("log") or {}
-    if not (log.get("newest") or log.get("signatures") or (service == "agent" and host.agent["jvm_error"])):
-        return None
-    up = max((one["age_s"] or 0 for one in host.facts["processes"] or () if one["program"] in _PROGRAMS[service]), default=None)
-    newest = [one for one in log.get("newest") or () if not str(one.get("message")).startswith(_ENDING)]
-    records = [one for one in newest if one.get("age_s") is None or _may_explain(one["age_s"], up)]
-    # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
-    errors = [one for one in records if one.get("level") in _ERRORS or (_exception(one) and (one.get("age_s") or 0) <= _NOW_S)]
-    end = next((one for one in log.get("signatures") or () if _ended_by(one, up)), None)
-    if end is not None and (not errors or end["age_s"] - (errors[-1].get("age_s") or 0) <= _ENDING_S):
-        errors = [{**end, "stack": []}]
-    if service == "agent":
-        errors = [error for error in errors if not _was_survived(error, host.agent)]
-    item = f"{service}.log"
-    # Java may exit before it opens the log. That output has no timestamp, and is obsolete once the agent stays up.
-    if not errors and service == "agent" and host.agent["jvm_error"] and (up or 0) <= _HOUR_S:
-        errors, item = [{"message": host.agent["jvm_error"]}], "agent.watchdog_log"
-    if not errors:
-        return None
-    last = errors[-1]
-    # A service logs the reason just before it shuts down.
-    reason = next((one for one in reversed(errors) if _exception(one)), last)
-    words = [_exception(reason), str(reason.get("message") or ""), *([str(last.get("message") or "")] if last is not reason else [])]
-    message = "; ".join(dict.fromkeys(word.rstrip(".") for word in words if word))[:_LONGEST]
-    return {
-        "host": host.name,
-        "service": service,
-        "item": item,
-        "age_s": last.get("age_s"),
-        "message": message,
-        "remedy": remedy_for(message),
-    }
-
-
-def _was_survived(error: Facts, agent: Agent) -> bool:
-    """Whether the agent went on after this error, and later ended for another reason."""
-    if agent["ended_age_s"] is None or error.get("age_s") is None:
-        return False
-    if error["age_s"] > agent["ended_age_s"] + _NOW_S:
-        return True
-    # MidoNet starts its JVM with an option that sends SIGKILL when the heap is exhausted.
-    killed_itself = "OutOfMemoryError" in f"{error.get('message')} {_exception(error)}"
-    return agent["ended_by"] in ("signal", "request") and not killed_itself
-
-
-def _ended_by(told: Any, up: float | None) -> bool:
-    """Whether the service shut down with this message and has not restarted since."""
-    age = told.get("age_s")
-    return age is not None and age <= _DAY_S and (up is None or up > age) and _GAVE_UP.search(str(told.get("message"))) is not None
-
-
-def _may_explain(age: float, up: float | None) -> bool:
-    """Whether an error of this age can explain a failure. For a running service, it must be recent or from start-up."""
-    return age <= (_DAY_S if up is None else _HOUR_S) or (up is not None and up - _HOUR_S / 6 <= age <= up + _NOW_S)
+    errors = [error for host in fleet.hosts for error in _last_errors(host)]
+    return {"last_words": (errors, about(evidence=[f"{service}.log" for service in _PROGRAMS]))}
 
 
 @lru_cache(maxsize=64)
 def remedy_for(message: str) -> str | None:
     """The remedy for an error, or None if there is no known one."""
-    return next((remedy for words, remedy in _REMEDIES if re.search(words, message)), None)
+    return next((remedy for pattern, remedy in _REMEDIES if re.search(pattern, message)), None)
 
 
-def _exception(record: Any) -> str:
+def _last_errors(host: Host) -> Iterator[LastError]:
+    """The last error of each service that had one in the last day."""
+    for service in _PROGRAMS:
+        errors = _logged_errors(host, service)
+        if errors:
+            yield _summarise(host, service, f"{service}.log", errors)
+        elif service == "agent":
+            # Java may exit before it opens the log. That output has no timestamp, and is obsolete once the agent stays up.
+            jvm_error = host.agent["jvm_error"]
+            if jvm_error and (host.process_age_s("agent") or 0) <= _HOUR_S:
+                yield _summarise(host, service, "agent.watchdog_log", [_LoggedError(jvm_error)])
+
+
+def _summarise(host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
+    """Join the last exception and the last error, because a service logs the reason just before it shuts down."""
+    last = errors[-1]
+    cause = next((error for error in reversed(errors) if error.exception), last)
+    parts = [part.rstrip(".") for part in (cause.exception, cause.message, last.message) if part]
+    message = "; ".join(dict.fromkeys(parts))[:_LONGEST_MESSAGE]
+    return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy_for(message))
+
+
+def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
+    """The errors in a service's log that may explain a failure, oldest first."""
+    log = _log_of(host, service)
+    if log is None:
+        return []
+    uptime_s = host.process_age_s(*_PROGRAMS[service])
+    records = [record for record in log["newest"] if _may_explain_failure(record["age_s"], uptime_s)]
+    errors = [_LoggedError(record["message"], record["age_s"], _root_exception(record)) for record in filter(_is_error, records)]
+    shutdown = _find_shutdown(log, uptime_s)
+    if shutdown and not _has_later_error(errors, shutdown):
+        errors = [shutdown]
+    if service == "agent":
+        return [error for error in errors if not _was_survived(error, host.agent)]
+    return errors
+
+
+def _log_of(host: Host, service: Service) -> Log | None:
+    subsystem = host.facts[service]
+    return subsystem["log"] if subsystem else None
+
+
+def _is_error(record: Message) -> bool:
+    if record["message"].startswith(_SHUTDOWN_NOISE):
+        return False
+    if record["level"] in _ERROR_LEVELS:
+        return True
+    # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
+    return (record["age_s"] or 0) <= _MOMENT_S and bool(_root_exception(record))
+
+
+def _may_explain_failure(age_s: float | None, uptime_s: float | None) -> bool:
+    """Whether an error of this age can explain a failure. For a running service, it must be recent or from start-up."""
+    if age_s is None:
+        return True
+    if uptime_s is None:
+        return age_s <= _DAY_S
+    from_start_up = uptime_s - _START_UP_S <= age_s <= uptime_s + _MOMENT_S
+    return age_s <= _HOUR_S or from_start_up
+
+
+def _find_shutdown(log: Log, uptime_s: float | None) -> _LoggedError | None:
+    """The message with which the service shut down in the last day, unless it has restarted since."""
+    for signature in log["signatures"]:
+        age_s = signature["age_s"]
+        if age_s is None or age_s > _DAY_S:
+            continue
+        has_restarted = uptime_s is not None and uptime_s <= age_s
+        if not has_restarted and _SHUTDOWN.search(signature["message"]):
+            return _LoggedError(signature["message"], age_s)
+    return None
+
+
+def _has_later_error(errors: list[_LoggedError], shutdown: _LoggedError) -> bool:
+    """Whether the last error came too long after the shutdown to be a part of it."""
+    if not errors:
+        return False
+    return (shutdown.age_s or 0) - (errors[-1].age_s or 0) > _SHUTDOWN_S
+
+
+def _was_survived(error: _LoggedError, agent: Agent) -> bool:
+    """Whether the agent went on after this error, and later ended for another reason."""
+    if agent["ended_age_s"] is None or error.age_s is None:
+        return False
+    if error.age_s > agent["ended_age_s"] + _MOMENT_S:
+        return True
+    # MidoNet starts its JVM with an option that sends SIGKILL when the heap is exhausted.
+    killed_itself = "OutOfMemoryError" in f"{error.message} {error.exception}"
+    return agent["ended_by"] in ("signal", "request") and not killed_itself
+
+
+def _root_exception(record: Message) -> str:
     """The exception at the bottom of a record's stack, without its package; empty without one."""
-    found = [match.group(1) for line in record.get("stack") or () if (match := _EXCEPTION.fullmatch(line))]
-    return found[-1] if found else ""
+    for line in reversed(record["stack"]):
+        match = _EXCEPTION.fullmatch(line)
+        if match:
+            return match.group(1)
+    return ""

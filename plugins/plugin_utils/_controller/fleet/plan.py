@@ -4,109 +4,121 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Annotated, Any, TypedDict
+from collections.abc import Iterator, Mapping
+from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
 from .hosts import Fleet, Host, host_of, is_everywhere, most_common
 from .nsdb import zookeeper
 from .overlay import tunnels
+from .overlay.tunnels import Endpoint
+from .round_two import RoundTwo
+from .server_ports import cassandra_port, zookeeper_port
 from .underlay import reachability
-from .underlay.firewall import way_out
+from .underlay.routing import egress
 
 
-class RoundTwo(TypedDict, total=False):
-    """A host's parameters for the second round. Unknown ones are omitted, which skips the commands that need them."""
+def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
+    """The parameters of each host that has any.
 
-    tunnel_address: Annotated[str, "The host's own tunnel address."]
-    tunnel_peers: Annotated[list[str], "Tunnel addresses to probe."]
-    tunnel_payload: Annotated[str, "Bytes of a full-size echo request."]
-    zookeeper_servers: Annotated[list[str], "Servers to connect to, address:port."]
-    cassandra_servers: Annotated[list[str], "Servers to connect to, address:port."]
-    zookeeper_peers: Annotated[list[str], "Other ZooKeeper servers to connect to, address:port for elections."]
-    server_addresses: Annotated[list[str], "Servers to ping."]
-    server_payload: Annotated[str, "Bytes of an echo request that fills a packet."]
-
-
-def build(fleet: Fleet, endpoints: list[tunnels.Endpoint], sliced: bool = False) -> dict[str, dict[str, Any]]:
-    """The RoundTwo of each host.
-
-    sliced  the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
+    endpoints  by host, for those with a tunnel address
+    sliced     the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
     """
-    ends = {entry["host"]: entry for entry in endpoints if entry["address"]}
-    if sliced:
-        peers = tunnels.plan_fleet_probes(fleet)
-    else:
-        peers = {host: [str(ends[name]["address"]) for name in names] for host, names in tunnels.plan_probes(ends).items()}
-    fallback = {
-        "zookeeper": _usual(fleet, "zookeeper") or _own_addresses(fleet, "zookeeper"),
-        "cassandra": _usual(fleet, "cassandra") or _own_addresses(fleet, "cassandra"),
-    }
-    asked = {}
+    peers = tunnels.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
+    default_servers = {service: _default_servers(fleet, service) for service in ("zookeeper", "cassandra")}
+    round_two: dict[str, RoundTwo] = {}
     for host in fleet.hosts:
-        params = _usable({**_probes(ends.get(host.name), peers.get(host.name, [])), **_servers_of(host, fallback), **_voters(fleet, host)})
-        if params:
-            asked[host.name] = params
-    # Of an API server's networks, agents certainly share the one that leads to ZooKeeper.
-    nsdb = next(map(host_of, fallback["zookeeper"]), "")
-    apis = [address for host in fleet.hosts if host.is_in("api") and (address := way_out(host, nsdb)[0] or _first_address(host))]
-    for name, more in reachability.plan(fleet, asked, apis).items():
-        asked.setdefault(name, {}).update(_usable(more))
-    return asked
+        parameters = _tunnel_probes(endpoints.get(host.name), peers.get(host.name, []))
+        parameters.update(_server_probes(fleet, host, default_servers))
+        parameters = _drop_invalid(parameters)
+        if parameters:
+            round_two[host.name] = parameters
+    api_addresses = list(_api_addresses(fleet, default_servers["zookeeper"]))
+    for name, pings in reachability.plan(fleet, round_two, api_addresses).items():
+        round_two.setdefault(name, {}).update(_drop_invalid(pings))
+    return round_two
 
 
-def _usable(params: Mapping[str, Any]) -> dict[str, Any]:
-    """Drop invalid addresses, so that one misconfigured host cannot end the run."""
-    lists = {name: [word for word in value if is_word(word)] if isinstance(value, list) else value for name, value in params.items()}
-    return {name: value for name, value in lists.items() if value and (isinstance(value, list) or is_word(value))}
+def _drop_invalid(parameters: RoundTwo) -> RoundTwo:
+    """Drop invalid addresses, so that one misconfigured host cannot end the run, and then the parameters that are empty."""
+    valid: dict[str, object] = {}
+    for name, value in cast(Mapping[str, Any], parameters).items():
+        if isinstance(value, list):
+            words = list(filter(is_word, value))
+            if words:
+                valid[name] = words
+        elif value and is_word(value):
+            valid[name] = value
+    return cast(RoundTwo, valid)
 
 
-def _probes(own: tunnels.Endpoint | None, peers: list[str]) -> dict[str, Any]:
+def _peer_addresses(endpoints: Mapping[str, Endpoint]) -> dict[str, list[str]]:
+    """By host, the tunnel addresses that it pings."""
+    addresses = {name: str(endpoint["address"]) for name, endpoint in endpoints.items()}
+    peers_by_host = tunnels.plan_probes(endpoints)
+    return {name: [addresses[peer] for peer in peers] for name, peers in peers_by_host.items()}
+
+
+def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
     # ping cannot use a source address that the host does not have.
-    if own is None or own["address_on_host"] is False or not peers:
+    if endpoint is None or endpoint["address_on_host"] is False or not peers:
         return {}
-    size = tunnels.payload(own)
-    params: dict[str, Any] = {"tunnel_address": own["address"], "tunnel_peers": peers}
-    return {**params, "tunnel_payload": str(size)} if size else params
+    parameters = RoundTwo(tunnel_address=str(endpoint["address"]), tunnel_peers=peers)
+    payload = tunnels.payload(endpoint)
+    if payload:
+        parameters["tunnel_payload"] = str(payload)
+    return parameters
 
 
-def _usual(fleet: Fleet, service: str) -> list[str]:
-    """The list of servers that most agents have."""
-    return list(most_common(tuple(servers) for host in fleet.hosts if (servers := host.servers(service))) or ())
+def _server_probes(fleet: Fleet, host: Host, default_servers: Mapping[str, list[str]]) -> RoundTwo:
+    """The servers that a host connects to: as a client, and as a voter of ZooKeeper."""
+    parameters = RoundTwo()
+    if host.is_agent or host.is_in("api"):
+        parameters["zookeeper_servers"] = host.servers("zookeeper") or default_servers["zookeeper"]
+    if host.is_agent:
+        parameters["cassandra_servers"] = host.servers("cassandra") or default_servers["cassandra"]
+    parameters["zookeeper_peers"] = [zookeeper.election_address(voter) for voter in zookeeper.other_voters(fleet, host)]
+    return parameters
 
 
-def _own_addresses(fleet: Fleet, group: str) -> list[str]:
-    """The addresses that the servers report for themselves."""
-    found = []
-    for host in fleet.hosts:
-        if not host.is_in(group):
-            continue
-        if group == "zookeeper":
-            address, port = "", host.zookeeper_config["client_port"] or 2181
-        else:
-            address, port = host.cassandra_config["rpc_address"] or "", host.cassandra_config["native_transport_port"] or 9042
-        if not address or is_everywhere(address, ""):
+def _default_servers(fleet: Fleet, service: str) -> list[str]:
+    """The servers for a host that names none: those that most agents have, or else the addresses that the servers report."""
+    configured = (host.servers(service) for host in fleet.hosts)
+    usual = most_common(tuple(server_list) for server_list in configured if server_list)
+    return list(usual or _reported_servers(fleet, service))
+
+
+def _reported_servers(fleet: Fleet, service: str) -> Iterator[str]:
+    for host in fleet.in_group(service):
+        if service == "zookeeper":
             address = _first_address(host)
+            port = zookeeper_port(host)
+        else:
+            address = _cassandra_address(host)
+            port = cassandra_port(host)
         if address:
-            found.append(f"{address}:{port}")
-    return found
+            yield f"{address}:{port}"
+
+
+def _cassandra_address(host: Host) -> str:
+    configured = host.cassandra_config["rpc_address"]
+    if configured and not is_everywhere(configured, ""):
+        return configured
+    return _first_address(host)
+
+
+def _api_addresses(fleet: Fleet, zookeeper_servers: list[str]) -> Iterator[str]:
+    """An address of each API server. Of its networks, agents certainly share the one that leads to ZooKeeper."""
+    zookeeper_address = host_of(zookeeper_servers[0]) if zookeeper_servers else ""
+    for host in fleet.in_group("api"):
+        address = egress(host, zookeeper_address).source or _first_address(host)
+        if address:
+            yield address
 
 
 def _first_address(host: Host) -> str:
-    own = (row["address"] for row in host.facts["addresses"] or () if row["family"] == "inet")
-    return next((one for one in own if not is_everywhere(one, "")), "")
-
-
-def _servers_of(host: Host, fallback: Mapping[str, list[str]]) -> dict[str, Any]:
-    found: dict[str, Any] = {}
-    if host.is_in("compute", "gateway", "api"):
-        found["zookeeper_servers"] = host.servers("zookeeper") or fallback["zookeeper"]
-    if host.is_in("compute", "gateway"):
-        found["cassandra_servers"] = host.servers("cassandra") or fallback["cassandra"]
-    return {name: servers for name, servers in found.items() if servers}
-
-
-def _voters(fleet: Fleet, host: Host) -> dict[str, Any]:
-    """The election addresses of the other voters in a server's list."""
-    lines = zookeeper.other_voters(fleet, host)
-    return {"zookeeper_peers": [zookeeper.election_address(line) for line in lines]} if lines else {}
+    """The host's first IPv4 address that other hosts can use; empty if there is none."""
+    for assigned in host.addresses:
+        if assigned["family"] == "inet" and not is_everywhere(assigned["address"], ""):
+            return assigned["address"]
+    return ""

@@ -8,7 +8,7 @@ import statistics
 from typing import Annotated, TypedDict
 
 from .entry import HostEntry
-from .hosts import Entry, Fleet, Host, Lists, about
+from .hosts import Fleet, Host, Lists, about
 
 
 class EvidenceTime(HostEntry):
@@ -24,19 +24,14 @@ class TimeFacts(TypedDict):
 
 
 def build(fleet: Fleet) -> Lists:
-    return {"evidence_times": (_times(fleet), about("known", "", ("underlay.clock",)))}
+    moments = [host.asked_at for host in fleet.hosts if host.asked_at is not None]
+    median = statistics.median_low(moments) if moments else None
+    times = [_evidence_time(host, median) for host in fleet.hosts]
+    return {"evidence_times": (times, about(evidence=["underlay.clock"]))}
 
 
-def _times(fleet: Fleet) -> list[Entry]:
-    asked = {host.name: host.asked_at for host in fleet.hosts}
-    known = [moment for moment in asked.values() if moment is not None]
-    middle = statistics.median_low(known) if known else None
-    return [_entry(host, asked[host.name], middle) for host in fleet.hosts]
-
-
-def _entry(host: Host, asked: float | None, middle: float | None) -> Entry:
-    return {
-        "host": host.name,
-        "after_others_s": None if asked is None or middle is None else round(asked - middle, 3),
-        "reason": None if asked is not None else host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured",
-    }
+def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
+    if host.asked_at is None or median is None:
+        reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
+        return EvidenceTime(host=host.name, after_others_s=None, reason=reason)
+    return EvidenceTime(host=host.name, after_others_s=round(host.asked_at - median, 3), reason=None)

@@ -143,7 +143,7 @@ def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> No
         one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
     asked = fleet.build([*every, *agents])["round_two"]
     pinged = Counter(address for one in asked.values() for address in one.get("server_addresses", ()))
-    assert set(pinged.values()) == {reachability.CLIENTS}
+    assert set(pinged.values()) == {reachability.CLIENTS_PER_SERVER}
 
 
 def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str, dict[str, Any]]:

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_list, iptables_save, nft
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import Packet, verdict_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import verdict_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import Packet
 
 TUNNEL = Packet("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
 CLIENT = Packet("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")

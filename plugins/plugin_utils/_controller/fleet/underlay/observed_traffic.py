@@ -14,17 +14,21 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from itertools import chain
 from sys import intern
 
+from .....module_utils._host.facts.links import Growth as LinkGrowth
 from ..agent import agents
 from ..entry import UNMEASURED, Measured
-from ..hosts import Entry, Facts, Fleet, Host, Lists, host_of
+from ..hosts import Fleet, Host, host_of
+from ..nsdb.clients import ServerConnection
 from ..overlay import tunnels
+from ..overlay.tunnel_traffic import TunnelTraffic
+from ..overlay.tunnels import TunnelPair
+from ..server_ports import ensemble_ports, zookeeper_port
 
 # How an attempt fails when a packet filter is to blame.
 _FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
-_WORDS = {
+_FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
     "unreachable": "found it unreachable",
     "refused": "was refused",
@@ -33,71 +37,82 @@ _WORDS = {
 
 
 class Traffic:
-    """New connections, packets of tunnels and live sessions by receiving host and service ("tcp/2181")."""
+    """New connections, packets of tunnels and live sessions by receiving host and service key ("tcp/2181", "udp/6677 out").
 
-    def __init__(self, fleet: Fleet, pairs: Iterable[Entry], lists: Lists) -> None:
-        """pairs: the tunnel pairs; lists: zookeeper_clients, cassandra_clients and tunnel_traffic."""
+    A result is "open", or one of the _FAILURE_DESCRIPTIONS.
+    """
+
+    def __init__(
+        self, fleet: Fleet, pairs: Iterable[TunnelPair], connections: Iterable[ServerConnection], tunnel_traffic: Iterable[TunnelTraffic]
+    ) -> None:
         self._fleet = fleet
-        self._tried: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
-        self._tunnelled: dict[str, dict[str, str]] = defaultdict(dict)
-        self._live: dict[tuple[str, str], str] = {}
-        self._pinged: dict[str, list[str]] = defaultdict(list)
-        self._attempts: dict[str, dict[str, str]] = defaultdict(dict)  # by client, then by server
-        self._answering: set[str] = set()
+
         self.unanswered: list[tuple[str, str]] = []  # (host, peer) of the pairs that lost every ping
-        for row in pairs:
-            if row["received"]:
-                self._pinged[intern(row["host"])].append(intern(row["to_address"]))
-                self._answering.add(intern(row["peer"]))
-            elif row["received"] == 0:
-                self.unanswered.append((row["host"], row["peer"]))
-        for row in chain(lists["zookeeper_clients"][0] or (), lists["cassandra_clients"][0] or ()):
-            if row["result"] and row["server"]:
-                self._try(intern(row["host"]), row["peer"], intern(row["server"]), intern(row["result"]))
-        for row in lists["tunnel_traffic"][0] or ():
-            if row["peer"] in fleet.by_name and row["arrived"] is not None:
-                self._tunnelled[intern(row["peer"])][intern(row["host"])] = "open" if row["arrived"] else "lost"
+        self._ping_replies: dict[str, list[str]] = defaultdict(list)  # by host, the addresses that answered it
+        self._answers_pings: set[str] = set()
+        for pair in pairs:
+            self._add_pings(pair)
+
+        self._tunnel_results: dict[str, dict[str, str]] = defaultdict(dict)  # by receiver, then by sender
+        for flows in tunnel_traffic:
+            self._add_tunnel_traffic(flows)
+        self._filters_pings = {peer for host, peer in self.unanswered if self._tunnels_to(peer).get(host) == "open"}
+
+        self._incoming: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # results by host and key, then by client
+        self._outgoing: dict[str, dict[str, str]] = defaultdict(dict)  # results by client, then by server ("address:port")
+        self._live_sessions: dict[tuple[str, str], str] = {}  # descriptions by host and key
+        for connection in connections:
+            if connection["result"] and connection["server"]:
+                self._add_connection(connection["host"], connection["peer"], connection["server"], connection["result"])
         for host in fleet.hosts:
-            for row in host.section("zookeeper").get("peers") or ():
-                self._try(host.name, fleet.named(host_of(str(row.get("server")))), str(row.get("server")), str(row.get("result")))
-            self._sessions(host)
-        alike: dict[object, dict[str, str]] = {}  # most clients have the same results, and can share them
-        self._attempts = {client: alike.setdefault((*tried.items(),), tried) for client, tried in self._attempts.items()}
-        self._filtered = {peer for host, peer in self.unanswered if self._tunnels_from(peer).get(host) == "open"}
+            self._add_zookeeper_server(host)
+        self._outgoing = _share_equal_results(self._outgoing)
 
-    def _try(self, client: str, host: str, server: str, result: str) -> None:
-        port = server.rpartition(":")[2]
-        self._tried[host, f"tcp/{port}"][client] = result
-        self._attempts[client][server] = result
+    def _add_pings(self, pair: TunnelPair) -> None:
+        if pair["received"]:
+            self._ping_replies[intern(pair["host"])].append(intern(pair["to_address"]))
+            self._answers_pings.add(intern(pair["peer"]))
+        elif pair["received"] == 0:
+            self.unanswered.append((pair["host"], pair["peer"]))
 
-    def _growth(self, name: str, key: str) -> Facts:
-        """Counter deltas of the host's tunnel port for a key ("udp/6677"); empty if there is no such port."""
-        host = self._fleet.by_name[name]
-        ports = dict(zip(_tunnel_keys(host), tunnels.PORT_OF_TYPE.values(), strict=True))
-        port = host.tunnel_ports.get(ports[key]) if key in ports else None
-        return (port and port["delta"]) or {}
+    def _add_tunnel_traffic(self, flows: TunnelTraffic) -> None:
+        if flows["peer"] in self._fleet.by_name and flows["arrived"] is not None:
+            self._tunnel_results[intern(flows["peer"])][intern(flows["host"])] = "open" if flows["arrived"] else "lost"
 
-    def _sessions(self, host: Host) -> None:
-        told = host.section("zookeeper")
-        config = told.get("config") or {}
-        if told.get("clients"):
-            self._live[host.name, f"tcp/{config.get('client_port') or 2181}"] = f"{len(told['clients'])} clients are still connected"
-        if told.get("mode") in ("leader", "follower", "observer"):
-            own: Mapping[str, int] = next((line for line in config.get("servers") or () if line.get("id") == config.get("my_id")), {})
-            for port in (own.get("peer_port") or 2888, own.get("election_port") or 3888):
-                self._live[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
+    def _add_connection(self, client: str, host: str, server: str, result: str) -> None:
+        client = intern(client)
+        result = intern(result)
+        self._incoming[host, f"tcp/{_port_of(server)}"][client] = result
+        self._outgoing[client][intern(server)] = result
+
+    def _add_zookeeper_server(self, host: Host) -> None:
+        """Add its connections to the other servers, and the sessions that it still has."""
+        zookeeper = host.zookeeper
+        for connection in zookeeper["peers"] or ():
+            peer = self._fleet.named(host_of(connection["server"]))
+            self._add_connection(host.name, peer, connection["server"], connection["result"])
+        if zookeeper["clients"]:
+            self._live_sessions[host.name, f"tcp/{zookeeper_port(host)}"] = f"{len(zookeeper['clients'])} clients are still connected"
+        if zookeeper["mode"] in ("leader", "follower", "observer"):
+            for port in ensemble_ports(host):
+                self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
 
     def missed(self) -> Counter[str]:
         """By host, how many others that can ping some peer cannot ping it."""
-        return Counter(peer for host, peer in self.unanswered if host in self._pinged)
+        return Counter(peer for host, peer in self.unanswered if host in self._ping_replies)
+
+    def clients(self, host: str, key: str) -> Collection[str]:
+        """The hosts that tried to connect."""
+        return self._incoming.get((host, key), {})
 
     def reached(self, host: str, address: str) -> Measured:
         """Whether anything came back from an address."""
-        if address in self._pinged.get(host, ()):
-            return {"outcome": "works", "seen": f"{address} answers pings"}
-        answered = (server for server, result in self._attempts.get(host, {}).items() if result in ("open", "refused"))
-        port = next((server.rpartition(":")[2] for server in answered if host_of(server) == address), None)
-        return UNMEASURED if port is None else {"outcome": "works", "seen": f"{address} answers on port {port}"}
+        if address in self._ping_replies.get(host, ()):
+            return _works(f"{address} answers pings")
+        for server, result in self._outgoing.get(host, {}).items():
+            if result in ("open", "refused") and host_of(server) == address:
+                return _works(f"{address} answers on port {_port_of(server)}")
+        return UNMEASURED
 
     def tunnelled(self, host: str, peer: str) -> Measured:
         """Whether tunnel packets reach a peer that does not answer pings, which means that only pings are filtered.
@@ -105,62 +120,126 @@ class Traffic:
         For a pair without tunnel traffic, other pairs decide: either the peer ignores their pings but receives their tunnel packets, or
         no host answers pings and several receive tunnel packets.
         """
-        if self._tunnels_from(peer).get(host) == "open":
-            return {"outcome": "works", "seen": "tunnel packets do arrive"}
-        if peer in self._answering or "lost" in self._tunnels_from(peer).values():
+        results = self._tunnels_to(peer)
+        if results.get(host) == "open":
+            return _works("tunnel packets do arrive")
+        if peer in self._answers_pings or "lost" in results.values():
             return UNMEASURED
-        if peer in self._filtered:
-            return {"outcome": "works", "seen": f"{peer} ignores all pings, but receives tunnel packets"}
-        if len(self._filtered) > 1 and not self._answering:
-            return {"outcome": "works", "seen": "no host answers pings here, but tunnel packets arrive elsewhere"}
+        if peer in self._filters_pings:
+            return _works(f"{peer} ignores all pings, but receives tunnel packets")
+        if len(self._filters_pings) > 1 and not self._answers_pings:
+            return _works("no host answers pings here, but tunnel packets arrive elsewhere")
         return UNMEASURED
 
-    def _tunnels_from(self, peer: str) -> Mapping[str, str]:
-        """By sender, whether tunnel packets reached a host."""
-        return self._tunnelled.get(peer, {})
+    def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
+        """The measured result of a service's traffic, from the most direct evidence that there is.
+
+        clients      the senders to consider; None for all
+        stopped_by   the firewall's predicted action, drop or reject
+        """
+        measured = self._from_attempts(host, key, clients, stopped_by)
+        if measured:
+            return measured
+        if key.endswith(" out"):
+            if stopped_by:
+                measured = _from_send_counters(self._tunnel_port_growth(host, key.removesuffix(" out")))
+        elif clients is None:  # counters do not show who sent the packets
+            measured = _from_receive_counters(self._tunnel_port_growth(host, key))
+        return measured or self._from_live_sessions(host, key)
+
+    def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
+        results = self._results(host, key)
+        failures = _firewall_failures(stopped_by, results.values())
+        failed = []
+        succeeded = []
+        for client, result in sorted(results.items()):
+            if clients is not None and client not in clients:
+                continue
+            if result in failures:
+                failed.append(client)
+            elif result == "open" and client != host:
+                succeeded.append(client)
+        if failed:
+            description = _FAILURE_DESCRIPTIONS[results[failed[0]]]
+            return _fails(f"{_abbreviate(failed)} {description}")
+        if succeeded:
+            return _works(f"{_abbreviate(succeeded)} got through")
+        return None
+
+    def _from_live_sessions(self, host: str, key: str) -> Measured:
+        if (host, key) in self._live_sessions:
+            return Measured(outcome="live", seen=self._live_sessions[host, key])
+        return UNMEASURED
 
     def _results(self, host: str, key: str) -> Mapping[str, str]:
         """How traffic ended, by client; for outgoing traffic, by server."""
         if not key.startswith("tcp/"):
-            return self._tunnels_from(host) if key in _tunnel_keys(self._fleet.by_name[host]) else {}
+            is_tunnel = key in _tunnel_port_names(self._fleet.by_name[host])
+            return self._tunnels_to(host) if is_tunnel else {}
         if not key.endswith(" out"):
-            return self._tried.get((host, key), {})
-        port = key.removesuffix(" out").replace("tcp/", ":")
-        return {server: result for server, result in self._attempts.get(host, {}).items() if server.endswith(port)}
+            return self._incoming.get((host, key), {})
+        port = key.removeprefix("tcp/").removesuffix(" out")
+        return {server: result for server, result in self._outgoing.get(host, {}).items() if server.endswith(f":{port}")}
 
-    def clients(self, host: str, key: str) -> Collection[str]:
-        """The hosts that tried to connect."""
-        return self._tried.get((host, key), {})
+    def _tunnels_to(self, host: str) -> Mapping[str, str]:
+        """By sender, whether tunnel packets reached a host."""
+        return self._tunnel_results.get(host, {})
 
-    def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
-        """The measured result of traffic to a service from these clients (None for all). `stopped_by` is the firewall's predicted
-        action.
-        """
-        tried = self._results(host, key)
-        mine = {client: result for client, result in tried.items() if clients is None or client in clients}
-        failures = _FAILURES.get(stopped_by, ())
-        if "open" not in tried.values() and stopped_by == "reject":
-            failures = ("unreachable", "lost")  # no client connects, so the service itself may be refusing
-        failed = sorted(client for client, result in mine.items() if result in failures)
-        worked = sorted(client for client, result in mine.items() if result == "open" and client != host)
-        if failed:
-            return {"outcome": "fails", "seen": f"{_some(failed)} {_WORDS[mine[failed[0]]]}"}
-        if worked:
-            return {"outcome": "works", "seen": f"{_some(worked)} got through"}
-        outgoing = key.endswith(" out")
-        grown = self._growth(host, key.removesuffix(" out")) if (stopped_by if outgoing else clients is None) else {}
-        if outgoing and (lost := (grown.get("tx_dropped") or 0) + (grown.get("tx_errors") or 0)):
-            return {"outcome": "fails", "seen": f"{lost} tunnel packets could not be sent in {grown.get('seconds') or 0:.0f} s"}
-        if not outgoing and grown.get("rx_packets"):
-            return {"outcome": "works", "seen": f"{grown['rx_packets']} tunnel packets arrived in {grown['seconds']:.0f} s"}
-        if (host, key) in self._live:
-            return {"outcome": "live", "seen": self._live[host, key]}
-        return UNMEASURED
+    def _tunnel_port_growth(self, name: str, key: str) -> LinkGrowth | None:
+        """Counter deltas of the host's tunnel port for a key; None if there is no such port."""
+        host = self._fleet.by_name[name]
+        port_name = _tunnel_port_names(host).get(key, "")
+        port = host.tunnel_ports.get(port_name)
+        return port["delta"] if port else None
 
 
-def _tunnel_keys(host: Host) -> list[str]:
-    return ["gre" if kind == "gre" else f"udp/{agents.tunnel_udp_port(host)}" for kind in tunnels.PORT_OF_TYPE]
+def _share_equal_results(results_by_client: Mapping[str, dict[str, str]]) -> dict[str, dict[str, str]]:
+    """Keep one copy of equal results to save memory, because most clients have the same."""
+    copies: dict[object, dict[str, str]] = {}
+    return {client: copies.setdefault(tuple(results.items()), results) for client, results in results_by_client.items()}
 
 
-def _some(names: list[str]) -> str:
-    return names[0] if len(names) == 1 else f"{names[0]} and {len(names) - 1} more"
+def _firewall_failures(stopped_by: str, results: Collection[str]) -> tuple[str, ...]:
+    """The results that confirm that a firewall drops or rejects the traffic."""
+    if stopped_by == "reject" and "open" not in results:
+        return ("unreachable", "lost")  # no client connects, so the service itself may be refusing
+    return _FAILURES.get(stopped_by, ())
+
+
+def _from_send_counters(growth: LinkGrowth | None) -> Measured | None:
+    if not growth:
+        return None
+    lost = (growth["tx_dropped"] or 0) + (growth["tx_errors"] or 0)
+    if not lost:
+        return None
+    return _fails(f"{lost} tunnel packets could not be sent in {growth['seconds']:.0f} s")
+
+
+def _from_receive_counters(growth: LinkGrowth | None) -> Measured | None:
+    if not growth or not growth["rx_packets"]:
+        return None
+    return _works(f"{growth['rx_packets']} tunnel packets arrived in {growth['seconds']:.0f} s")
+
+
+def _works(seen: str) -> Measured:
+    return Measured(outcome="works", seen=seen)
+
+
+def _fails(seen: str) -> Measured:
+    return Measured(outcome="fails", seen=seen)
+
+
+def _tunnel_port_names(host: Host) -> dict[str, str]:
+    """The datapath's tunnel ports by service key."""
+    return {"gre": tunnels.PORT_OF_TYPE["gre"], f"udp/{agents.tunnel_udp_port(host)}": tunnels.PORT_OF_TYPE["vxlan"]}
+
+
+def _port_of(server: str) -> str:
+    _address, _colon, port = server.rpartition(":")
+    return port
+
+
+def _abbreviate(names: list[str]) -> str:
+    if len(names) == 1:
+        return names[0]
+    return f"{names[0]} and {len(names) - 1} more"

@@ -8,96 +8,90 @@ verdict is only certain if all branches agree.
 
 from __future__ import annotations
 
-import ipaddress
 import re
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import lru_cache
-from typing import Literal, NamedTuple
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Literal, NamedTuple, cast
 
-from .. import ip
+from .....module_utils._host.facts.firewall import Firewall, Nftables
+from .....module_utils._host.parsers._packet_filter import Chain, Match, Rule
 from ..hosts import Facts, Host
+from .packet_matches import CONCATENATION, Packet, fields_of, is_within, rule_matches, set_mark
 
+Outcome = Literal["accept", "drop", "reject", "undecidable"]
 # Of the packets of one kind; some are above a limit.
 Stopped = Literal["none", "some", "all"]
-_LIMITS = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
-_STOPS = {"DROP": "drop", "REJECT": "reject"}
+
+_RATE_LIMIT = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
+_STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Other targets that end a chain. The packet continues with the next one.
-_PASSES = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
-_HOOKS = {False: ("ingress", "prerouting", "input", "forward"), True: ("output", "postrouting")}  # incoming, outgoing
-_DEEPEST = 32  # jumps; the kernel refuses loops, evidence may not
+_PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
+_INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
+_OUTGOING_HOOKS = ("output", "postrouting")
+_HOOKS_OF_A_FIREWALL = ("ingress", "prerouting", "input", "output")  # a host without a chain on any of them has none
+_MOST_JUMPS = 32  # the kernel refuses loops, evidence may not
 _MOST_MARKS = 16
-_EPHEMERAL = (32768, 60999)
-# Bridge ports that lead to VMs and containers.
-_GUESTS = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
-
-
-class Packet(NamedTuple):
-    """The first packet of a connection, whole and unmarked: from another host to this one, or the other way round.
-
-    An empty source, destination or link is not known.
-    """
-
-    protocol: str
-    port: int | None = None
-    source: str = ""
-    destination: str = ""
-    link: str = ""  # ingress interface, or egress for an outgoing packet
-    outgoing: bool = False
-    mark: int | None = 0  # None if set to an unknown value
-    state: str = "NEW"
-    forwarded_by: str | None = None  # the interface by which it leaves again after DNAT
-
-    def turned(self) -> Packet:
-        """The corresponding outgoing packet."""
-        return Packet(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
 class Verdict(NamedTuple):
-    """accept, drop, reject or undecidable, with the deciding rule or chain policy and its packet count."""
+    """The outcome, with the deciding rule or chain policy and its packet count."""
 
-    outcome: str
+    outcome: Outcome
     rule: str
     packets: int | None = None
     stops: str = ""  # drop or reject, even if the match is undecidable
 
 
-class _End(NamedTuple):
+class _Decision(NamedTuple):
     """A chain's verdict on a packet."""
 
-    outcome: str
+    outcome: Outcome
     rule: str
-    packets: int | None
+    packets: int | None  # that the rule has matched
     packet: Packet
 
 
-def verdict_of(firewall: Facts, packet: Packet, networks: Sequence[tuple[str, str]] = ()) -> Verdict:
+@dataclass(slots=True)
+class _Branches:
+    """Everything that may have become of a packet at some point in a chain."""
+
+    decisions: list[_Decision] = field(default_factory=list)
+    continuing: set[Packet] = field(default_factory=set)  # to the next rule
+    returned: set[Packet] = field(default_factory=set)  # to the calling chain, or to the policy
+
+
+def verdict_of(firewall: Firewall, packet: Packet, networks: Sequence[tuple[str, str]] = ()) -> Verdict:
     """The firewall's verdict on a packet. `networks` lists the host's networks and interfaces, for packets forwarded by DNAT."""
-    chains: dict[str, list[Facts]] = {}
-    bases: dict[str, list[Facts]] = defaultdict(list)
-    for ruleset in (firewall, firewall.get("nftables") or {}):
-        for rule in ruleset.get("rules") or ():
-            chains.setdefault(rule["chain"], []).append(rule)
-        for chain in ruleset.get("chains") or ():
-            chains.setdefault(chain["name"], [])
-            bases[str(chain.get("hook"))].append(chain)
-    if not any(bases[hook] for hook in ("ingress", "prerouting", "input", "output")):
+    chains = list(_chains(firewall))
+    if not any(chain["hook"] in _HOOKS_OF_A_FIREWALL for chain in chains):
         return Verdict("accept", "no firewall is loaded")
-    walk = _Walk(chains, networks)
-    packets, stops, passed = {packet}, [], Verdict("accept", "no rule matches")
-    for hook in _HOOKS[packet.outgoing]:
-        for chain in bases[hook] and sorted(bases[hook], key=lambda one: one.get("priority") or 0):
-            ends = [end for one in packets for end in walk.base(chain, one, hook)]
-            stops += [end for end in ends if end.outcome != "accept"]
-            packets = {end.packet for end in ends if end.outcome == "accept"}
-            passed = next((Verdict(*end[:3]) for end in ends if end.outcome == "accept"), passed)
-    if not packets:
-        # Every branch stops the packet. The last rule is the one that does so unconditionally.
-        last = next((end for end in reversed(stops) if end.packets != 0), stops[-1])
-        return Verdict(*last[:3], last.outcome)
-    # Assume that an undecidable rule does not match if it has never matched a packet.
-    possible = next((end for end in stops if end.packets != 0), None)
-    return Verdict("undecidable", possible.rule, possible.packets, possible.outcome) if possible else passed
+    traversal = _Traversal(_rules_by_chain(firewall), networks)
+    surviving = {packet}
+    stops: list[_Decision] = []
+    accepted = Verdict("accept", "no rule matches")
+    for chain in _base_chains(chains, packet.outgoing):
+        decisions = traversal.run_base_chain(chain, surviving)
+        accepts = [decision for decision in decisions if decision.outcome == "accept"]
+        stops += [decision for decision in decisions if decision.outcome != "accept"]
+        surviving = {decision.packet for decision in accepts}
+        if not surviving:
+            return _certain_stop(stops)
+        accepted = Verdict("accept", accepts[0].rule, accepts[0].packets)
+    return _possible_stop(stops) or accepted
+
+
+def _certain_stop(stops: list[_Decision]) -> Verdict:
+    """Every branch stops the packet. The last rule is the one that does so unconditionally."""
+    last = next((stop for stop in reversed(stops) if stop.packets != 0), stops[-1])
+    return Verdict(last.outcome, last.rule, last.packets, stops=last.outcome)
+
+
+def _possible_stop(stops: list[_Decision]) -> Verdict | None:
+    """Only some branches stop the packet. Assume that an undecidable rule does not match if it has never matched a packet."""
+    for stop in stops:
+        if stop.packets != 0:
+            return Verdict("undecidable", stop.rule, stop.packets, stops=stop.outcome)
+    return None
 
 
 def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
@@ -105,288 +99,225 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
 
     `packet` has the fields of a Packet. The rule is empty if there is none.
     """
-    verdict = verdict_of(firewall, Packet(**packet))
-    return verdict.rule if verdict.stops else "", verdict.outcome == verdict.stops
+    verdict = verdict_of(cast(Firewall, firewall), Packet(**packet))
+    if not verdict.stops:
+        return "", False
+    return verdict.rule, verdict.outcome == verdict.stops
 
 
 def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
     """Like host_rule, at the link's own nftables hook (ingress or egress)."""
-    ruleset = firewall.get("nftables") or {}
-    chains = [{**one, "hook": "ingress" if one["hook"] == hook else None} for one in ruleset.get("chains") or ()]
-    return host_rule({**ruleset, "chains": chains}, packet)
+    nftables = firewall.get("nftables")
+    if not nftables:
+        return "", False
+    # Present this hook as the only one that an incoming packet passes.
+    chains = [{**chain, "hook": "ingress" if chain["hook"] == hook else None} for chain in nftables["chains"]]
+    return host_rule({**nftables, "chains": chains}, packet)
 
 
-def is_open(firewall: Facts, outgoing: bool) -> bool:
+def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
     """Whether a packet in this direction meets no rule at all, and no policy other than ACCEPT."""
-    chains = [one for rules in (firewall, firewall.get("nftables") or {}) for one in rules.get("chains") or ()]
-    policies = {chain["name"]: chain.get("policy") for chain in chains if chain.get("hook") in _HOOKS[outgoing]}
-    return _STOPS.keys().isdisjoint(policies.values()) and not any(rule["chain"] in policies for rule in _rules(firewall))
+    hooks = _hooks(outgoing)
+    policies = {chain["name"]: chain["policy"] for chain in _chains(firewall) if chain["hook"] in hooks}
+    if any(policy in _STOPPING_TARGETS for policy in policies.values()):
+        return False
+    return not any(rule["chain"] in policies for rule in _rules(firewall))
 
 
 def stopped_pings(host: Host | None, source: str, address: str, state: str = "NEW") -> Stopped:
     """Which pings to the host its firewall drops. With the state ESTABLISHED, which replies to its own pings."""
-    firewall = host and host.facts["firewall"]
-    if host is None or not firewall:
+    if host is None:
         return "none"
-    link = next((row["link"] for row in host.facts["addresses"] or () if row["address"] == address), "")
+    firewall = host.facts["firewall"]
+    if not firewall:
+        return "none"
+    link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), "")
     ping = Packet("icmp", source=source, destination=address, link=link or "", state=state)
     outcome = verdict_of(firewall, ping).outcome
-    if outcome == "undecidable":
-        # An address list treats all packets from one host the same way.
-        return "some" if any(_limits(rule, ping) for rule in _rules(firewall)) else "none"
-    return "none" if outcome == "accept" else "all"
+    if outcome in ("drop", "reject"):
+        return "all"
+    # Of undecidable rules only limits count: an address list treats all packets from one host the same way.
+    if outcome == "undecidable" and any(_limits_rate(rule, ping) for rule in _rules(firewall)):
+        return "some"
+    return "none"
 
 
-def _limits(rule: Facts, packet: Packet) -> bool:
-    concerned = _all(holds(match, packet) for match in rule.get("matches") or ()) is not False
-    return concerned and _LIMITS.search(str(rule.get("text"))) is not None and rule.get("target") not in (None, "LOG", "NFLOG")
+def _limits_rate(rule: Rule, packet: Packet) -> bool:
+    only_logs = rule["target"] in (None, "LOG", "NFLOG")
+    if only_logs or not _RATE_LIMIT.search(rule["text"]):
+        return False
+    return rule_matches(rule, packet) is not False
 
 
-def _rules(firewall: Facts) -> Iterator[Facts]:
-    for ruleset in (firewall, firewall.get("nftables") or {}):
+def source_networks(firewall: Firewall) -> Iterator[str]:
+    """The source networks and ranges that the rules match on."""
+    for rule in _rules(firewall):
+        for match in rule["matches"]:
+            yield from _source_values(match)
+
+
+def _source_values(match: Match) -> Iterator[str]:
+    fields = fields_of(match)
+    if "source" not in fields:
+        return
+    for value in match["one_of"]:
+        parts = value.split(CONCATENATION)
+        if len(parts) == len(fields):
+            yield parts[fields.index("source")]
+
+
+# --- the chains and rules of iptables and nftables together
+
+
+def _rulesets(firewall: Firewall) -> list[Firewall | Nftables]:
+    nftables = firewall.get("nftables")
+    return [firewall, nftables] if nftables else [firewall]
+
+
+def _chains(firewall: Firewall) -> Iterator[Chain]:
+    for ruleset in _rulesets(firewall):
+        yield from ruleset.get("chains") or ()
+
+
+def _rules(firewall: Firewall) -> Iterator[Rule]:
+    for ruleset in _rulesets(firewall):
         yield from ruleset.get("rules") or ()
 
 
-class _Walk:
-    """Traverses the chains."""
-
-    def __init__(self, chains: dict[str, list[Facts]], networks: Sequence[tuple[str, str]]) -> None:
-        self._chains, self._networks = chains, networks
-        self._known: dict[tuple[str, Packet], tuple[list[_End], set[Packet]]] = {}
-
-    def base(self, chain: Facts, packet: Packet, hook: str) -> list[_End]:
-        """Run a packet through a base chain. A packet that the chain does not apply to is accepted."""
-        name, links = str(chain["name"]), chain.get("links")
-        if (hook in ("input", "forward") and (hook == "forward") is (packet.forwarded_by is None)) or (
-            links and packet.link and packet.link not in links
-        ):
-            return [_End("accept", "", None, packet)]
-        ends, left = self._through(name, packet, _DEEPEST)
-        policy = str(chain.get("policy") or "ACCEPT")
-        told = f"policy of {name}: {policy}"
-        return ends + [_End(_STOPS.get(policy, "accept"), told, chain.get("packets"), one) for one in left]
-
-    def _through(self, name: str, packet: Packet, depth: int) -> tuple[list[_End], set[Packet]]:
-        """Return a chain's verdicts, and the packets that reach its end."""
-        known = self._known.get((name, packet))
-        if known is not None:
-            return known
-        ends: list[_End] = []
-        here, out = {packet}, set()
-        for rule in self._chains.get(name, ()):
-            after = set()
-            for one in here:
-                fits = _all([holds(match, one) for match in rule.get("matches") or ()])
-                if not fits:
-                    after.add(one)
-                if fits is not False:
-                    found, on, returned = self._apply(rule, one, depth)
-                    ends += found
-                    after |= on
-                    out |= returned
-            here = after if len(after) <= _MOST_MARKS else {one._replace(mark=None) for one in after}
-            if not here:
-                break
-        self._known[name, packet] = ends, here | out
-        return ends, here | out
-
-    def _apply(self, rule: Facts, packet: Packet, depth: int) -> tuple[list[_End], set[Packet], set[Packet]]:
-        """Apply a matching rule. Returns its verdicts, the packets that continue, and the packets that leave the chain."""
-        target, option = str(rule.get("target") or ""), rule.get("option")
-        text, packets = str(rule.get("text") or target), rule.get("packets")
-        if target in self._chains and target not in _STOPS:
-            if depth == 0:
-                text = f"chains are nested too deeply at {target}"
-                return [_End(outcome, text, None, packet) for outcome in ("drop", "accept")], set(), set()
-            ends, left = self._through(target, packet, depth - 1)
-            return (ends, set(), left) if rule.get("goto") else (ends, left, set())
-        if target == "RETURN":
-            return [], set(), {packet}
-        if target in _STOPS or target in _PASSES:
-            return [_End(_STOPS.get(target, "accept"), text, packets, packet)], set(), set()
-        if target in ("DNAT", "REDIRECT"):
-            return [_End("accept", text, packets, self._redirected(packet, str(option or "")))], set(), set()
-        if target == "MARK":
-            packet = packet._replace(mark=_marked(packet.mark, option))
-        elif target == "NOTRACK" or (target == "CT" and "--notrack" in text):
-            packet = packet._replace(state="UNTRACKED")
-        return [], {packet}, set()
-
-    def _redirected(self, packet: Packet, to: str) -> Packet:
-        """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
-        address, _colon, port = to.rpartition(":") if ":" in to or to.isdigit() else (to, "", "")
-        number = int(port) if port.isdigit() else packet.port
-        if not address or packet.outgoing:
-            return packet._replace(port=number, destination=address or packet.destination, state="DNAT")
-        link = next((link for network, link in self._networks if _in(address, network)), "")
-        return packet._replace(port=number, destination=address, state="DNAT", forwarded_by=link)
-
-
-def _marked(mark: int | None, option: object) -> int | None:
-    """A mark after --set-xmark VALUE/MASK."""
-    value, mask = _masked(str(option))
-    return None if value is None or (mark is None and mask != _ALL) else ((mark or 0) & ~mask) ^ value
-
-
-# --- conditions, in three values: None is open
-
-
-def _all(values: Iterable[bool | None]) -> bool | None:
-    found = set(values)
-    return False if False in found else None if None in found else True
-
-
-def _any(values: Iterable[bool | None]) -> bool | None:
-    found = set(values)
-    return True if True in found else None if None in found else False
-
-
-def holds(match: Facts, packet: Packet) -> bool | None:
-    """Whether a condition of a rule holds for a packet."""
-    fields = str(match.get("field") or "").split(" . ")
-    values = match.get("one_of")
-    if values is None or not all(map(_FIELDS.get, fields)):
-        return None
-    if len(fields) == 1:
-        found = _any([_FIELDS[fields[0]](str(one), packet) for one in values])
-    else:
-        found = _any(
-            _all(_FIELDS[field](part, packet) for field, part in zip(fields, str(one).split(" . "), strict=False)) for one in values
-        )
-    return found if found is None else found is not match.get("negated", False)
-
-
-def _of_address(value: str, address: str) -> bool | None:
-    if value in ("0.0.0.0/0", "anywhere"):
-        return True
-    if not address:
-        return False if value.startswith("127.") else None
-    return _in(address, value)
-
-
-def _in(address: str, value: str) -> bool | None:
-    span, number = _span(value), ip.ipv4(address)
-    return None if span is None or number is None else span[0] <= number <= span[1]
-
-
-@lru_cache(maxsize=20000)
-def _span(value: str) -> tuple[int, int] | None:
-    """The first and last address of a network or range. IPv6 gives an empty range."""
-    first, _dash, last = value.partition("-")
-    try:
-        if ":" in value:
-            return (1, 0)
-        if last:
-            return int(ipaddress.IPv4Address(first)), int(ipaddress.IPv4Address(last))
-        network = ipaddress.IPv4Network(value, strict=False)
-        return int(network.network_address), int(network.broadcast_address)
-    except ValueError:
-        return None
-
-
-def _of_link(value: str, link: str | None) -> bool | None:
-    if link is None:
-        return False
-    if not link:
-        return True if value == "+" else False if value == "lo" else None
-    return link.startswith(value[:-1]) if value.endswith("+") else link == value
-
-
-# Names of the cloud's ports in /etc/services, which nft prints before 0.9.1.
-_SERVICES = {"eforward": 2181, "spcsdlobby": 2888, "ciphire-serv": 3888, "http-alt": 8080, "webcache": 8080, "intermapper": 8181}
-
-
-def _ports(value: str) -> tuple[int, int]:
-    """The first and last port of "22", "2000-3000" or "ssh"."""
-    first, _dash, last = value.partition("-")
-    if first.isdigit() and (last or first).isdigit():
-        return int(first), int(last or first)
-    return _SERVICES.get(value, 0), _SERVICES.get(value, 0)
-
-
-def _port(value: str, packet: Packet) -> bool | None:
-    first, last = _ports(value)
-    return packet.port is not None and first <= packet.port <= last
-
-
-def _source_port(value: str, packet: Packet) -> bool | None:
-    first, last = _ports(value)
-    if packet.port is None or last < 1024:  # the ports of servers
-        return False
-    return True if first <= _EPHEMERAL[0] and last >= _EPHEMERAL[1] else None
-
-
-def _flags(value: str, packet: Packet) -> bool | None:
-    """SYN alone: "syn", or "SYN/FIN,SYN,RST,ACK"."""
-    if packet.protocol != "tcp":
-        return False
-    wanted, _slash, mask = value.lower().partition("/")
-    if not mask:
-        return wanted == "syn"
-    if not mask.replace(",", "").isalpha():
-        return None
-    compared = {"syn"} if mask == "all" or "syn" in mask.split(",") else set()
-    return compared == set(wanted.split(",")) - {"none", "0x0", "0", ""}
-
-
-_ALL = 0xFFFFFFFF
-
-
-def _masked(value: str) -> tuple[int | None, int]:
-    number, _slash, mask = value.partition("/")
-    try:
-        return int(number, 0), int(mask, 0) if mask else _ALL
-    except ValueError:
-        return None, _ALL
-
-
-def _mark(value: str, packet: Packet) -> bool | None:
-    wanted, mask = _masked(value)
-    return None if wanted is None or packet.mark is None else packet.mark & mask == wanted
-
-
-def _type(value: str, packet: Packet, local: bool) -> bool:
-    return value.upper() == ("LOCAL" if local else "UNICAST")
-
-
-def _bridge_port(value: str, packet: Packet) -> bool | None:
-    return False if value == "+" or value.startswith(_GUESTS) else None
-
-
-# Other ICMP packets are not asked about.
-_PINGS, _ANSWERS = ("any", "8", "8/0", "echo-request", "ping"), ("any", "0", "0/0", "echo-reply", "pong")
-_FIELDS: dict[str, Callable[[str, Packet], bool | None]] = {
-    "protocol": lambda value, packet: value == packet.protocol,
-    "source": lambda value, packet: _of_address(value, packet.source),
-    "destination": lambda value, packet: _of_address(value, packet.destination),
-    "in_link": lambda value, packet: _of_link(value, None if packet.outgoing else packet.link),
-    "out_link": lambda value, packet: _of_link(value, packet.link if packet.outgoing else packet.forwarded_by),
-    "port": _port,
-    "source_port": _source_port,
-    "state": lambda value, packet: value.upper() == packet.state or (value.upper() == "NEW" and packet.state == "DNAT"),
-    "mark": _mark,
-    "flags": _flags,
-    "fragment": lambda value, _packet: value != "yes",  # "0/0x1fff": none
-    "family": lambda value, _packet: value.lower() in ("ipv4", "ip"),
-    "packet_type": lambda value, _packet: value.lower() in ("host", "unicast"),
-    "icmp_type": lambda value, packet: packet.protocol == "icmp" and value in (_PINGS if packet.state == "NEW" else _ANSWERS),
-    "bridge_port": _bridge_port,
-    "reverse_path": lambda value, _packet: value not in ("missing", "0", "false"),
-    "source_type": lambda value, packet: _type(value, packet, packet.outgoing),
-    "destination_type": lambda value, packet: _type(value, packet, not packet.outgoing and packet.forwarded_by is None),
-}
-
-
-def source_networks(firewall: Facts) -> Iterator[str]:
-    """The source networks and ranges that the rules match on."""
+def _rules_by_chain(firewall: Firewall) -> dict[str, list[Rule]]:
+    by_chain: dict[str, list[Rule]] = {chain["name"]: [] for chain in _chains(firewall)}
     for rule in _rules(firewall):
-        for match in rule.get("matches") or ():
-            fields = str(match.get("field") or "").split(" . ")
-            if "source" in fields:
-                place = fields.index("source")
-                yield from (parts[place] for value in match.get("one_of") or () if len(parts := value.split(" . ")) == len(fields))
+        by_chain.setdefault(rule["chain"], []).append(rule)
+    return by_chain
 
 
-def sender_class(address: str, networks: Iterable[str]) -> tuple[bool | None, ...]:
-    """A key that is equal for addresses that no rule distinguishes."""
-    return tuple(_in(address, network) for network in networks)
+def _hooks(outgoing: bool) -> tuple[str, ...]:
+    return _OUTGOING_HOOKS if outgoing else _INCOMING_HOOKS
+
+
+def _base_chains(chains: list[Chain], outgoing: bool) -> list[Chain]:
+    """The chains that the kernel gives a packet in this direction to, in that order."""
+    hooks = _hooks(outgoing)
+    hooked = [chain for chain in chains if chain["hook"] in hooks]
+    return sorted(hooked, key=lambda chain: (hooks.index(chain["hook"]), chain["priority"] or 0))
+
+
+def _applies_to(chain: Chain, packet: Packet) -> bool:
+    is_forwarded = packet.forwarded_by is not None
+    if chain["hook"] == "input" and is_forwarded:
+        return False
+    if chain["hook"] == "forward" and not is_forwarded:
+        return False
+    return not chain["links"] or not packet.link or packet.link in chain["links"]
+
+
+class _Traversal:
+    """Runs packets through the chains."""
+
+    def __init__(self, rules_by_chain: dict[str, list[Rule]], networks: Sequence[tuple[str, str]]) -> None:
+        self._rules_by_chain = rules_by_chain
+        self._networks = networks
+        self._results: dict[tuple[str, Packet], _Branches] = {}
+
+    def run_base_chain(self, chain: Chain, packets: set[Packet]) -> list[_Decision]:
+        """The decisions of a chain's rules and policy. A packet that the chain does not apply to is accepted."""
+        policy = chain["policy"] or "ACCEPT"
+        policy_outcome = _STOPPING_TARGETS.get(policy, "accept")
+        policy_text = f"policy of {chain['name']}: {policy}"
+        decisions = []
+        for packet in packets:
+            if not _applies_to(chain, packet):
+                decisions.append(_Decision("accept", "", None, packet))
+                continue
+            branches = self._run_chain(chain["name"], packet, _MOST_JUMPS)
+            decisions += branches.decisions
+            decisions += [_Decision(policy_outcome, policy_text, chain["packets"], undecided) for undecided in branches.returned]
+        return decisions
+
+    def _run_chain(self, name: str, packet: Packet, jumps_left: int) -> _Branches:
+        """Run a packet through a chain's rules. If it reaches the end, it counts as returned."""
+        if (name, packet) in self._results:
+            return self._results[name, packet]
+        branches = _Branches(continuing={packet})
+        for rule in self._rules_by_chain.get(name, ()):
+            self._run_rule(rule, branches, jumps_left)
+            if not branches.continuing:
+                break
+        result = _Branches(branches.decisions, returned=branches.continuing | branches.returned)
+        self._results[name, packet] = result
+        return result
+
+    def _run_rule(self, rule: Rule, branches: _Branches, jumps_left: int) -> None:
+        """Advance the branches by one rule. A packet that may match takes both ways."""
+        arriving = branches.continuing
+        branches.continuing = set()
+        for packet in arriving:
+            matches = rule_matches(rule, packet)
+            if matches is not True:
+                branches.continuing.add(packet)
+            if matches is not False:
+                self._apply_target(rule, packet, branches, jumps_left)
+        # Each undecidable MARK rule can double the number of branches.
+        if len(branches.continuing) > _MOST_MARKS:
+            branches.continuing = {packet._replace(mark=None) for packet in branches.continuing}
+
+    def _apply_target(self, rule: Rule, packet: Packet, branches: _Branches, jumps_left: int) -> None:
+        """Add what a matching rule does with a packet to the branches."""
+        target = rule["target"] or ""
+        text = rule["text"] or target
+        if target in _STOPPING_TARGETS:
+            branches.decisions.append(_Decision(_STOPPING_TARGETS[target], text, rule["packets"], packet))
+        elif target in self._rules_by_chain:
+            self._jump(target, rule["goto"], packet, branches, jumps_left)
+        elif target == "RETURN":
+            branches.returned.add(packet)
+        elif target in _PASSING_TARGETS:
+            branches.decisions.append(_Decision("accept", text, rule["packets"], packet))
+        elif target in ("DNAT", "REDIRECT"):
+            redirected = self._redirect(packet, rule["option"] or "")
+            branches.decisions.append(_Decision("accept", text, rule["packets"], redirected))
+        else:
+            branches.continuing.add(_mangle(rule, packet))
+
+    def _jump(self, chain: str, is_goto: bool, packet: Packet, branches: _Branches, jumps_left: int) -> None:
+        if jumps_left == 0:
+            text = f"chains are nested too deeply at {chain}"
+            branches.decisions += [_Decision("drop", text, None, packet), _Decision("accept", text, None, packet)]
+            return
+        called = self._run_chain(chain, packet, jumps_left - 1)
+        branches.decisions += called.decisions
+        if is_goto:
+            branches.returned |= called.returned
+        else:
+            branches.continuing |= called.returned
+
+    def _redirect(self, packet: Packet, new_destination: str) -> Packet:
+        """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
+        address, port = _split_destination(new_destination)
+        packet = packet._replace(state="DNAT")
+        if port.isdigit():
+            packet = packet._replace(port=int(port))
+        if not address:
+            return packet
+        if packet.outgoing:
+            return packet._replace(destination=address)
+        link = next((link for network, link in self._networks if is_within(address, network)), "")
+        return packet._replace(destination=address, forwarded_by=link)
+
+
+def _split_destination(destination: str) -> tuple[str, str]:
+    """The address and the port, either of which may be empty."""
+    if ":" not in destination and not destination.isdigit():
+        return destination, ""
+    address, _colon, port = destination.rpartition(":")
+    return address, port
+
+
+def _mangle(rule: Rule, packet: Packet) -> Packet:
+    """The packet after a rule that lets it continue."""
+    target = rule["target"]
+    if target == "MARK":
+        return packet._replace(mark=set_mark(packet.mark, rule["option"] or ""))
+    if target == "NOTRACK" or (target == "CT" and "--notrack" in rule["text"]):
+        return packet._replace(state="UNTRACKED")
+    return packet

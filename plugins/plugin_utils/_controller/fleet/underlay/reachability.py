@@ -6,17 +6,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Annotated, Any, TypedDict
+from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.probes import PING_HEADERS
 from .....module_utils._host.facts.server_pings import ServerPing
+from .....module_utils._host.parsers._parsed import blank
 from .. import ip
 from ..entry import PairEntry
-from ..hosts import NO_SECOND_ROUND, Entry, Fleet, Host, Lists, about, host_of
-from .firewall import way_out
+from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+from ..overlay.tunnels import TunnelPair
+from ..round_two import RoundTwo
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
-from .routing import Networks
+from .routing import Networks, egress
 
 
 class ServerPath(PairEntry):
@@ -39,124 +41,192 @@ class ServerPathFacts(TypedDict):
     ]
 
 
-CLIENTS = 8  # that send packets to one server
-_SERVERS = 12  # to which one host sends packets
-_SMALLEST, _USUAL_MTU = 576, 1500
-_ITEM = "underlay.ping_servers"
-_NOTHING: ServerPing = {
-    "peer": None, "full_size_bytes": None, "full_size_received": None, "sent": None, "received": None, "rtt_avg_ms": None
-}  # fmt: skip
+CLIENTS_PER_SERVER = 8
+_SERVERS_PER_CLIENT = 12
+_SMALLEST_MTU = 576
+_USUAL_MTU = 1500
+_COMMAND_ID = "underlay.ping_servers"
 
 
-def plan(fleet: Fleet, asked: Mapping[str, Mapping[str, Any]], apis: Sequence[str]) -> dict[str, dict[str, Any]]:
+# --- who pings whom
+
+
+def plan(fleet: Fleet, round_two: Mapping[str, RoundTwo], api_addresses: Sequence[str]) -> dict[str, RoundTwo]:
     """Probe parameters by host. Each server is pinged by a few hosts, spread evenly over its clients.
 
-    asked  by host its other parameters, which name the servers that it uses
-    apis   addresses of the API servers, to which agent hosts send packets, too
+    round_two       by host its other parameters, which name the servers that it uses
+    api_addresses   addresses of the API servers, to which agent hosts send packets, too
     """
-    users: dict[str, list[str]] = {}
+    clients_by_server: dict[str, list[str]] = {}
     for host in fleet.hosts:
-        for address in _used(fleet, host, asked.get(host.name, {}), apis):
-            users.setdefault(address, []).append(host.name)
-    chosen: dict[str, list[str]] = {}
-    for place, address in enumerate(sorted(users)):
-        clients = users[address]
-        step = max(1, len(clients) // CLIENTS)
-        # Start with a different client for each server, to spread the load.
-        for name in [clients[(place + number * step) % len(clients)] for number in range(min(CLIENTS, len(clients)))]:
-            if len(chosen.setdefault(name, [])) < _SERVERS:
-                chosen[name].append(address)
-    return {name: {"server_addresses": addresses, "server_payload": _payload(fleet, name, addresses)} for name, addresses in chosen.items()}
-
-
-def _used(fleet: Fleet, host: Host, asked: Mapping[str, Any], apis: Sequence[str]) -> Iterable[str]:
-    """The servers of a host's configuration that are not the host itself."""
-    told = [server for name in ("zookeeper_servers", "cassandra_servers", "zookeeper_peers") for server in asked.get(name, ())]
-    told += (host.cassandra_config["seeds"] or ()) if host.is_in("cassandra") else ()
-    told += apis if host.is_agent else ()
-    addresses = dict.fromkeys(host_of(server) for server in told)
-    return [address for address in addresses if fleet.named(address) != host.name and not ip.is_loopback(address)]
-
-
-def _payload(fleet: Fleet, name: str, addresses: list[str]) -> str:
-    """The ping payload, in bytes, that fills the smallest MTU of the endpoints."""
-    ends = [name, *(fleet.named(address) for address in addresses)]
-    mtus = [mtu for end in ends if (host := fleet.by_name.get(end)) for mtu in _mtus(host)]
-    return str(max(_SMALLEST, min([_USUAL_MTU, *mtus])) - PING_HEADERS)
-
-
-def _mtus(host: Host) -> list[int]:
-    """MTUs of the interfaces that have addresses."""
-    linked = {row["link"] for row in host.facts["addresses"] or () if row["family"] == "inet" and row["link"] != "lo"}
-    return [link["mtu"] for name in linked if (link := host.link(name)) and link["mtu"]]
-
-
-def build(fleet: Fleet, asked: Mapping[str, Mapping[str, Any]]) -> Lists:
-    """asked: by host the parameters of the second round."""
-    if not any(host.facts["server_pings"] for host in fleet.hosts):
-        return {"server_paths": (None, about("not_applicable", NO_SECOND_ROUND, (_ITEM,)))}
-    entries = [_entry(fleet, host, row) for host in fleet.hosts for row in _rows(host, asked.get(host.name, {}))]
-    return {"server_paths": (entries, about("known", "", (_ITEM,)))}
-
-
-def _rows(host: Host, asked: Mapping[str, Any]) -> list[ServerPing]:
-    """The ping result for each server. If the host's results are unknown, the rows only name the servers."""
-    if host.state("server_pings") == "unknown":
-        return [{**_NOTHING, "peer": address} for address in asked.get("server_addresses", ())]
-    return host.facts["server_pings"] or []
-
-
-def _entry(fleet: Fleet, host: Host, row: ServerPing) -> ServerPath:
-    address, sent, received = row["peer"] or "", row["sent"], row["received"]
-    lost = None if sent is None or received is None else max(0, sent - received)
-    peer = fleet.named(address)
-    failed = host.why("server_pings") if host.facts["server_pings"] is None else f"{host.name}: ping could not run"
+        for address in _used_servers(fleet, host, round_two.get(host.name, {}), api_addresses):
+            clients_by_server.setdefault(address, []).append(host.name)
+    servers_by_client: dict[str, list[str]] = {}
+    # Start with a different client for each server, to spread the load.
+    for start, address in enumerate(sorted(clients_by_server)):
+        for client in _sample(clients_by_server[address], start):
+            addresses = servers_by_client.setdefault(client, [])
+            if len(addresses) < _SERVERS_PER_CLIENT:
+                addresses.append(address)
     return {
-        "host": host.name,
-        "peer": peer,
-        "address": address,
-        "sent": sent,
-        "received": received,
-        "lost": lost,
-        "loss_ratio": lost / sent if sent and lost is not None else None,
-        "rtt_avg_ms": row["rtt_avg_ms"],
-        "full_size_bytes": row["full_size_bytes"],
-        "full_size_received": row["full_size_received"],
-        "filtered": stopped_pings(fleet.by_name.get(peer), way_out(host, address)[0], address) if lost else "none",
-        "reason": failed if lost is None or row["full_size_received"] is None else None,
+        client: RoundTwo(server_addresses=addresses, server_payload=str(_payload_bytes(fleet, client, addresses)))
+        for client, addresses in servers_by_client.items()
     }
 
 
-def explain_unanswered(fleet: Fleet, pairs: Iterable[Entry], paths: list[ServerPath] | None, traffic: Traffic) -> Iterator[Entry]:
-    """Add evidence from other traffic to the tunnel pairs whose pings went unanswered.
+def _sample(clients: list[str], start: int) -> list[str]:
+    """A few clients at equal distances."""
+    count = min(CLIENTS_PER_SERVER, len(clients))
+    step = len(clients) // count
+    return [clients[(start + number * step) % len(clients)] for number in range(count)]
+
+
+def _used_servers(fleet: Fleet, host: Host, parameters: RoundTwo, api_addresses: Sequence[str]) -> list[str]:
+    """The addresses of the servers in a host's configuration that are not the host itself."""
+    configured = [
+        *parameters.get("zookeeper_servers", ()),
+        *parameters.get("cassandra_servers", ()),
+        *parameters.get("zookeeper_peers", ()),
+    ]
+    if host.is_in("cassandra"):
+        configured += host.cassandra_config["seeds"] or ()
+    if host.is_agent:
+        configured += api_addresses
+    addresses = dict.fromkeys(map(host_of, configured))
+    return [address for address in addresses if fleet.named(address) != host.name and not ip.is_loopback(address)]
+
+
+def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
+    """The ping payload that fills the smallest MTU of the client and its servers."""
+    mtus = [_USUAL_MTU]
+    for name in (client, *map(fleet.named, addresses)):
+        if name in fleet.by_name:
+            mtus += _mtus(fleet.by_name[name])
+    return max(_SMALLEST_MTU, min(mtus)) - PING_HEADERS
+
+
+def _mtus(host: Host) -> Iterator[int]:
+    """MTUs of the interfaces that have IPv4 addresses."""
+    for assigned in host.addresses:
+        if assigned["family"] != "inet" or assigned["link"] == "lo":
+            continue
+        link = host.link(assigned["link"])
+        if link and link["mtu"]:
+            yield link["mtu"]
+
+
+# --- the results
+
+
+def build(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Lists:
+    if not any(host.facts["server_pings"] for host in fleet.hosts):
+        return {"server_paths": (None, about("not_applicable", NO_SECOND_ROUND, [_COMMAND_ID]))}
+    paths: list[ServerPath] = []
+    for host in fleet.hosts:
+        paths += [_server_path(fleet, host, ping) for ping in _pings(host, round_two.get(host.name, {}))]
+    return {"server_paths": (paths, about(evidence=[_COMMAND_ID]))}
+
+
+def _pings(host: Host, parameters: RoundTwo) -> list[ServerPing]:
+    """The ping result for each server. If the host's results are unknown, they only name the servers."""
+    if host.state("server_pings") == "unknown":
+        return [{**blank(ServerPing), "peer": address} for address in parameters.get("server_addresses", ())]
+    return host.facts["server_pings"] or []
+
+
+def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
+    address = ping["peer"] or ""
+    peer = fleet.named(address)
+    sent = ping["sent"]
+    lost = None
+    loss_ratio = None
+    if sent is not None and ping["received"] is not None:
+        lost = max(0, sent - ping["received"])
+        loss_ratio = lost / sent if sent else None
+    filtered: Stopped = "none"
+    if lost:
+        filtered = stopped_pings(fleet.by_name.get(peer), egress(host, address).source, address)
+    is_complete = lost is not None and ping["full_size_received"] is not None
+    return ServerPath(
+        host=host.name,
+        peer=peer,
+        address=address,
+        sent=sent,
+        received=ping["received"],
+        lost=lost,
+        loss_ratio=loss_ratio,
+        rtt_avg_ms=ping["rtt_avg_ms"],
+        full_size_bytes=ping["full_size_bytes"],
+        full_size_received=ping["full_size_received"],
+        filtered=filtered,
+        reason=None if is_complete else _why_no_result(host),
+    )
+
+
+def _why_no_result(host: Host) -> str:
+    if host.facts["server_pings"] is None:
+        return host.why("server_pings")
+    return f"{host.name}: ping could not run"
+
+
+# --- pings that the network filters
+
+
+def explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
+    """Add evidence from other traffic to the tunnel pairs whose pings went unanswered."""
+    ping_filters = _PingFilters(fleet, pairs, paths, traffic)
+    for pair in pairs:
+        if pair["received"] != 0:
+            yield pair
+            continue
+        filtered: Stopped = "all" if ping_filters.block(pair) else pair["filtered"]
+        yield {**pair, "filtered": filtered, "measured": traffic.tunnelled(pair["host"], pair["peer"])}
+
+
+class _PingFilters:
+    """Where the network between the hosts drops pings.
 
     Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
     any ping at all while servers accept connections, that holds for every pair.
     """
-    known = Networks({ip.subnet(source[0], source[3]) for host in fleet.hosts for source in host.sources})
 
-    def networks(row: Mapping[str, Any]) -> frozenset[str]:
+    def __init__(self, fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> None:
+        self._fleet = fleet
+        self._networks = Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
+        tcp_only = {self._networks_of_path(path) for path in paths if _answers_only_tcp(path, traffic)}
+        self._everywhere = bool(tcp_only)
+        self._between = {networks for networks in tcp_only if len(networks) == 2}
+        if tcp_only:
+            self._exclude_answered(pairs, paths)
+
+    def block(self, pair: TunnelPair) -> bool:
+        if self._everywhere:
+            return True
+        return bool(self._between) and self._networks_of_pair(pair) in self._between
+
+    def _exclude_answered(self, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath]) -> None:
+        answered_paths = (self._networks_of_path(path) for path in paths if path["received"])
+        answered_pairs = (self._networks_of_pair(pair) for pair in pairs if pair["received"])
+        for networks in chain(answered_paths, answered_pairs):
+            self._everywhere = False
+            self._between.discard(networks)
+            if not self._between:
+                return
+
+    def _networks_of_path(self, path: ServerPath) -> frozenset[str]:
+        source = egress(self._fleet.by_name[path["host"]], path["address"]).source
+        return self._networks_of(source, path["address"])
+
+    def _networks_of_pair(self, pair: TunnelPair) -> frozenset[str]:
+        return self._networks_of(pair["from_address"], pair["to_address"])
+
+    def _networks_of(self, source: str, destination: str) -> frozenset[str]:
         """The networks of both ends; fewer than two if they are equal or unknown."""
-        address = row.get("to_address") or row["address"]
-        own = row.get("from_address") or way_out(fleet.by_name[row["host"]], address)[0]
-        return frozenset({known.of(own), known.of(address)} - {""})
+        return frozenset({self._networks.of(source), self._networks.of(destination)} - {""})
 
-    only_tcp = {
-        networks(row)
-        for row in paths or ()
-        if row["received"] == 0 and row["filtered"] == "none" and traffic.reached(row["host"], row["address"])["outcome"]
-    }
-    probes: Iterable[Mapping[str, Any]] = chain(paths or (), pairs) if only_tcp else ()
-    apart, any_answer = {ends for ends in only_tcp if len(ends) > 1}, False
-    for row in probes:
-        if row["received"]:
-            any_answer = True
-            apart.discard(networks(row))
-            if not apart:
-                break
-    for pair in pairs:
-        if pair["received"] == 0:
-            filtered = "all" if only_tcp and (not any_answer or networks(pair) in apart) else pair["filtered"]
-            yield {**pair, "filtered": filtered, "measured": traffic.tunnelled(pair["host"], pair["peer"])}
-        else:
-            yield pair
+
+def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
+    """Whether a server answers connections but no ping, although its own firewall lets pings in."""
+    if path["received"] != 0 or path["filtered"] != "none":
+        return False
+    return traffic.reached(path["host"], path["address"])["outcome"] is not None

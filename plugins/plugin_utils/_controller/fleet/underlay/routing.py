@@ -6,98 +6,165 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import lru_cache
+from typing import NamedTuple
 
+from .....module_utils._host.facts.routes import Route
+from .....module_utils._host.facts.routing_rules import RoutingRule
 from .. import ip
-from ..hosts import Facts, Host
+from ..hosts import Host
+from .three_valued import all_of, negate
+
+UNKNOWN_TABLES = "routing rules refer to unknown tables"
+# Words of a rule that do not restrict which packets it matches.
+_NO_SELECTORS = ("suppress_prefixlength", "protocol", "proto")
+
+
+class Egress(NamedTuple):
+    """The address and interface that a host sends from; empty if unknown."""
+
+    source: str = ""
+    link: str = ""
+
+
+def egress(host: Host, destination: str) -> Egress:
+    """The source address and interface for a destination, from its connected network or else the default route."""
+    number = ip.ipv4(destination)
+    default = None
+    for own in host.sources:
+        if number is not None and ip.prefix(number, own.prefix_length) == ip.prefix(own.number, own.prefix_length):
+            return Egress(own.address, own.link)
+        if own.has_default_route:
+            default = own
+    return Egress(default.address, default.link) if default else Egress()
+
+
+def is_default(route: Route) -> bool:
+    return route["destination"] in ("default", "0.0.0.0/0")
+
+
+def metric_of(route: Route) -> int:
+    return route["metric"] or 0
 
 
 class RouteTable:
     """Routes a host's outgoing packets: policy rules, then longest prefix match in the selected table."""
 
-    def __init__(self, routes: Iterable[Facts], rules: Iterable[Facts] = ()) -> None:
-        self._main = _Table(routes)
-        self._rules = [(rule, None if rule.get("routes") is None else _Table(rule["routes"])) for rule in rules if not rule.get("usual")]
+    def __init__(self, routes: Iterable[Route], rules: Iterable[RoutingRule] = ()) -> None:
+        self._main = _PrefixTable(routes)
+        self._rules = [(rule, self._table_of(rule)) for rule in rules if not rule["usual"]]
 
     @classmethod
     def of(cls, host: Host) -> RouteTable:
-        return cls(host.rows("routes"), host.rows("routing_rules"))
+        return cls(host.routes, host.routing_rules)
 
-    def lookup(self, address: str, source: str = "", link: str = "") -> Facts | None:
+    def _table_of(self, rule: RoutingRule) -> _PrefixTable | None:
+        """The table that a rule consults; None if it was not collected."""
+        if rule["table"] == "main":
+            return self._main
+        return None if rule["routes"] is None else _PrefixTable(rule["routes"])
+
+    def lookup(self, address: str, source: str = "", link: str = "") -> Route | None:
         """The route to an address; of several next hops the one by `link`, if there is one. None without a route."""
-        return self.decide(address, source, link)[0]
+        route, _is_certain = self.decide(address, source, link)
+        return route
 
-    def decide(self, address: str, source: str = "", link: str = "") -> tuple[Facts | None, bool]:
+    def decide(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
         """Also returns whether the result is certain: a rule may use a table that was not collected, or match on an unknown value."""
-        if not self._rules:
-            return self._main.lookup(address, link), True
-        sure = True
+        is_certain = True
         for rule, table in self._rules:
-            fits = _fits(rule, address, source)
-            if fits is False:
+            matches = _rule_matches(rule, address, source)
+            if matches is False:
                 continue
-            if rule.get("action") != "lookup":
-                route: Facts | None = {"destination": "default", "type": rule.get("action"), "link": None}
-            elif rule.get("table") == "main":
-                route = self._main.lookup(address, link)
-            elif table is None:
-                route, sure = None, False
-            else:
+            if rule["action"] != "lookup":
+                route: Route | None = _route_for_action(rule["action"])
+            elif table is not None:
                 route = table.lookup(address, link)
-            if route is not None and "suppress_prefixlength 0" in (rule.get("other") or ()) and route.get("destination") == "default":
-                route = None
-            if route is not None and fits:
-                return route, sure
-            sure = sure and (route is None or fits is True)
-        return self._main.lookup(address, link), sure
+            else:
+                is_certain = False
+                continue
+            if route is None or _suppresses(rule, route):
+                continue
+            if matches:
+                return route, is_certain
+            is_certain = False
+        return self._main.lookup(address, link), is_certain
 
 
-def _fits(rule: Facts, address: str, source: str) -> bool | None:
+def _route_for_action(action: str) -> Route:
+    """The equivalent of a rule that consults no table, such as "blackhole"."""
+    return Route(destination="default", type=action, gateway=None, link=None, source=None, metric=0, linkdown=False, multipath=False)
+
+
+def _suppresses(rule: RoutingRule, route: Route) -> bool:
+    return route["destination"] == "default" and "suppress_prefixlength 0" in rule["other"]
+
+
+def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
     """Whether a rule matches an unmarked local packet; None if undecidable."""
-    others = [one for one in rule.get("other") or () if not one.startswith(("suppress_prefixlength", "protocol", "proto"))]
-    mark = str(rule.get("mark") or "0").partition("/")[0]
-    parts = [
-        rule.get("in_link") in (None, "lo") and not rule.get("out_link") and mark.strip("0x") == "",
-        address in Networks([rule["destination"]]) if rule.get("destination") else True,
-        (source in Networks([rule["source"]]) if source else None) if rule.get("source") else True,
-        None if others else True,
+    mark, _slash, _mask = (rule["mark"] or "0").partition("/")
+    conditions: list[bool | None] = [
+        rule["in_link"] in (None, "lo"),
+        not rule["out_link"],
+        mark.strip("0x") == "",
     ]
-    found = False if False in parts else None if None in parts else True
-    return found if found is None else found is not rule.get("inverted", False)
+    if rule["destination"]:
+        conditions.append(address in Networks([rule["destination"]]))
+    if rule["source"]:
+        conditions.append(source in Networks([rule["source"]]) if source else None)
+    has_unknown_selector = any(not word.startswith(_NO_SELECTORS) for word in rule["other"])
+    if has_unknown_selector:
+        conditions.append(None)
+    matches = all_of(conditions)
+    return negate(matches) if rule["inverted"] else matches
 
 
 @lru_cache(maxsize=1024)
-def _prefix(destination: str) -> tuple[int, int] | None:
+def _mask_and_start(destination: str) -> tuple[int, int] | None:
     """The mask and the first address of an IPv4 destination."""
     network = ip.network(destination.replace("default", "0.0.0.0/0"))
-    return (int(network.netmask), int(network.network_address)) if network and network.version == 4 else None
+    if network is None or network.version != 4:
+        return None
+    return int(network.netmask), int(network.network_address)
 
 
-class _Table:
+class _PrefixTable:
     """Longest prefix match; of equal prefixes the lowest metric wins."""
 
-    def __init__(self, routes: Iterable[Facts]) -> None:
-        by_mask: dict[int, dict[int, list[Facts]]] = {}
+    def __init__(self, routes: Iterable[Route]) -> None:
+        by_mask: dict[int, dict[int, list[Route]]] = {}
         for route in routes:
-            prefix = _prefix(str(route.get("destination")))
-            if prefix is None:
+            network = _mask_and_start(route["destination"])
+            if network is None:
                 continue
-            at_length, key = by_mask.setdefault(prefix[0], {}), prefix[1]
-            held = at_length.get(key, [])
-            if not held or (route.get("metric") or 0) < (held[0].get("metric") or 0):
-                at_length[key] = [route]
-            elif route.get("multipath") and held[0].get("multipath") and (route.get("metric") or 0) == (held[0].get("metric") or 0):
-                held.append(route)
+            mask, start = network
+            best = by_mask.setdefault(mask, {}).setdefault(start, [])
+            if not best or metric_of(route) < metric_of(best[0]):
+                best[:] = [route]
+            elif _share_traffic(route, best[0]):
+                best.append(route)
         self._by_mask = sorted(by_mask.items(), reverse=True)
 
-    def lookup(self, address: str, link: str = "") -> Facts | None:
-        value = ip.ipv4(address)
-        if value is None:
+    def lookup(self, address: str, link: str = "") -> Route | None:
+        number = ip.ipv4(address)
+        if number is None:
             return None
-        for mask, networks in self._by_mask:
-            found = networks.get(value & mask)
-            if found is not None:
-                return found[0] if len(found) == 1 else next((route for route in found if link and route.get("link") == link), found[0])
+        for mask, by_start in self._by_mask:
+            next_hops = by_start.get(number & mask)
+            if next_hops:
+                return _prefer_link(next_hops, link)
         return None
+
+
+def _share_traffic(route: Route, other: Route) -> bool:
+    """Whether two routes to one destination are next hops of the same multipath route."""
+    return route["multipath"] and other["multipath"] and metric_of(route) == metric_of(other)
+
+
+def _prefer_link(next_hops: list[Route], link: str) -> Route:
+    for route in next_hops:
+        if link and route["link"] == link:
+            return route
+    return next_hops[0]
 
 
 class Networks:
@@ -105,21 +172,30 @@ class Networks:
 
     def __init__(self, networks: Iterable[str]) -> None:
         """`networks` are in CIDR notation. Invalid ones are ignored."""
-        self._starts: dict[tuple[int, int], dict[int, str]] = {}
-        for network in sorted({found for text in networks if (found := ip.network(text))}, key=lambda one: -one.prefixlen):
-            self._starts.setdefault((network.version, network.prefixlen), {})[int(network.network_address)] = str(network)
+        valid = {network for network in map(ip.network, networks) if network}
+        # By address size and prefix length, narrowest first, and then by prefix.
+        self._by_length: dict[tuple[int, int], dict[int, str]] = {}
+        for network in sorted(valid, key=lambda network: -network.prefixlen):
+            prefix = ip.prefix(int(network.network_address), network.prefixlen, network.max_prefixlen)
+            self._by_length.setdefault((network.max_prefixlen, network.prefixlen), {})[prefix] = str(network)
 
     def __contains__(self, address: str) -> bool:
         return bool(self.of(address))
 
     def of(self, address: str) -> str:
         """The narrowest of the networks that holds an address; empty when none does."""
-        number, family, bits = ip.ipv4(address), 4, 32
-        if number is None and (parsed := ip.address(address)):
-            number, family, bits = int(parsed), parsed.version, parsed.max_prefixlen
-        for (version, length), starts in self._starts.items():
-            if number is not None and version == family:
-                spare = bits - length
-                if found := starts.get(number >> spare << spare):
-                    return found
+        number = ip.ipv4(address)
+        if number is not None:
+            return self._narrowest(number, ip.IPV4_BITS)
+        parsed = ip.address(address)
+        if parsed is None:
+            return ""
+        return self._narrowest(int(parsed), parsed.max_prefixlen)
+
+    def _narrowest(self, number: int, address_bits: int) -> str:
+        for (bits, length), by_prefix in self._by_length.items():
+            if bits == address_bits:
+                network = by_prefix.get(ip.prefix(number, length, bits))
+                if network:
+                    return network
         return ""

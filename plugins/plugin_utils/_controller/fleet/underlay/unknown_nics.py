@@ -4,26 +4,45 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
+
+from .....module_utils._host.facts.neighbours import Neighbour
 from ..hosts import Fleet, is_everywhere, is_shared
 
+_NULL_MAC = "00:00:00:00:00:00"
 
-def unknown_cards(fleet: Fleet) -> dict[str, str]:
+
+def unknown_nics(fleet: Fleet) -> dict[str, str]:
     """Hardware addresses that no host has, by the IPv4 address they answer for.
 
     Only interfaces that also lead to a fleet host count, because addresses may be reused elsewhere. A device that answers for several
     addresses is assumed to use proxy ARP.
     """
-    known = {"00:00:00:00:00:00"}.union(mac for host in fleet.hosts for mac in host.facts["macs"])
-    answered: dict[str, set[str]] = {}
-    reachable: dict[str, str] = {}
+    known_macs = {_NULL_MAC}.union(mac for host in fleet.hosts for mac in host.facts["macs"])
+    addresses_by_mac: dict[str, set[str]] = {}
+    mac_by_address: dict[str, str] = {}
     for host in fleet.hosts:
-        rows = host.facts["neighbours"] or ()
-        to_hosts = {row["link"] for row in rows if row["mac"] in known and not is_everywhere(row["address"], row["link"] or "")}
-        for row in rows:
-            address, mac = row["address"], row["mac"]
-            if mac and mac not in known and reachable.get(address) != mac and not is_shared(host, row):
-                answered.setdefault(mac, set()).add(address)
-                # An older entry may be of a card that was replaced.
-                if row["state"] == "REACHABLE" and row["link"] in to_hosts:
-                    reachable[address] = mac
-    return {address: mac for address, mac in reachable.items() if len(answered[mac]) == 1}
+        neighbours = host.neighbours
+        fleet_links = _links_to_fleet(neighbours, known_macs)
+        for neighbour in neighbours:
+            address = neighbour["address"]
+            mac = neighbour["mac"]
+            if not mac or mac in known_macs:
+                continue
+            already_found = mac_by_address.get(address) == mac
+            if already_found or is_shared(host, address, neighbour["link"] or ""):
+                continue
+            addresses_by_mac.setdefault(mac, set()).add(address)
+            # An older entry may be of a card that was replaced.
+            if neighbour["state"] == "REACHABLE" and neighbour["link"] in fleet_links:
+                mac_by_address[address] = mac
+    return {address: mac for address, mac in mac_by_address.items() if len(addresses_by_mac[mac]) == 1}
+
+
+def _links_to_fleet(neighbours: Iterable[Neighbour], known_macs: Collection[str]) -> set[str | None]:
+    """The interfaces on which a host of the fleet is a neighbour."""
+    links = set()
+    for neighbour in neighbours:
+        if neighbour["mac"] in known_macs and not is_everywhere(neighbour["address"], neighbour["link"] or ""):
+            links.add(neighbour["link"])
+    return links

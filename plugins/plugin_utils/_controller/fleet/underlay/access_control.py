@@ -1,0 +1,121 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What SELinux and AppArmor denied to the cloud's services in the last hour."""
+
+from __future__ import annotations
+
+import re
+from typing import Annotated, Literal, TypedDict
+
+from .....module_utils._host.facts.security import Denial, Security
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about
+from .programs import possible_programs
+
+System = Literal["selinux", "apparmor"]
+
+
+class Refusals(HostEntry):
+    system: Annotated[str, "selinux or apparmor."]
+    mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."]
+    refused: Annotated[list[str] | None, "Enforced denials: program, action, object."]
+    noted: Annotated[list[str] | None, "Denials that were logged but not enforced."]
+    programs: Annotated[list[str], "Whose programs were refused something: agent, bgp, vm, zookeeper, cassandra, api."]
+    log_read: Annotated[bool, "The log was read, or a denial was found anyway."]
+
+
+class AccessControlFacts(TypedDict):
+    access_control: Annotated[list[Refusals], "SELinux and AppArmor denials for the cloud's services in the last hour, per host."]
+
+
+_SYSTEMS: tuple[System, ...] = ("selinux", "apparmor")
+_RECENT_S = 3600
+_NO_SECURITY = Security(selinux=None, apparmor=None, denials=[])
+# AppArmor profiles and SELinux types of VMs.
+_VM_LABELS = ("libvirt-", "svirt", "virt_")
+# Those of containers, whose denials don't affect the host's services.
+_CONTAINER_LABELS = re.compile(
+    r"docker-default|containers-default|cri-containerd|crio-default|lxc-|lxd-|snap\.|container\w*_t$|spc_t$|svirt_lxc_net_t$"
+)
+
+
+def build(fleet: Fleet) -> Lists:
+    refusals = (_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS)
+    return {"access_control": (refusals, about(evidence=["underlay.security", "underlay.kernel_log"]))}
+
+
+def _refusals(host: Host, system: System) -> Refusals:
+    security = host.facts["security"] or _NO_SECURITY
+    mode = _mode(security, system)
+    is_enforcing = mode in ("enforcing", "enabled")
+    # Without logs the result is unknown, unless nothing is enforced.
+    is_complete = security[system] is not None and (host.state("security") == "known" or not is_enforcing)
+    enforced = []
+    only_logged = []
+    programs: set[str] = set()
+    for denial in security["denials"]:
+        if not _is_relevant(denial, system, host):
+            continue
+        if _was_enforced(denial, is_enforcing):
+            enforced.append(denial)
+            programs.update(_affected_programs(denial, host))
+        elif denial["enforced"] is False:
+            only_logged.append(denial)
+    return Refusals(
+        host=host.name,
+        system=system,
+        mode=mode,
+        refused=_describe_all(enforced, is_complete),
+        noted=_describe_all(only_logged, is_complete),
+        programs=sorted(programs),
+        log_read=bool(enforced) or is_complete,
+        reason=None if is_complete else host.why("security"),
+    )
+
+
+def _mode(security: Security, system: System) -> str | None:
+    if system == "selinux":
+        selinux = security["selinux"]
+        return selinux["mode"] if selinux else None
+    apparmor = security["apparmor"]
+    if apparmor is None:
+        return None
+    return "enabled" if apparmor["enabled"] else "disabled"
+
+
+def _is_relevant(denial: Denial, system: System, host: Host) -> bool:
+    """Whether a denial is recent, comes from this system, and affects one of the cloud's services."""
+    is_recent = denial["age_s"] is not None and denial["age_s"] <= _RECENT_S
+    return is_recent and denial["system"] == system and bool(_affected_programs(denial, host))
+
+
+def _was_enforced(denial: Denial, system_is_enforcing: bool) -> bool:
+    if denial["enforced"] is None:
+        return system_is_enforcing
+    return denial["enforced"]
+
+
+def _affected_programs(denial: Denial, host: Host) -> list[str]:
+    """The cloud services affected by a denial; empty if none."""
+    process_name = denial["command"] or ""
+    labels = (denial["subject"] or "").split(":")
+    if any(map(_CONTAINER_LABELS.match, labels)):
+        return []
+    programs = possible_programs(process_name, host)
+    if process_name == "ip" and host.is_in("gateway"):
+        programs.append("bgp")
+    if host.is_in("compute") and any(label.startswith(_VM_LABELS) for label in labels):
+        programs.append("vm")
+    return programs
+
+
+def _describe_all(denials: list[Denial], is_complete: bool) -> list[str] | None:
+    """Each denial as "program action object"; None if none was found, but some may have been missed."""
+    if not denials and not is_complete:
+        return None
+    return [_describe(denial) for denial in denials]
+
+
+def _describe(denial: Denial) -> str:
+    parts = (denial["command"], denial["action"], denial["object"])
+    return " ".join(filter(None, parts))

@@ -1,0 +1,102 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each host's clock and time zone against the rest of the fleet, and the hosts that serve time to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from statistics import median_low
+from typing import Annotated, NamedTuple, TypedDict
+
+from .....module_utils._host.facts.clock import Clock, is_own_clock
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about, most_common
+
+
+class ClockOffset(HostEntry):
+    skew_s: Annotated[float | None, "Seconds by which it is ahead of the controller."]
+    error_s: Annotated[float | None, "Half the round trip of that measurement, in seconds."]
+    apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."]
+    ahead: Annotated[bool | None, "Whether it is ahead of the median."]
+    utc_offset_s: Annotated[int | None, "Offset of its time zone from UTC, in seconds."]
+    common_utc_offset_s: Annotated[int | None, "The offset that most hosts have, in seconds."]
+    timezone: Annotated[str | None, "Name or abbreviation of its time zone."]
+
+
+class ClockFacts(TypedDict):
+    clocks: Annotated[list[ClockOffset], "The clock of every host against the middle of the fleet."]
+    time_servers: Annotated[
+        list[str],
+        "Hosts with no time source but their own clock, which others of the fleet follow, as in a network without a way out.",
+    ]
+
+
+class _MedianSkew(NamedTuple):
+    """The least and the greatest value that the fleet's median skew can have, given each host's margin of error."""
+
+    least: float
+    greatest: float
+
+
+def build(fleet: Fleet) -> Lists:
+    return {
+        "clocks": (_clock_offsets(fleet), about(evidence=["underlay.clock"])),
+        "time_servers": (_time_servers(fleet), about(evidence=["underlay.time_daemon"])),
+    }
+
+
+def _clock_offsets(fleet: Fleet) -> Iterator[ClockOffset]:
+    clocks = [host.clock for host in fleet.hosts]
+    median = _median_skew(clocks)
+    common_utc_offset_s = most_common(clock["utc_offset_s"] for clock in clocks if clock["utc_offset_s"] is not None)
+    return (_clock_offset(host, median, common_utc_offset_s) for host in fleet.hosts)
+
+
+def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
+    """None if fewer than two clocks were measured."""
+    least = []
+    greatest = []
+    for clock in clocks:
+        if clock["skew_s"] is not None:
+            error_s = clock["skew_error_s"] or 0.0
+            least.append(clock["skew_s"] - error_s)
+            greatest.append(clock["skew_s"] + error_s)
+    if len(least) < 2:
+        return None
+    return _MedianSkew(median_low(least), median_low(greatest))
+
+
+def _clock_offset(host: Host, median: _MedianSkew | None, common_utc_offset_s: int | None) -> ClockOffset:
+    clock = host.clock
+    skew_s = clock["skew_s"]
+    apart_s = None
+    ahead = None
+    if skew_s is not None and median is not None:
+        distance_s = max(skew_s - median.greatest, median.least - skew_s)
+        error_s = clock["skew_error_s"] or 0.0
+        apart_s = round(max(0.0, distance_s - error_s), 6)
+        ahead = skew_s > (median.least + median.greatest) / 2
+    return ClockOffset(
+        host=host.name,
+        skew_s=skew_s,
+        error_s=clock["skew_error_s"],
+        apart_s=apart_s,
+        ahead=ahead,
+        utc_offset_s=clock["utc_offset_s"],
+        common_utc_offset_s=common_utc_offset_s,
+        timezone=clock["timezone"],
+        reason=None if host.facts["clock"] else host.why("clock"),
+    )
+
+
+def _time_servers(fleet: Fleet) -> list[str]:
+    sources = {host.clock["source"] for host in fleet.hosts}
+    followed = {fleet.named(str(source)) for source in sources}
+    return [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
+
+
+def _is_free_running(clock: Clock) -> bool:
+    """Whether the time daemon has no source other than the local clock."""
+    if clock["synced"] is not False or clock["sources"] is None:
+        return False
+    return all(is_own_clock(source["name"]) for source in clock["sources"])

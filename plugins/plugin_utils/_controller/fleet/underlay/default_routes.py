@@ -1,0 +1,113 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Each host's default routes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.routes import Route
+from .....module_utils._host.facts.routing_rules import RoutingRule
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about
+from .routing import UNKNOWN_TABLES, is_default, metric_of
+
+
+class DefaultRoute(HostEntry):
+    default_routes: Annotated[int | None, "Number of default routes in the main table."]
+    default_links: Annotated[list[str] | None, "Interfaces of the default routes."]
+    default_conflict: Annotated[bool | None, "Whether two default routes of the same metric leave by different interfaces."]
+    default_down: Annotated[list[str] | None, "Interfaces of default routes that are down."]
+    default_expected: Annotated[
+        bool, "Whether most hosts have a default route, and this one does not speak BGP itself, which may give it all routes instead."
+    ]
+
+
+class DefaultRouteFacts(TypedDict):
+    routing: Annotated[list[DefaultRoute], "The default route of each host."]
+
+
+def build(fleet: Fleet) -> Lists:
+    return {"routing": (_default_routes(fleet), about(evidence=["underlay.ip_route", "underlay.ip_link"]))}
+
+
+def _default_routes(fleet: Fleet) -> Iterator[DefaultRoute]:
+    entries: Iterable[DefaultRoute] = fleet.new_list(map(_default_route, fleet.hosts))
+    hosts_without = sum(entry["default_routes"] == 0 for entry in entries)
+    most_have_none = 2 * hosts_without > len(fleet.hosts)
+    for entry in entries:
+        yield {**entry, "default_expected": False} if most_have_none else entry
+
+
+def _default_route(host: Host) -> DefaultRoute:
+    routes = host.facts["routes"]
+    if routes is None:
+        return DefaultRoute(
+            host=host.name,
+            default_routes=None,
+            default_links=None,
+            default_conflict=None,
+            default_down=None,
+            default_expected=not host.is_plain_router,
+            reason=host.why("routes"),
+        )
+    defaults = list(filter(is_default, routes))
+    early_rules = list(filter(_precedes_main_table, host.routing_rules))
+    count = len(defaults) + sum(map(_count_defaults, early_rules))
+    has_conflict = _has_conflict(defaults)
+    links = sorted({route["link"] for route in defaults if route["link"]})
+    # If routes may be missing, what was found still counts, but what was not found is unknown.
+    reason = _why_incomplete(host, early_rules)
+    return DefaultRoute(
+        host=host.name,
+        default_routes=count if count or not reason else None,
+        default_links=links,
+        default_conflict=has_conflict if has_conflict or not reason else None,
+        default_down=_down_links(host, defaults),
+        default_expected=not host.is_plain_router,
+        reason=reason,
+    )
+
+
+def _precedes_main_table(rule: RoutingRule) -> bool:
+    """Whether a rule matches all local traffic, and so consults another table before the main one."""
+    return not rule["usual"] and rule["table"] != "main" and not rule["source"]
+
+
+def _count_defaults(rule: RoutingRule) -> int:
+    return sum(route["destination"] == "default" for route in rule["routes"] or ())
+
+
+def _why_incomplete(host: Host, early_rules: list[RoutingRule]) -> str | None:
+    if not host.is_complete("routes"):
+        return host.why("routes")
+    if any(rule["routes"] is None for rule in early_rules):
+        return UNKNOWN_TABLES
+    return None
+
+
+def _has_conflict(defaults: list[Route]) -> bool:
+    """Whether two default routes of the same metric leave by different interfaces."""
+    links_by_metric: dict[int, set[str | None]] = {}
+    for route in defaults:
+        # The next hops of one route share its traffic.
+        if not route["multipath"]:
+            links_by_metric.setdefault(metric_of(route), set()).add(route["link"])
+    return any(len(links) > 1 for links in links_by_metric.values())
+
+
+def _down_links(host: Host, defaults: list[Route]) -> list[str]:
+    down = set()
+    for route in defaults:
+        name = route["link"]
+        if route["linkdown"] or (name and _is_down_or_missing(host, name)):
+            down.add(str(name))
+    return sorted(down)
+
+
+def _is_down_or_missing(host: Host, name: str) -> bool:
+    link = host.link(name)
+    if link is None:
+        return host.lacks_link(name)
+    return link["admin_up"] is False or link["carrier"] is False

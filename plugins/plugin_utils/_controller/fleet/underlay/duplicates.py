@@ -1,0 +1,247 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""IP addresses, MAC addresses, host names and IDs that should be unique, and that several hosts have."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from sys import intern
+from typing import Annotated, NamedTuple, TypedDict
+
+from .. import ip
+from ..entry import HostEntry, PairEntry
+from ..hosts import Fleet, Host, Lists, OwnAddress, about
+from .unknown_nics import unknown_nics
+
+
+class HeldAddress(PairEntry):
+    key: Annotated[str, "The address."]
+    link: Annotated[str | None, "Interface with the address."]
+    address: Annotated[str | None, "The address; null when the host's addresses are not known."]
+    holders: Annotated[int | None, "Hosts and unknown devices that have it, this one included."]
+    others: Annotated[list[str] | None, "The other hosts that have it."]
+    card: Annotated[str | None, "Hardware address that answers for it and is no network card of the fleet."]
+
+
+class Identity(HostEntry):
+    what: Annotated[str, "host name, host ID, ZooKeeper myid or address; empty if the host shares nothing."]
+    value: Annotated[str, "The shared value."]
+    others: Annotated[list[str] | None, "Other hosts that have it."]
+
+
+class DuplicateFacts(TypedDict):
+    addresses: Annotated[
+        list[HeldAddress],
+        "Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network.",
+    ]
+    identities: Annotated[list[Identity], "Values that should be unique and are shared; one empty entry for a host without any."]
+
+
+class _Assignment(NamedTuple):
+    """An IP address on an interface of a host."""
+
+    host: str
+    link: str
+    address: str
+    has_mac: bool = True
+
+
+class _Claim(NamedTuple):
+    """A value that a host should have for itself alone."""
+
+    host: str
+    what: str
+    value: str
+
+
+# Uptime and clock are not sampled at the same instant, so allow this much drift.
+_SAME_BOOT_S = 30
+_MOST_NAMESAKES = 20
+# RFC 5798: the routers of a group have one hardware address.
+_VIRTUAL_ROUTER = "00:00:5e:00:01:"
+
+
+def build(fleet: Fleet) -> Lists:
+    machines = _machines(fleet)
+    addresses = fleet.new_list(_held_addresses(fleet, machines))
+    return {
+        "addresses": (addresses, about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])),
+        "identities": (_identities(fleet, machines, addresses), about(evidence=["underlay.system"])),
+    }
+
+
+def _machines(fleet: Fleet) -> dict[str, str]:
+    """Map each host to the first inventory name of the same machine, so that aliases don't cause address conflicts.
+
+    Aliases share a host name, NICs and boot time. A clone has a different boot time.
+    """
+    machines = {host.name: host.name for host in fleet.hosts}
+    hostname_counts = Counter(host.hostname for host in fleet.hosts)
+    boots_by_hardware: dict[tuple[str, frozenset[str]], list[tuple[float, str]]] = {}
+    for host in fleet.hosts:
+        if not host.hostname or hostname_counts[host.hostname] == 1:
+            continue
+        boot_time = _boot_time(host)
+        macs = frozenset(host.facts["macs"])
+        if boot_time is None or not macs:
+            continue
+        boots = boots_by_hardware.setdefault((host.hostname, macs), [])
+        same_boot = (machine for other_time, machine in boots if abs(other_time - boot_time) <= _SAME_BOOT_S)
+        machines[host.name] = next(same_boot, host.name)
+        boots.append((boot_time, machines[host.name]))
+    return machines
+
+
+def _boot_time(host: Host) -> float | None:
+    now = host.clock["epoch_s"]
+    uptime_s = host.own_info["uptime_s"]
+    if now is None or uptime_s is None:
+        return None
+    return now - uptime_s
+
+
+def _on_other_machines(name: str, holders: Iterable[str], machines: Mapping[str, str]) -> list[str]:
+    """The holders that are neither this host nor an alias of it."""
+    return [holder for holder in holders if machines[holder] != machines[name]]
+
+
+# --- addresses
+
+
+def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldAddress]:
+    """One entry per address that should be unique, and a null entry for each host whose addresses are unknown."""
+    assignments: list[_Assignment] = []
+    for host in fleet.hosts:
+        if host.facts["addresses"] is None or not host.is_complete("addresses"):
+            yield _unknown_addresses(host)
+        assignments += _assignments(host)
+    holders: dict[str, list[str]] = {}
+    for assignment in assignments:
+        holders.setdefault(assignment.address, []).append(assignment.host)
+    foreign_macs = unknown_nics(fleet)
+    for name, link, address, has_mac in assignments:
+        foreign_mac = foreign_macs.get(address)
+        # The MAC address may be the host's own, unless all of its interfaces are known.
+        if foreign_mac and not (has_mac and fleet.by_name[name].is_complete("links")):
+            foreign_mac = None
+        yield _held_address(name, link, address, _on_other_machines(name, holders[address], machines), foreign_mac)
+    for mac, users in _users_of_repeated_macs(fleet):
+        yield from _duplicate_macs(mac, users, machines, holders)
+
+
+def _assignments(host: Host) -> Iterable[_Assignment]:
+    """Each of the host's own addresses, on the first interface that has it."""
+    by_address: dict[str, _Assignment] = {}
+    for own in host.facts["own_addresses"]:
+        by_address.setdefault(own.address, _Assignment(host.name, intern(own.link), own.address, bool(own.mac)))
+    return by_address.values()
+
+
+def _unknown_addresses(host: Host) -> HeldAddress:
+    return HeldAddress(
+        host=host.name,
+        peer="",
+        key="",
+        link=None,
+        address=None,
+        holders=None,
+        others=None,
+        card=None,
+        reason=host.why("addresses"),
+    )
+
+
+def _held_address(name: str, link: str, address: str, others: list[str], foreign_mac: str | None = None) -> HeldAddress:
+    foreign_devices = 1 if foreign_mac else 0
+    return HeldAddress(
+        host=name,
+        peer=others[0] if others else "",
+        key=address,
+        link=link,
+        address=address,
+        holders=1 + len(others) + foreign_devices,
+        others=others,
+        card=foreign_mac,
+        reason=None,
+    )
+
+
+def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[_Assignment]]]:
+    """Each MAC address that several hosts have, with its users, once for each network that it is used in."""
+    host_counts = Counter(mac for host in fleet.hosts for mac in set(host.facts["macs"]))
+    repeated = {mac for mac, count in host_counts.items() if count > 1 and not mac.startswith(_VIRTUAL_ROUTER)}
+    users: dict[tuple[str, str], list[_Assignment]] = {}
+    for host in fleet.hosts:
+        for own in host.facts["own_addresses"]:
+            if own.mac not in repeated:
+                continue
+            network = _shared_network(own)
+            if network:
+                users.setdefault((network, own.mac), []).append(_Assignment(host.name, own.link, own.address))
+    for network, mac in sorted(users):
+        yield mac, users[network, mac]
+
+
+def _shared_network(own: OwnAddress) -> str:
+    """The address's network; empty for a host address and for IPv6."""
+    if not ip.ipv4(own.address) or own.prefix_length == ip.IPV4_BITS:
+        return ""
+    return ip.subnet(own.address, own.prefix_length)
+
+
+def _duplicate_macs(
+    mac: str, users: list[_Assignment], machines: Mapping[str, str], holders: Mapping[str, list[str]]
+) -> Iterator[HeldAddress]:
+    """One entry for each host that shares a MAC address in one network. Hosts that also share an IP address are reported for that."""
+
+    def share_ip_address(user: _Assignment, other: _Assignment) -> bool:
+        return other.host in holders[user.address] or user.host in holders[other.address]
+
+    reported = set()
+    for user in users:
+        if user.host in reported:
+            continue
+        rivals = dict.fromkeys(other.host for other in users if not share_ip_address(user, other))
+        others = _on_other_machines(user.host, rivals, machines)
+        if others:
+            reported.add(user.host)
+            yield _held_address(user.host, user.link, mac, others)
+
+
+# --- names and IDs
+
+
+def _identities(fleet: Fleet, machines: Mapping[str, str], addresses: Iterable[HeldAddress]) -> list[Identity]:
+    claims = [claim for host in fleet.hosts for claim in _claims(host)]
+    claims += [_Claim(held["host"], "address", held["key"]) for held in addresses if held["others"]]
+    shared = list(_shared_identities(claims, machines))
+    sharing_hosts = {identity["host"] for identity in shared}
+    return shared + [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
+
+
+def _claims(host: Host) -> Iterator[_Claim]:
+    """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
+    if host.is_agent and host.hostname:
+        yield _Claim(host.name, "host name", host.hostname)
+    if host.is_agent and host.host_id:
+        yield _Claim(host.name, "host ID", host.host_id)
+    config = host.zookeeper_config
+    if config["servers"] and config["my_id"]:
+        yield _Claim(host.name, "ZooKeeper myid", str(config["my_id"]))
+
+
+def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Iterator[Identity]:
+    holders: dict[tuple[str, str], list[str]] = {}
+    for name, what, value in claims:
+        holders.setdefault((what, value), []).append(name)
+    for name, what, value in claims:
+        others = _on_other_machines(name, holders[what, value][:_MOST_NAMESAKES], machines)
+        if others:
+            yield Identity(host=name, what=what, value=value, others=others, reason=None)
+
+
+def _nothing_shared(host: Host) -> Identity:
+    if not host.hostname:
+        return Identity(host=host.name, what="", value="", others=None, reason=host.why("host"))
+    return Identity(host=host.name, what="", value="", others=[], reason=None)

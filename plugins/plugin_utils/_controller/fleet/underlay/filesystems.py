@@ -1,0 +1,84 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The file systems that each host's services write to."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.filesystems import Filesystem
+from .....module_utils._host.parsers._parsed import blank
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about
+
+
+class UsedFilesystem(HostEntry):
+    mount: Annotated[str | None, "Mount point."]
+    device: Annotated[str | None, "Device."]
+    size_bytes: Annotated[int | None, "Size in bytes."]
+    available_bytes: Annotated[int | None, "Bytes available to services."]
+    used_ratio: Annotated[float | None, "Share of space in use, 0 to 1."]
+    inodes_used_ratio: Annotated[float | None, "Share of inodes in use, 0 to 1."]
+    used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."]
+
+
+class FilesystemFacts(TypedDict):
+    used_filesystems: Annotated[list[UsedFilesystem], "File systems that the host's services write to."]
+
+
+def build(fleet: Fleet) -> Lists:
+    filesystems = (filesystem for host in fleet.hosts for filesystem in _used_filesystems(host))
+    return {"used_filesystems": (filesystems, about(evidence=["underlay.filesystems"]))}
+
+
+def _used_filesystems(host: Host) -> list[UsedFilesystem]:
+    filesystems = host.facts["filesystems"]
+    if filesystems is None:
+        services = {service for _directory, service in _written_directories(host)}
+        return [_used_filesystem(host, blank(Filesystem), services, reason=host.why("filesystems"))]
+    by_mount = {filesystem["mount"]: filesystem for filesystem in filesystems}
+    services_by_mount: dict[str, set[str]] = {}
+    for directory, service in _written_directories(host):
+        mount = _mount_of(directory, by_mount)
+        if mount:
+            services_by_mount.setdefault(mount, set()).add(service)
+    return [_used_filesystem(host, by_mount[mount], services_by_mount[mount]) for mount in sorted(services_by_mount)]
+
+
+def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
+    """The directories that services of this host write to, each with its service."""
+    yield "/", "system"
+    yield "/var/log", "log"
+    if host.is_agent:
+        yield "/var/log/midolman", "log"
+        yield "/var/lib/midolman", "agent"
+    if host.is_in("zookeeper"):
+        data_dir = host.zookeeper_config["data_dir"] or "/var/lib/zookeeper"
+        yield data_dir, "zookeeper"
+        yield host.zookeeper_config["data_log_dir"] or data_dir, "zookeeper"
+    if host.is_in("cassandra"):
+        yield "/var/lib/cassandra", "cassandra"
+
+
+def _mount_of(path: str, mounts: Collection[str]) -> str:
+    """The mount point that contains a directory; empty if it is not listed."""
+    while path not in mounts:
+        if path in ("/", ""):
+            return ""
+        path = path.rsplit("/", 1)[0] or "/"
+    return path
+
+
+def _used_filesystem(host: Host, filesystem: Filesystem, services: set[str], reason: str | None = None) -> UsedFilesystem:
+    return UsedFilesystem(
+        host=host.name,
+        mount=filesystem["mount"],
+        device=filesystem["device"],
+        size_bytes=filesystem["size_bytes"],
+        available_bytes=filesystem["available_bytes"],
+        used_ratio=filesystem["used_ratio"],
+        inodes_used_ratio=filesystem["inodes_used_ratio"],
+        used_for=sorted(services),
+        reason=reason,
+    )

@@ -1,0 +1,133 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The netmasks and routes of the interfaces in use, each compared with the rest of the fleet."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from typing import Annotated, NamedTuple, TypedDict
+
+from .....module_utils._host.facts.routes import Route
+from .....module_utils._host.parsers._parsed import blank
+from .. import ip
+from ..entry import HostEntry
+from ..hosts import Fleet, Host, Lists, about
+from .links import LinkUses
+
+
+class Netmask(HostEntry):
+    link: Annotated[str | None, "Interface with the address."]
+    address: Annotated[str | None, "The address."]
+    prefix_length: Annotated[int | None, "Its prefix length, in bits."]
+    common_prefix_length: Annotated[int | None, "Prefix length of the most used network that contains the address, in bits."]
+    odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."]
+
+
+class NetmaskFacts(TypedDict):
+    netmasks: Annotated[list[Netmask], "The IPv4 addresses of interfaces in use, without /32 addresses."]
+
+
+class _UsedAddress(NamedTuple):
+    """An IPv4 address on an interface in use."""
+
+    host: Host
+    link: str
+    address: str
+    number: int
+    prefix_length: int
+
+
+def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+    return {"netmasks": (_netmasks(fleet, link_uses), about(evidence=["underlay.ip_addr", "underlay.ip_route"]))}
+
+
+def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netmask]:
+    addresses: list[_UsedAddress] = []
+    next_hop_users: Counter[str] = Counter()
+    for host in fleet.hosts:
+        if host.links is None:
+            yield _unknown_netmask(host, host.why("links"))
+        elif host.facts["addresses"] is None:
+            yield _unknown_netmask(host, host.why("addresses"))
+        addresses += _used_addresses(host, link_uses.get(host.name, {}))
+        next_hop_users.update(set(map(_describe_next_hop, host.routes)))
+    survey = _Survey(addresses, next_hop_users)
+    for used in addresses:
+        host = used.host
+        knows_routes = host.facts["routes"] is not None
+        yield Netmask(
+            host=host.name,
+            link=used.link,
+            address=used.address,
+            prefix_length=used.prefix_length,
+            common_prefix_length=survey.common_prefix_length(used),
+            odd_routes=survey.odd_routes(used, link_uses[host.name]) if knows_routes else None,
+            reason=None if knows_routes else host.why("routes"),
+        )
+
+
+def _unknown_netmask(host: Host, reason: str) -> Netmask:
+    return {**blank(Netmask), "host": host.name, "reason": reason}
+
+
+def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:
+    for own in host.facts["own_addresses"]:
+        length = own.prefix_length
+        if own.link not in link_uses or length is None or not 0 < length < ip.IPV4_BITS:
+            continue
+        number = ip.ipv4(own.address)
+        if number is not None:
+            yield _UsedAddress(host, own.link, own.address, number, length)
+
+
+class _Survey:
+    """Which subnets, prefix lengths and next hops the fleet uses, and how often."""
+
+    def __init__(self, addresses: list[_UsedAddress], next_hop_users: Counter[str]) -> None:
+        self._subnet_sizes = Counter((ip.prefix(used.number, used.prefix_length), used.prefix_length) for used in addresses)
+        self._length_counts = Counter(used.prefix_length for used in addresses)
+        self._numbers = sorted(used.number for used in addresses)
+        self._next_hop_users = next_hop_users
+
+    def _subnet_size(self, used: _UsedAddress, length: int) -> int:
+        """How many addresses are configured for the subnet of this length that contains the address."""
+        return self._subnet_sizes[ip.prefix(used.number, length), length]
+
+    def common_prefix_length(self, used: _UsedAddress) -> int:
+        """The length of the most used subnet that contains the address. Ties go to the more frequent length, then to the greater."""
+        counts = self._length_counts
+        return max(counts, key=lambda length: (self._subnet_size(used, length), counts[length], length))
+
+    def odd_routes(self, used: _UsedAddress, link_uses: LinkUses) -> list[str]:
+        """The host's routes to addresses of the fleet with a next hop that no other host has."""
+        # It takes two others in the subnet to show what is usual there.
+        if self._subnet_size(used, used.prefix_length) <= 2:
+            return []
+        odd = []
+        for route in used.host.routes:
+            is_connected = not route["gateway"] and route["link"] in link_uses
+            if is_connected:
+                continue
+            next_hop = _describe_next_hop(route)
+            if self._next_hop_users[next_hop] == 1 and self._leads_into_fleet(route):
+                odd.append(f"{route['destination']} {next_hop}")
+        return odd
+
+    def _leads_into_fleet(self, route: Route) -> bool:
+        destination = "0.0.0.0/0" if route["destination"] == "default" else route["destination"]
+        network = ip.network(destination)
+        if network is None:
+            return False
+        start = bisect_left(self._numbers, int(network.network_address))
+        end = bisect_right(self._numbers, int(network.broadcast_address))
+        return start < end
+
+
+def _describe_next_hop(route: Route) -> str:
+    if route["gateway"]:
+        return f"via {route['gateway']}"
+    if route["link"]:
+        return f"dev {route['link']}"
+    return f"({route['type']})"

@@ -1,0 +1,135 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The route from a host to each of its tunnel peers and servers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Annotated, NamedTuple
+
+from .....module_utils._host.facts.routes import Route
+from .. import ip
+from ..entry import UNMEASURED, Measured, PairEntry
+from ..hosts import Host
+from ..overlay.tunnels import Endpoint
+from .observed_traffic import Traffic
+from .routing import UNKNOWN_TABLES, RouteTable
+
+
+class RouteTo(PairEntry):
+    address: Annotated[str, "Address to be reached."]
+    purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
+    found: Annotated[bool | None, "Whether a route matches."]
+    type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"]
+    link: Annotated[str | None, "Interface by which it leaves."]
+    gateway: Annotated[str | None, "Next hop; null when the address is on link."]
+    linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."]
+    tunnel_link: Annotated[str | None, "Interface with the host's own tunnel address; null unless the purpose is tunnel."]
+    measured: Annotated[Measured, "Whether anything answers at an address to which no usable route leads."]
+
+
+class Target(NamedTuple):
+    """An address that a host must reach."""
+
+    address: str
+    purpose: str
+    peer: str  # whose address it is
+
+
+def is_unremarkable(route_to: RouteTo) -> bool:
+    """Whether the route exists and uses the tunnel interface, which is by far the most common case, or is not known at all."""
+    if route_to["found"] is None:
+        return True
+    is_usable = route_to["found"] and route_to["type"] in (None, "unicast") and not route_to["linkdown"]
+    return is_usable and route_to["tunnel_link"] in (None, route_to["link"])
+
+
+class RouteFinder:
+    """Looks up one host's routes to its targets."""
+
+    def __init__(self, host: Host, endpoint: Endpoint | None, traffic: Traffic) -> None:
+        self._host = host
+        self._traffic = traffic
+        self._table = RouteTable.of(host)
+        self._own_addresses = {source.address for source in host.sources}
+        # A route that was cut off may have been the better one.
+        self._has_all_routes = host.facts["routes"] is not None and host.is_complete("routes")
+        self._tunnel_source = ""
+        self._tunnel_link = ""
+        self._required_link = None
+        if endpoint:
+            self._tunnel_source = endpoint["address"] or ""
+            self._tunnel_link = endpoint["link"] or ""
+            self._required_link = _required_link(host, endpoint)
+
+    def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
+        """One entry for each remote IPv4 target."""
+        for target in self._remote(targets):
+            route, is_certain = self._look_up(target)
+            yield self._route_to(target, route, is_certain)
+
+    def distinct_routes(self, tunnel_peers: Iterable[Target]) -> Iterator[RouteTo]:
+        """Like all_routes, but with only one entry for the many peers that share an unremarkable route."""
+        unremarkable_routes: set[int] = set()
+        for target in self._remote(tunnel_peers):
+            route, is_certain = self._look_up(target)
+            if is_certain and id(route) in unremarkable_routes:
+                continue
+            route_to = self._route_to(target, route, is_certain)
+            if is_certain and _is_usable(route) and is_unremarkable(route_to):
+                unremarkable_routes.add(id(route))
+            yield route_to
+
+    def _remote(self, targets: Iterable[Target]) -> Iterator[Target]:
+        for target in dict.fromkeys(targets):
+            if target.address not in self._own_addresses and ip.ipv4(target.address) is not None:
+                yield target
+
+    def _look_up(self, target: Target) -> tuple[Route | None, bool]:
+        if target.purpose == "tunnel":
+            return self._table.decide(target.address, self._tunnel_source, self._tunnel_link)
+        return self._table.decide(target.address)
+
+    def _route_to(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
+        route_to: RouteTo = {
+            "host": self._host.name,
+            "peer": target.peer,
+            "address": target.address,
+            "purpose": target.purpose,
+            "found": None,
+            "type": None,
+            "link": None,
+            "gateway": None,
+            "linkdown": None,
+            "tunnel_link": self._required_link if target.purpose == "tunnel" else None,
+            "reason": None,
+            "measured": UNMEASURED,
+        }
+        if not self._has_all_routes:
+            route_to["reason"] = self._host.why("routes")
+        elif not is_certain:
+            route_to["reason"] = UNKNOWN_TABLES
+        elif route is None:
+            route_to["found"] = False
+            route_to["linkdown"] = False
+        else:
+            route_to["found"] = True
+            route_to["type"] = route["type"]
+            route_to["link"] = route["link"]
+            route_to["gateway"] = route["gateway"]
+            route_to["linkdown"] = route["linkdown"]
+        if not _is_usable(route):
+            route_to["measured"] = self._traffic.reached(self._host.name, target.address)
+        return route_to
+
+
+def _is_usable(route: Route | None) -> bool:
+    return route is not None and route["type"] == "unicast" and not route["linkdown"]
+
+
+def _required_link(host: Host, endpoint: Endpoint) -> str | None:
+    """The interface that carries the tunnels, if it has the tunnel address. If that is on lo, any route will do."""
+    for source in host.sources:
+        if source.address == endpoint["address"] and source.link == endpoint["link"]:
+            return source.link
+    return None

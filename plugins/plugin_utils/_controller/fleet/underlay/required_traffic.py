@@ -1,0 +1,236 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The traffic that a host must receive and send for its roles, as packets to try on its firewall."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from .....module_utils._host.facts.datapath import Port
+from ..agent import agents
+from ..hosts import Fleet, FleetAddress, Host, host_of, is_address
+from ..overlay import tunnels
+from ..overlay.tunnels import Endpoint
+from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, zookeeper_port
+from .observed_traffic import Traffic
+from .packet_matches import Packet
+from .routing import egress
+
+_AGENT_GROUPS = ("compute", "gateway")
+# By service, the groups whose hosts may connect to it.
+_CLIENT_GROUPS = {
+    "zookeeper": (*_AGENT_GROUPS, "api"),
+    "cassandra": _AGENT_GROUPS,
+    "api": (*_AGENT_GROUPS, "zookeeper", "cassandra", "api"),
+}
+
+
+@dataclass(slots=True)
+class Service:
+    """Traffic that a host must receive or send, and its peers.
+
+    packet            the packet of a typical client; without a source, from anywhere
+    senders           address by client, where they are known
+    senders_guessed   no clients are configured, so the senders are only candidates
+    doubt             why the host may not need this traffic
+    """
+
+    name: str
+    packet: Packet
+    senders: Mapping[str, str] = field(default_factory=dict)
+    senders_guessed: bool = False
+    doubt: str = ""
+
+    @property
+    def key(self) -> str:
+        """The protocol and port, such as "gre", "tcp/2181" or "udp/6677 out"."""
+        key = self.packet.protocol
+        if self.packet.port:
+            key += f"/{self.packet.port}"
+        if self.packet.outgoing:
+            key += " out"
+        return key
+
+
+def networks_of(host: Host) -> Iterator[tuple[str, str]]:
+    """The networks of a host ("address/length"), each with its interface."""
+    for own in host.sources:
+        if not own.address.startswith(("127.", "169.254.")):
+            yield f"{own.address}/{own.prefix_length}", own.link
+
+
+# --- tunnels
+
+
+def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Iterator[Service]:
+    """The tunnel packets that an agent receives and sends. peers: the hosts that it probes."""
+    if host.name in endpoints:
+        yield from _both_ways(_zone_tunnel(fleet, host, endpoints, peers))
+        return
+    for tunnel in _guessed_tunnels(fleet, host):
+        yield from _both_ways(tunnel)
+
+
+def _both_ways(received: Service) -> tuple[Service, Service]:
+    sent = Service(received.name, received.packet.reversed(), doubt=received.doubt)
+    return received, sent
+
+
+def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Service:
+    """To the host's address in the zone, by the zone's protocol."""
+    endpoint = endpoints[host.name]
+    senders = {peer: str(endpoints[peer]["address"]) for peer in peers if peer in endpoints}
+    first_sender = next(iter(senders.values()), "")
+    packet = _tunnel_packet(host, endpoint["zone_type"], first_sender, str(endpoint["address"]), endpoint["link"] or "")
+    return Service("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
+
+
+def _guessed_tunnels(fleet: Fleet, host: Host) -> list[Service]:
+    """Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed."""
+    zone_types = {str(zone["type"]).lower() for zone in tunnels.overlay_zones(fleet).values()}
+    if len(zone_types) != 1:
+        ports = host.tunnel_ports
+        zone_types = {zone_type for zone_type, name in tunnels.PORT_OF_TYPE.items() if _has_traffic(ports.get(name))}
+    if len(zone_types) == 1:
+        doubt = _why_zones_are_incomplete(fleet)
+    else:
+        reason = fleet.topology_reason or "it is not in a tunnel zone"
+        doubt = f"its tunnel protocol is unknown: {reason}"
+    senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
+    packets = [_tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
+    return [Service("tunnel", packet, senders, senders_guessed=True, doubt=doubt) for packet in packets]
+
+
+def _why_zones_are_incomplete(fleet: Fleet) -> str:
+    if fleet.is_complete("overlay.tunnel_zones", "topology.rest", "topology.rest_details"):
+        return ""
+    return fleet.topology_reason
+
+
+def _tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> Packet:
+    if zone_type == "gre":
+        return Packet("gre", None, source, destination, link)
+    return Packet("udp", agents.tunnel_udp_port(host), source, destination, link)
+
+
+def _has_traffic(port: Port | None) -> bool:
+    return port is not None and bool(port["rx_packets"] or port["tx_packets"])
+
+
+# --- connections to the host's servers
+
+
+def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[Service]:
+    """The services that a host's roles listen on, with configured or default ports."""
+    if host.is_in("zookeeper"):
+        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic)
+        yield from _ensemble_services(fleet, host)
+    if host.is_in("cassandra"):
+        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic)
+    if host.is_in("api"):
+        senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
+        yield Service("api", Packet("tcp", api_port(host)), senders, senders_guessed=True)
+
+
+def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic) -> Service:
+    """ZooKeeper or Cassandra, with the hosts that tried to connect as senders."""
+    packet = _client_packet(fleet, host, _configured_addresses(fleet, name), _CLIENT_GROUPS[name])._replace(port=port)
+    senders = {}
+    for client in traffic.clients(host.name, f"tcp/{port}"):
+        if client == host.name or client not in fleet.by_name:
+            continue
+        source = egress(fleet.by_name[client], packet.destination).source
+        if source:
+            senders[client] = source
+    return Service(name, packet, senders)
+
+
+def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[Service]:
+    """The connections from the other ZooKeeper servers."""
+    servers = host.zookeeper_config["servers"] or ()
+    if len(servers) <= 1:
+        return
+    packet = _client_packet(fleet, host, {server["host"] for server in servers}, ("zookeeper",))
+    ports = ensemble_ports(host)
+    yield Service("zookeeper_peers", packet._replace(port=ports.peer))
+    yield Service("zookeeper_election", packet._replace(port=ports.election))
+
+
+def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
+    """The addresses or names at which the agents' configurations look for a service."""
+    servers = {server for host in fleet.hosts for server in host.servers(service)}
+    return set(map(host_of, servers))
+
+
+def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], client_groups: tuple[str, ...]) -> Packet:
+    """A client's packet, sent to the address in its configuration if that is known.
+
+    Otherwise, assume any client on one of the host's networks and an unknown interface.
+    """
+    networks = [network for network, _link in networks_of(host)]
+    listening = next((assigned for assigned in host.addresses if assigned["address"] in configured_addresses), None)
+    if listening is None:
+        return Packet("tcp", source=_local_client(fleet, host, client_groups, networks))
+    address = listening["address"]
+    networks = [network for network in networks if network.startswith(f"{address}/")]
+    source = _local_client(fleet, host, client_groups, networks) or _remote_client(fleet, host, client_groups)
+    return Packet("tcp", source=source, destination=address, link=listening["link"] or "")
+
+
+def _candidate_senders(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> dict[str, str]:
+    """An address of some other host of the groups in each network of this one, as Service.senders."""
+    addresses = (_local_client(fleet, host, groups, [network]) for network, _link in networks_of(host))
+    return {address: address for address in addresses if address}
+
+
+def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: Sequence[str]) -> str:
+    """The first address of another host of the groups in one of the networks; empty when there is none."""
+    candidates: list[FleetAddress] = []
+    for network in networks:
+        for candidate in fleet.inside(network):
+            if candidate.host is not host and candidate.host.is_in(*groups):
+                candidates.append(candidate)
+                break
+    if not candidates:
+        return ""
+    return min(candidates, key=lambda candidate: candidate.position).address
+
+
+def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
+    """A remote client's source address, taken from its default route's interface."""
+    for other in fleet.hosts:
+        if other is not host and other.is_in(*groups):
+            source = egress(other, "").source
+            if source:
+                return source
+    return ""
+
+
+# --- connections from the host's agent
+
+
+def client_services(host: Host, one_per_port: bool) -> Iterator[list[Service]]:
+    """The agent's outgoing connections: by service and port, the first packet to each configured server.
+
+    one_per_port   leave out further servers with the same port, because the firewall treats them all alike
+    """
+    for name, default_port in DEFAULT_CLIENT_PORTS.items():
+        by_port: dict[int, list[Service]] = {}
+        for server in host.servers(name):
+            address, port = _split_server(server, default_port)
+            if one_per_port and port in by_port:
+                continue
+            source, link = egress(host, address)
+            destination = address if is_address(address) else ""
+            packet = Packet("tcp", port, source, destination, link, outgoing=True)
+            by_port.setdefault(port, []).append(Service(name, packet))
+        yield from by_port.values()
+
+
+@lru_cache(maxsize=256)
+def _split_server(server: str, default_port: int) -> tuple[str, int]:
+    _host, _colon, port = server.rpartition(":")
+    has_port = server.count(":") == 1 and port.isdecimal()
+    return host_of(server), int(port) if has_port else default_port

@@ -1,0 +1,111 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The interfaces that connect gateways to the outside."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Annotated, TypedDict
+
+from ..entry import HostEntry
+from ..hosts import TERMINAL_LINKS, Fleet, Host, Lists, about, most_common
+
+
+class Uplink(HostEntry):
+    name: Annotated[str | None, "Name of the interface."]
+    mtu: Annotated[int | None, "Its MTU, in bytes."]
+    common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."]
+    uplinks: Annotated[int | None, "Uplinks with a known MTU (count)."]
+    merging_links: Annotated[
+        list[str] | None,
+        "The uplink and its lower interfaces, where LRO is enabled.",
+    ]
+
+
+class UplinkFacts(TypedDict):
+    uplinks: Annotated[
+        list[Uplink],
+        "The interfaces by which each gateway reaches the outside: bound to virtual ports, and no taps; one entry with null "
+        "leaves for a gateway of which nobody tells them.",
+    ]
+
+
+# Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
+_NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
+
+
+def names_by_host(fleet: Fleet) -> dict[str, list[str]]:
+    """Bound interfaces other than taps, which connect the cloud to the outside."""
+    if fleet.topology["bindings"] is None:
+        return {host.name: _datapath_uplinks(host) for host in fleet.hosts}
+    names: dict[str, list[str]] = {}
+    for binding in fleet.bindings:
+        if binding.host and not binding.interface.startswith("tap"):
+            names.setdefault(binding.host, []).append(binding.interface)
+    return names
+
+
+def _datapath_uplinks(host: Host) -> list[str]:
+    """Uplinks according to the datapath, for when NSDB is unavailable: ports that are neither taps nor MidoNet's own."""
+    ports = host.port_names or ()
+    return sorted(name for name in ports if not name.startswith(_NO_UPLINKS) and host.link(name))
+
+
+def build(fleet: Fleet, names: Mapping[str, list[str]]) -> Lists:
+    """names: the result of names_by_host()."""
+    uplinks: list[Uplink] = []
+    for gateway in fleet.in_group("gateway"):
+        uplinks += _uplinks_of(fleet, gateway, names.get(gateway.name, []))
+    mtus = [uplink["mtu"] for uplink in uplinks if uplink["mtu"] is not None]
+    common_mtu = most_common(mtus)
+    for uplink in uplinks:
+        uplink["common_mtu"] = common_mtu
+        uplink["uplinks"] = len(mtus)
+    evidence = ["underlay.ip_link", "overlay.datapath", "underlay.link_settings"]
+    return {"uplinks": (uplinks, about(evidence=evidence, shared=fleet.shared("overlay.bindings")))}
+
+
+def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
+    """A gateway's uplinks, or a null entry if they are unknown."""
+    for name in sorted(set(names)):
+        # An interface that does not exist is a different fault.
+        if not gateway.lacks_link(name):
+            yield _uplink(gateway, name)
+    if fleet.topology["bindings"] is None and gateway.port_names is None:
+        yield _entry(gateway, reason=f"{fleet.topology_reason}; {gateway.why('datapath')}")
+
+
+def _uplink(gateway: Host, name: str) -> Uplink:
+    link = gateway.link(name)
+    if link is None:
+        return _entry(gateway, name, reason=gateway.why("links"))
+    all_settings = gateway.facts["link_settings"]
+    if all_settings is None:
+        return _entry(gateway, name, link["mtu"], reason=gateway.why("link_settings"))
+    if not gateway.is_complete("link_settings"):
+        return _entry(gateway, name, link["mtu"])
+    with_lro = {settings["name"] for settings in all_settings if settings["large_receive_offload"]}
+    return _entry(gateway, name, link["mtu"], merging_links=sorted(with_lro & _with_lower_links(gateway, name)))
+
+
+def _entry(
+    gateway: Host, name: str | None = None, mtu: int | None = None, merging_links: list[str] | None = None, reason: str | None = None
+) -> Uplink:
+    """An entry that is not yet compared with the other gateways."""
+    return Uplink(host=gateway.name, name=name, mtu=mtu, common_mtu=None, uplinks=None, merging_links=merging_links, reason=reason)
+
+
+def _with_lower_links(host: Host, name: str) -> set[str]:
+    """A link and its lower devices: a VLAN's parent or a bond's members."""
+    links = host.links or {}
+    names = {name}
+    pending = [name]
+    while pending:
+        upper_name = pending.pop()
+        lower_names = {link["name"] for link in links.values() if link["master"] == upper_name}
+        upper = host.link(upper_name)
+        if upper and upper["parent"]:
+            lower_names.add(upper["parent"])
+        pending += lower_names - names
+        names |= lower_names
+    return names
