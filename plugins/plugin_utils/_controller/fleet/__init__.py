@@ -18,8 +18,9 @@ from ..packed import PackedList
 from . import coverage, last_errors, plan, times
 from .agent import agents, bindings, software
 from .bgp import gateways, routers, sessions, uplink_ports
-from .entry import About
-from .hosts import Entry, Fleet, Host, Lists, about, index_hosts, read_host
+from .entry import About, Entry, Lists, about
+from .hosts import Host, read_host
+from .index import Fleet, index_hosts
 from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, zones
 from .round_two import RoundTwo

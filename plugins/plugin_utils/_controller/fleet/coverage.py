@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from typing import Annotated, TypedDict
 
 from ....module_utils._host.facts.topology import Host as NsdbHost
-from .entry import HostEntry
-from .hosts import Fleet, Lists, about, short_name
+from .addresses import short_name
+from .entry import HostEntry, Lists, about
+from .index import Fleet
 
 
 class ExpectedAgent(HostEntry):

@@ -4,7 +4,12 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Literal, TypedDict
+from collections.abc import Iterable, Mapping
+from typing import Annotated, Any, Literal, TypedDict
+
+Facts = Mapping[str, Any]
+Entry = dict[str, Any]
+Lists = dict[str, tuple[Any, Entry]]  # a builder's result: each list and its status, by name
 
 
 class HostEntry(TypedDict):
@@ -39,3 +44,8 @@ class About(TypedDict):
     reason: Annotated[str | None, "Why it is not known."]
     evidence: Annotated[list[str], "Items that were read on each entry's own host."]
     shared: Annotated[list[SharedEvidence], "Evidence that was read elsewhere."]
+
+
+def about(state: str = "known", reason: str = "", evidence: Iterable[str] = (), shared: Iterable[Entry] = ()) -> Entry:
+    """Where a list came from: commands that ran on each entry's own host, and commands that ran elsewhere."""
+    return {"state": state, "reason": reason or None, "evidence": list(evidence), "shared": list(shared)}

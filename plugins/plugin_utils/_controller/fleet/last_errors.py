@@ -11,7 +11,9 @@ from typing import Annotated, Literal, NamedTuple, TypedDict
 
 from ....module_utils._host.facts._log import Log, Message
 from ....module_utils._host.facts.agent import Agent
-from .hosts import Fleet, Host, Lists, about
+from .entry import Lists, about
+from .hosts import Host
+from .index import Fleet
 
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 

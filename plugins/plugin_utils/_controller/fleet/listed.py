@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ....module_utils._host.facts.topology import Binding, Host, Port, Router, RouterPort
-from .hosts import Fleet
+from .index import Fleet
 
 
 def hosts(fleet: Fleet) -> list[Host]:

@@ -8,7 +8,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
-from .hosts import Fleet, Host, host_of, is_everywhere, most_common
+from .addresses import host_of, is_everywhere
+from .hosts import Host
+from .index import Fleet
 from .nsdb import zookeeper
 from .overlay import tunnels
 from .overlay.tunnels import Endpoint
@@ -16,6 +18,7 @@ from .round_two import RoundTwo
 from .server_ports import cassandra_port, zookeeper_port
 from .underlay import reachability
 from .underlay.routing import egress
+from .values import most_common
 
 
 def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:

@@ -6,6 +6,9 @@ from __future__ import annotations
 
 from typing import Annotated, TypedDict
 
+# A smoke run has only one round, so it has no results for individual pairs and servers.
+NO_SECOND_ROUND = "needs the second round, which did not run"
+
 
 class RoundTwo(TypedDict, total=False):
     """A host's parameters for the second round. Unknown ones are omitted, which skips the commands that need them."""

@@ -7,8 +7,9 @@ from __future__ import annotations
 import statistics
 from typing import Annotated, TypedDict
 
-from .entry import HostEntry
-from .hosts import Fleet, Host, Lists, about
+from .entry import HostEntry, Lists, about
+from .hosts import Host
+from .index import Fleet
 
 
 class EvidenceTime(HostEntry):

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import hosts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import addresses, values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
@@ -213,7 +213,7 @@ def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dic
     ],
 )
 def test_addresses_that_every_host_may_have(address: str, link: str, shared: bool) -> None:
-    assert hosts.is_everywhere(address, link) is shared
+    assert addresses.is_everywhere(address, link) is shared
 
 
 # --- scale
@@ -383,8 +383,8 @@ def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
 
 
 @pytest.mark.parametrize(
-    ("values", "common"),
+    ("samples", "common"),
     [([1500, 1500, 9000], 1500), ([], None), ([1, 2], 2), ([("a",), ("b",), ("b",)], ("b",))],
 )
-def test_most_common(values: list[Any], common: Any) -> None:
-    assert hosts.most_common(values) == common
+def test_most_common(samples: list[Any], common: Any) -> None:
+    assert values.most_common(samples) == common

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import ipaddress
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Fleet, read_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import read_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.routing import Networks
 from hypothesis import given
 from hypothesis import strategies as st

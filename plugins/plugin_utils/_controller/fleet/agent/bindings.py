@@ -10,8 +10,9 @@ from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.links import Link
 from .. import listed
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from ..overlay.tunnels import is_in_datapath
 
 

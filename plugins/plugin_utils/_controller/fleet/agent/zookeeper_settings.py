@@ -8,7 +8,10 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, TypedDict
 
-from ..hosts import Fleet, Host, host_of, is_local, most_common
+from ..addresses import host_of, is_local
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 
 
 class ZookeeperSettings(TypedDict):

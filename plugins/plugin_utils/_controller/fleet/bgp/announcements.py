@@ -8,7 +8,8 @@ from typing import Literal, NamedTuple
 
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .. import ip, listed
-from ..hosts import Fleet, Host
+from ..hosts import Host
+from ..index import Fleet
 from .daemons import daemons_of, midonet_gateways, without_prefix_length
 
 

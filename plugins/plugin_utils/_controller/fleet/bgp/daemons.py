@@ -12,7 +12,8 @@ from .....module_utils._host.facts.bgp import Peer, Session
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
-from ..hosts import Fleet, Host
+from ..hosts import Host
+from ..index import Fleet
 
 # While a peer restarts gracefully its routes stay in use.
 WORKING_STATES = ("established", "restarting")

@@ -10,8 +10,9 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .daemons import (
     as_numbers_by_router,
     bgp_hosts,

@@ -12,8 +12,10 @@ from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
 from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
 from .. import ip, listed
-from ..entry import HostEntry
-from ..hosts import TERMINAL_LINKS, TERMINALS, Fleet, Host, Lists, about
+from ..addresses import TERMINAL_LINKS, TERMINALS
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from . import announcements, session_ends
 from .daemons import (
     WORKING_STATES,

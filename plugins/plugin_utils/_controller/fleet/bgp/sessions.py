@@ -11,8 +11,10 @@ from .....module_utils._host.facts.bgp import Peer, SessionState
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
 from ...model import duration
-from ..entry import PairEntry
-from ..hosts import Fleet, Host, Lists, about, lower
+from ..entry import Lists, PairEntry, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import lower
 from . import session_ends
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
 

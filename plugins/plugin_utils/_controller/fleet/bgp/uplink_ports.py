@@ -11,8 +11,9 @@ from .....module_utils._host.facts.topology import RouterPort
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..agent.bindings import Binding
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .daemons import as_numbers_by_router, midonet_gateways, without_prefix_length
 
 

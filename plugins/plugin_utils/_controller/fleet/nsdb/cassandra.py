@@ -10,8 +10,11 @@ from typing import Annotated, NamedTuple, TypedDict
 from .....module_utils._host.facts.cassandra import RingMember
 from .....module_utils._host.parsers._parsed import blank
 from .. import ip
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about, is_address, most_common
+from ..addresses import is_address
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 
 
 class RingNode(HostEntry):

@@ -8,8 +8,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, TypedDict, cast
 
-from ..entry import PairEntry
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+from ..addresses import host_of
+from ..entry import Lists, PairEntry, about
+from ..hosts import Host
+from ..index import Fleet
+from ..round_two import NO_SECOND_ROUND
 
 _Service = Literal["zookeeper", "cassandra"]
 _Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]

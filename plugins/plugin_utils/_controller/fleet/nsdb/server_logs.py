@@ -8,8 +8,9 @@ import re
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.facts._log import Log, Signature
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 
 
 class ServerMessage(HostEntry):

@@ -8,8 +8,11 @@ from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
 from .. import ip
-from ..entry import HostEntry
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+from ..addresses import host_of
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..round_two import NO_SECOND_ROUND
 from .zookeeper_config import configured_servers, count_voters, zookeeper_hosts
 
 

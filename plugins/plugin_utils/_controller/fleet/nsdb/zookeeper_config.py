@@ -8,8 +8,10 @@ from collections import Counter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about, most_common
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 
 
 class EnsembleServer(HostEntry):

@@ -9,9 +9,11 @@ from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts._log import Signature
 from .. import ip
-from ..entry import HostEntry
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from ..last_errors import remedy_for
+from ..round_two import NO_SECOND_ROUND
 from .zookeeper import NO_SERVER
 from .zookeeper_config import configured_servers, zookeeper_hosts
 

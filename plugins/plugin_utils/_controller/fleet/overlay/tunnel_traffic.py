@@ -16,7 +16,10 @@ from operator import itemgetter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.tunnels import Growth, Peer
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about
+from ..entry import Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..round_two import NO_SECOND_ROUND
 from .tunnels import Endpoint
 
 

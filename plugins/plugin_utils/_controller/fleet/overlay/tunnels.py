@@ -20,10 +20,14 @@ from .....module_utils._host.facts.probes import PING_HEADERS, FullSizePing, Pat
 from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
 from .. import ip, listed
-from ..entry import UNMEASURED, HostEntry, Measured, PairEntry
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of, is_ipv4, most_common
+from ..addresses import host_of, is_ipv4
+from ..entry import UNMEASURED, HostEntry, Lists, Measured, PairEntry, about
+from ..hosts import Host
+from ..index import Fleet
+from ..round_two import NO_SECOND_ROUND
 from ..underlay.packet_filter import Stopped, stopped_pings
 from ..underlay.routing import Networks, RouteTable
+from ..values import most_common
 
 
 class Overlay(TypedDict):

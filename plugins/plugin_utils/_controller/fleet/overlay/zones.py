@@ -14,8 +14,9 @@ from typing import Annotated, TypedDict
 
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .tunnels import overlay_zones, zone_label
 
 

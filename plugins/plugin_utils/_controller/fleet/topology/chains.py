@@ -7,7 +7,8 @@ from __future__ import annotations
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.topology import Port
-from ..hosts import Fleet, Lists, about
+from ..entry import Lists, about
+from ..index import Fleet
 
 
 class PortChains(TypedDict):

@@ -11,7 +11,8 @@ from typing import Annotated, Any, Literal, NamedTuple, TypedDict
 from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
 from .. import listed
 from ..agent.bindings import tap_name
-from ..hosts import Fleet, Lists, about
+from ..entry import Lists, about
+from ..index import Fleet
 
 
 class NeutronDifference(TypedDict):

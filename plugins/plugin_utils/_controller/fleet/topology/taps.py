@@ -12,8 +12,9 @@ from .....module_utils._host.facts.topology import Port
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..agent.bindings import lists_all_links, tap_name
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 
 
 class Tap(HostEntry):

@@ -10,7 +10,8 @@ from typing import Annotated, TypedDict
 from .. import listed
 from ..agent.bindings import Binding
 from ..bgp.routers import default_route_learners
-from ..hosts import Fleet, Lists, about
+from ..entry import Lists, about
+from ..index import Fleet
 
 
 class VirtualRouter(TypedDict):

@@ -8,8 +8,9 @@ import re
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.facts.security import Denial, Security
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .programs import possible_programs
 
 System = Literal["selinux", "apparmor"]

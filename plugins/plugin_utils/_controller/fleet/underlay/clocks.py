@@ -9,8 +9,10 @@ from statistics import median_low
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.clock import Clock, is_own_clock
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about, most_common
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 
 
 class ClockOffset(HostEntry):

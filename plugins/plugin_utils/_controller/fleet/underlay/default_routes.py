@@ -9,8 +9,9 @@ from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.routing_rules import RoutingRule
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .routing import UNKNOWN_TABLES, is_default, metric_of
 
 

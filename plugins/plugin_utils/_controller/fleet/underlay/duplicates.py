@@ -10,8 +10,9 @@ from sys import intern
 from typing import Annotated, NamedTuple, TypedDict
 
 from .. import ip
-from ..entry import HostEntry, PairEntry
-from ..hosts import Fleet, Host, Lists, OwnAddress, about
+from ..entry import HostEntry, Lists, PairEntry, about
+from ..hosts import Host, OwnAddress
+from ..index import Fleet
 from .unknown_nics import unknown_nics
 
 

@@ -9,8 +9,9 @@ from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.filesystems import Filesystem
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 
 
 class UsedFilesystem(HostEntry):

@@ -9,8 +9,9 @@ from collections.abc import Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.firewall import Firewall
-from ..entry import UNMEASURED, HostEntry, Measured
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import UNMEASURED, HostEntry, Lists, Measured, about
+from ..hosts import Host
+from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
 from .packet_filter import Verdict, is_unfiltered, source_networks, verdict_of

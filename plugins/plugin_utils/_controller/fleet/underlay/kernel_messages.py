@@ -7,8 +7,9 @@ from __future__ import annotations
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.kernel_log import Event
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .programs import possible_programs
 
 

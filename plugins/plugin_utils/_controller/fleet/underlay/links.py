@@ -11,9 +11,12 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.links import Growth as LinkGrowth
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about, host_of, lower
+from ..addresses import host_of
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from ..overlay.tunnels import Endpoint
+from ..values import lower
 from .next_hops import NextHop, actual_macs, next_hops
 from .observed_traffic import Traffic
 from .peer_routes import RouteFinder, RouteTo, Target, is_unremarkable

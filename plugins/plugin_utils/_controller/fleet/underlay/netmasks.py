@@ -12,8 +12,9 @@ from typing import Annotated, NamedTuple, TypedDict
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.parsers._parsed import blank
 from .. import ip
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
 from .links import LinkUses
 
 

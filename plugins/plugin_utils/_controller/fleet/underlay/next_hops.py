@@ -8,7 +8,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Annotated
 
 from ..entry import PairEntry
-from ..hosts import Fleet, Host, lower
+from ..hosts import Host
+from ..index import Fleet
+from ..values import lower
 from .peer_routes import RouteTo
 
 

@@ -11,8 +11,10 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.kernel_log import Event
 from .....module_utils._host.facts.link_settings import LinkSettings
 from .....module_utils._host.parsers._parsed import blank
-from ..entry import HostEntry
-from ..hosts import Fleet, Host, Lists, about, most_common
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 from .links import LinkUses
 
 

@@ -17,9 +17,11 @@ from collections.abc import Collection, Iterable, Mapping
 from sys import intern
 
 from .....module_utils._host.facts.links import Growth as LinkGrowth
+from ..addresses import host_of
 from ..agent import agents
 from ..entry import UNMEASURED, Measured
-from ..hosts import Fleet, Host, host_of
+from ..hosts import Host
+from ..index import Fleet
 from ..nsdb.clients import ServerConnection
 from ..overlay import tunnels
 from ..overlay.tunnel_traffic import TunnelTraffic

@@ -15,7 +15,8 @@ from typing import Literal, NamedTuple, cast
 
 from .....module_utils._host.facts.firewall import Firewall, Nftables
 from .....module_utils._host.parsers._packet_filter import Chain, Match, Rule
-from ..hosts import Facts, Host
+from ..entry import Facts
+from ..hosts import Host
 from .packet_matches import CONCATENATION, Packet, fields_of, is_within, rule_matches, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "undecidable"]

@@ -12,10 +12,12 @@ from .....module_utils._host.facts.probes import PING_HEADERS
 from .....module_utils._host.facts.server_pings import ServerPing
 from .....module_utils._host.parsers._parsed import blank
 from .. import ip
-from ..entry import PairEntry
-from ..hosts import NO_SECOND_ROUND, Fleet, Host, Lists, about, host_of
+from ..addresses import host_of
+from ..entry import Lists, PairEntry, about
+from ..hosts import Host
+from ..index import Fleet
 from ..overlay.tunnels import TunnelPair
-from ..round_two import RoundTwo
+from ..round_two import NO_SECOND_ROUND, RoundTwo
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
 from .routing import Networks, egress

@@ -9,8 +9,10 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from .....module_utils._host.facts.datapath import Port
+from ..addresses import host_of, is_address
 from ..agent import agents
-from ..hosts import Fleet, FleetAddress, Host, host_of, is_address
+from ..hosts import Host
+from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, zookeeper_port

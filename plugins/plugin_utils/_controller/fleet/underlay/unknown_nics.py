@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from .....module_utils._host.facts.neighbours import Neighbour
-from ..hosts import Fleet, is_everywhere, is_shared
+from ..addresses import is_everywhere
+from ..hosts import is_shared
+from ..index import Fleet
 
 _NULL_MAC = "00:00:00:00:00:00"
 

@@ -7,8 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Annotated, TypedDict
 
-from ..entry import HostEntry
-from ..hosts import TERMINAL_LINKS, Fleet, Host, Lists, about, most_common
+from ..addresses import TERMINAL_LINKS
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..values import most_common
 
 
 class Uplink(HostEntry):
