@@ -112,8 +112,9 @@ def _analyse(path: str, live: bool) -> None:
         before = _usage()[0] if prepared else 0
         if prepared:
             _in_a_process(lambda: import_module(".record.numbers", pipeline.__package__).number_secrets(Record.open(path)))
+        evaluate = getattr(pipeline, "evaluate", None) or pipeline.judge  # its name in earlier commits
         for role in pipeline.roles():
-            _in_a_process(lambda role=role: pipeline.judge(Record.open(path), role, *prepared))
+            _in_a_process(lambda role=role: evaluate(Record.open(path), role, *prepared))
     _in_a_process(report)
     seconds, peak = _usage()
     causes: list[Mapping[str, Any]] = json.loads((Path(path) / "diagnosis.json").read_text("utf-8"))["causes"]
@@ -128,8 +129,9 @@ def _usage() -> tuple[float, int]:
 
 def _receive(pipeline: Any, record: Any, directory: Path) -> None:
     parts = pipeline.parts_of(pipeline.collection_checks())
+    module = getattr(pipeline, "host_facts", None) or import_module(".speed.prepared", pipeline.__package__)  # earlier commits, this one
     for host in record.hosts():
-        work = partial(pipeline.host_facts.prepare, record.path, host, parts, directory)
+        work = partial(module.prepare, record.path, host, parts, directory)
         if "api" in record.planned_groups(host):
             _in_a_process(partial(work, alone=True))
         else:

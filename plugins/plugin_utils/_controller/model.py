@@ -32,20 +32,25 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
+_TIME_UNITS = {"days": 86400, "h": 3600, "min": 60}
+
 
 def duration(seconds: float) -> str:
     """Format a duration in the largest unit that gives at least 2."""
-    size, unit = next(
-        ((size, unit) for size, unit in ((86400, "{} days"), (3600, "{} h"), (60, "{} min")) if seconds >= 2 * size), (1, "{} s")
-    )
-    return unit.format(f"{seconds / size:.0f}")
+    for unit, size in _TIME_UNITS.items():
+        if seconds >= 2 * size:
+            return f"{seconds / size:.0f} {unit}"
+    return f"{seconds:.0f} s"
 
 
 def crash_text(error: Exception) -> str:
     """What failed and where, in one line."""
+    text = " ".join(f"{type(error).__name__}: {error}".split())[:300]
     frames = traceback.extract_tb(error.__traceback__)
-    place = f" ({Path(frames[-1].filename).name} line {frames[-1].lineno})" if frames else ""
-    return " ".join(f"{type(error).__name__}: {error}".split())[:300] + place
+    if not frames:
+        return text
+    innermost = frames[-1]
+    return f"{text} ({Path(innermost.filename).name} line {innermost.lineno})"
 
 
 class Subject(NamedTuple):
@@ -66,7 +71,9 @@ class Subject(NamedTuple):
 
     def __str__(self) -> str:
         where = f"{self.host} to {self.peer}" if self.host and self.peer else self.host
-        return f"{where}:{self.name}" if where and self.name else where or self.name or "the fleet"
+        if where and self.name:
+            return f"{where}:{self.name}"
+        return where or self.name or "the fleet"
 
 
 class Evidence(NamedTuple):
@@ -109,7 +116,7 @@ class Quiet(NamedTuple):
 
     counts  how many there are, by host role, status and reason
     hosts   of these, and of those of the earlier checks of the same role
-    tables  their QuietRows, a few hundred at a time (packed.to_columns)
+    tables  their QuietRows, a few hundred at a time (speed.packed.to_columns)
     """
 
     check: str
@@ -152,7 +159,7 @@ class Cause:
     """A root cause: one or more grouped findings, and their symptoms.
 
     certainty  direct evidence: it was seen; inferred: it was concluded from several findings;
-               possible: it may itself follow from what was not judged (suspects)
+               possible: it may itself follow from what could not be checked (suspects)
     """
 
     title: str
@@ -162,10 +169,12 @@ class Cause:
     suspects: tuple[PossibleCause, ...] = ()
     remedy: str = ""
     folded: str = ""  # the rule that made one cause of several findings, empty when there is one
-    group: str = ""  # what the folded findings share: a rack, a server, a configuration value
+    group: str = ""  # what the grouped findings share: a rack, a server, a configuration value
     differences: tuple[Difference, ...] = ()  # what sets the suspected hosts apart, where the cause may only be an effect
 
     @property
     def fails(self) -> bool:
         """Whether the cause, or any symptom of a cause that is only a warning, is a failure."""
-        return any(one.status == "fail" for one in self.findings) or any(one.finding.status == "fail" for one in self.symptoms)
+        if any(finding.status == "fail" for finding in self.findings):
+            return True
+        return any(symptom.finding.status == "fail" for symptom in self.symptoms)

@@ -29,7 +29,19 @@ KEYWORDS = frozenset(
 )
 
 
-_TYPES = {str: "string", int: "integer", float: "number", bool: "boolean", NoneType: "null"}
+_TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
+# For values, in the order in which they are tested: a bool is an int, too.
+_TYPES_OF_VALUES = {**_TYPES, list: "array", Mapping: "object"}
+_TYPES_IN_WORDS = {
+    "null": "nothing",
+    "boolean": "true or false",
+    "integer": "a number",
+    "number": "a number",
+    "string": "text",
+    "array": "a list",
+    "object": "a mapping",
+}
+_FEW_WORDS = 12
 
 
 @cache
@@ -39,23 +51,45 @@ def schema_of(kind: Any) -> dict[str, Any]:
     The description of a value is the text of its Annotated, else the docstring of its TypedDict.
     """
     if is_typeddict(kind):
-        fields = {name: schema_of(field) for name, field in get_type_hints(kind, include_extras=True).items()}
-        described = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
-        required = [name for name in fields if name in kind.__required_keys__]
-        return {**described, "type": "object", "additionalProperties": False, "required": required, "properties": fields}
-    origin, inner = get_origin(kind), get_args(kind)
+        return _schema_of_record(kind)
+    origin = get_origin(kind)
+    arguments = get_args(kind)
     if origin is Annotated:
-        return {**schema_of(inner[0]), "description": inner[1]}
+        annotated, description, *_rest = arguments
+        return {**schema_of(annotated), "description": description}
     if origin in (Union, UnionType):
-        (known,) = (schema_of(one) for one in inner if one is not NoneType)
-        return {**known, "type": [known["type"], "null"], **({"enum": [*known["enum"], None]} if "enum" in known else {})}
+        [not_none] = [argument for argument in arguments if argument is not NoneType]
+        return _or_null(schema_of(not_none))
     if origin is Literal:
-        return {"type": "string", "enum": list(inner)}
+        return {"type": "string", "enum": list(arguments)}
     if origin is list:
-        return {"type": "array", "items": schema_of(inner[0])}
+        [element] = arguments
+        return {"type": "array", "items": schema_of(element)}
     if origin is dict:
-        return {"type": "object", "additionalProperties": schema_of(inner[1])}
-    return {} if kind is Any else {"type": _TYPES[kind]}
+        _key, value = arguments
+        return {"type": "object", "additionalProperties": schema_of(value)}
+    if kind is Any:
+        return {}
+    return {"type": _TYPES[kind]}
+
+
+def _schema_of_record(kind: Any) -> dict[str, Any]:
+    hints = get_type_hints(kind, include_extras=True)
+    description = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
+    return {
+        **description,
+        "type": "object",
+        "additionalProperties": False,
+        "required": [name for name in hints if name in kind.__required_keys__],
+        "properties": {name: schema_of(hint) for name, hint in hints.items()},
+    }
+
+
+def _or_null(schema: Schema) -> dict[str, Any]:
+    nullable = {**schema, "type": [schema["type"], "null"]}
+    if "enum" in schema:
+        nullable["enum"] = [*schema["enum"], None]
+    return nullable
 
 
 def did_you_mean(word: str, known: Iterable[str]) -> str:
@@ -64,7 +98,9 @@ def did_you_mean(word: str, known: Iterable[str]) -> str:
     near = difflib.get_close_matches(word, words, n=1, cutoff=0.6)
     if near:
         return f' (did you mean "{near[0]}"?)'
-    return f" (known: {', '.join(words)})" if words and len(words) <= 12 else ""
+    if 0 < len(words) <= _FEW_WORDS:
+        return f" (known: {', '.join(words)})"
+    return ""
 
 
 def types_of(schema: Schema) -> set[str]:
@@ -84,110 +120,132 @@ def follow(reference: str, document: Schema) -> Schema:
 
 def problem(value: Any, schema: Schema, document: Schema | None = None, place: str = "") -> str | None:
     """The first schema violation, as "place: problem"; None if the value is valid."""
-    document = schema if document is None else document
+    if document is None:
+        document = schema
     if "$ref" in schema:
         return problem(value, follow(schema["$ref"], document), document, place)
     choices = schema.get("anyOf") or schema.get("oneOf")
     if choices:
-        return _problem_any(value, choices, document, place)
-    where = f"{place}: " if place else ""
-    types = types_of(schema)
-    if types and _type_of(value) not in types and not (_type_of(value) == "integer" and "number" in types):
-        return f"{where}is {_article(_type_of(value))}, not {' or '.join(_article(name) for name in sorted(types))}"
-    if "enum" in schema and value not in schema["enum"]:
-        return f'{where}"{value}" is not one of {", ".join(map(str, schema["enum"]))}{_near(value, schema["enum"])}'
-    if isinstance(value, str):
-        return _problem_text(value, schema, where)
+        return _choice_problem(value, choices, document, place)
+
+    own_problem = _type_problem(value, schema) or _enum_problem(value, schema) or _content_problem(value, schema)
+    if own_problem:
+        return f"{place}: {own_problem}" if place else own_problem
     if isinstance(value, Mapping):
-        return _problem_object(value, schema, document, place)
+        return _field_problem(value, schema, document, place)
     if isinstance(value, list):
-        return _problem_list(value, schema, document, place)
-    if isinstance(value, int | float):
-        return _problem_number(value, schema, where)
+        return _list_problem(value, schema, document, place)
     return None
 
 
-def _problem_any(value: Any, choices: list[Schema], document: Schema, place: str) -> str | None:
+def _choice_problem(value: Any, choices: list[Schema], document: Schema, place: str) -> str | None:
+    """If no choice is valid, the problem with the first one of the value's type, or else with the first one."""
     problems = [problem(value, choice, document, place) for choice in choices]
     if None in problems:
         return None
-    fitting = [found for found, choice in zip(problems, choices, strict=True) if _type_of(value) in types_of(choice)]
-    return fitting[0] if fitting else problems[0]
+    for choice, choice_problem in zip(choices, problems, strict=True):
+        if _type_of(value) in types_of(choice):
+            return choice_problem
+    return problems[0]
 
 
-def _problem_text(value: str, schema: Schema, where: str) -> str | None:
+def _type_problem(value: Any, schema: Schema) -> str | None:
+    allowed = types_of(schema)
+    actual = _type_of(value)
+    if not allowed or actual in allowed:
+        return None
+    if actual == "integer" and "number" in allowed:
+        return None
+    expected = " or ".join(map(_in_words, sorted(allowed)))
+    return f"is {_in_words(actual)}, not {expected}"
+
+
+def _enum_problem(value: Any, schema: Schema) -> str | None:
+    if "enum" not in schema or value in schema["enum"]:
+        return None
+    words = list(map(str, schema["enum"]))
+    message = f'"{value}" is not one of {", ".join(words)}'
+    hint = did_you_mean(str(value), words)
+    return message + hint if "did you mean" in hint else message
+
+
+def _content_problem(value: Any, schema: Schema) -> str | None:
+    if isinstance(value, str):
+        return _text_problem(value, schema)
+    if isinstance(value, int | float):
+        return _number_problem(value, schema)
+    if isinstance(value, Mapping):
+        return _key_problem(value, schema)
+    return None
+
+
+def _text_problem(value: str, schema: Schema) -> str | None:
     if "pattern" in schema and not re.search(schema["pattern"], value):
-        return f'{where}"{value}" does not look like {schema.get("description", schema["pattern"])}'
+        return f'"{value}" does not look like {schema.get("description", schema["pattern"])}'
     if len(value) < schema.get("minLength", 0):
-        return f"{where}is empty"
+        return "is empty"
     if len(value) > schema.get("maxLength", len(value)):
-        return f"{where}is longer than {schema['maxLength']} characters"
+        return f"is longer than {schema['maxLength']} characters"
     return None
 
 
-def _problem_number(value: float, schema: Schema, where: str) -> str | None:
+def _number_problem(value: float, schema: Schema) -> str | None:
     if value < schema.get("minimum", value):
-        return f"{where}{value} is less than {schema['minimum']}"
+        return f"{value} is less than {schema['minimum']}"
     if value > schema.get("maximum", value):
-        return f"{where}{value} is more than {schema['maximum']}"
+        return f"{value} is more than {schema['maximum']}"
     return None
 
 
-def _problem_object(value: Mapping[Any, Any], schema: Schema, document: Schema, place: str) -> str | None:
-    where = f"{place}: " if place else ""
+def _key_problem(value: Mapping[Any, Any], schema: Schema) -> str | None:
     known = schema.get("properties", {})
-    rest = schema.get("additionalProperties", True)
-    for key in value:
-        if key not in known and rest is False:
-            return f'{where}unknown key "{key}"{did_you_mean(str(key), known)}'
+    if schema.get("additionalProperties") is False:
+        for key in value:
+            if key not in known:
+                return f'unknown key "{key}"{did_you_mean(str(key), known)}'
     for key in schema.get("required", ()):
         if key not in value:
-            return f'{where}"{key}" is missing'
-    for key, inner in value.items():
-        inner_schema = known.get(key, rest)
-        if isinstance(inner_schema, Mapping):
-            found = problem(inner, inner_schema, document, f"{place}.{key}" if place else str(key))
-            if found:
-                return found
+            return f'"{key}" is missing'
     return None
 
 
-def _problem_list(value: list[Any], schema: Schema, document: Schema, place: str) -> str | None:
+def _field_problem(value: Mapping[Any, Any], schema: Schema, document: Schema, place: str) -> str | None:
+    known = schema.get("properties", {})
+    for key, field in value.items():
+        field_schema = known.get(key, schema.get("additionalProperties"))
+        if not isinstance(field_schema, Mapping):
+            continue
+        field_place = f"{place}.{key}" if place else str(key)
+        violation = problem(field, field_schema, document, field_place)
+        if violation:
+            return violation
+    return None
+
+
+def _list_problem(value: list[Any], schema: Schema, document: Schema, place: str) -> str | None:
+    name = place or "the list"
     if len(value) < schema.get("minItems", 0):
-        return f"{place or 'the list'}: is empty"
-    if schema.get("uniqueItems") and any(one in value[:index] for index, one in enumerate(value)):
-        return f"{place or 'the list'}: has duplicate entries"
-    for number, inner in enumerate(value, 1):
-        found = problem(inner, schema.get("items", {}), document, f"{place}[{number}]")
-        if found:
-            return found
+        return f"{name}: is empty"
+    if schema.get("uniqueItems") and _has_duplicates(value):
+        return f"{name}: has duplicate entries"
+    for number, element in enumerate(value, 1):
+        violation = problem(element, schema.get("items", {}), document, f"{place}[{number}]")
+        if violation:
+            return violation
     return None
+
+
+def _has_duplicates(elements: list[Any]) -> bool:
+    """The elements need not be hashable."""
+    return any(elements.count(element) > 1 for element in elements)
 
 
 def _type_of(value: Any) -> str:
-    if value is None:
-        return "null"
-    for name, kind in (("boolean", bool), ("integer", int), ("number", float), ("string", str), ("array", list), ("object", Mapping)):
+    for kind, name in _TYPES_OF_VALUES.items():
         if isinstance(value, kind):
             return name
     return type(value).__name__
 
 
-_ARTICLES = {
-    "null": "nothing",
-    "boolean": "true or false",
-    "integer": "a number",
-    "number": "a number",
-    "string": "text",
-    "array": "a list",
-    "object": "a mapping",
-}
-
-
-def _article(name: str) -> str:
-    return _ARTICLES.get(name, f"a {name}")
-
-
-def _near(value: Any, known: list[Any]) -> str:
-    hint = did_you_mean(str(value), [str(word) for word in known])
-    return hint if "did you mean" in hint else ""
+def _in_words(type_name: str) -> str:
+    return _TYPES_IN_WORDS.get(type_name, f"a {type_name}")

@@ -16,11 +16,20 @@ import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import host_facts, packed, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, plain
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet, host_facts, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import reports, results, rules
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis, RoleFindings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import (
+    batches,
+    counting,
+    forking,
+    json_stream,
+    packed,
+    prepared,
+)
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write
@@ -73,27 +82,27 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
 
 def test_any_number_of_processors_gives_the_same(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
     def seen() -> tuple[list, set[str]]:
-        batches = list(host_facts.batches(Record.open(record.path)))
-        return [host for batch in batches for host in batch.hosts], {line for batch in batches for line in batch.problems}
+        built = list(batches.batches(Record.open(record.path)))
+        return [host for batch in built for host in batch.hosts], {line for batch in built for line in batch.problems}
 
     evidence = record.path / "hosts/compute2/underlay.evidence"
     evidence.write_text(evidence.read_text().removesuffix("==== end\n"))
     hosts, problems = seen()
-    monkeypatch.setattr(host_facts, "_BATCH", 1)
-    monkeypatch.setattr(host_facts, "_processors", lambda: 3)
+    monkeypatch.setattr(host_facts, "BATCH_SIZE", 1)
+    monkeypatch.setattr(forking, "_processors", lambda: 3)
     assert seen() == (hosts, problems)
     assert [host.name for host in hosts] == list(HOSTS)
     assert "cut off" in str(problems)
 
 
 def test_prepared_facts_are_used_unless_the_evidence_changed(record: Record, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(host_facts, "_BATCH", 2)
+    monkeypatch.setattr(host_facts, "BATCH_SIZE", 2)
     for host in HOSTS:
-        host_facts.prepare(record.path, host, pipeline.parts_of(pipeline.collection_checks()), tmp_path / "prepared")
+        prepared.prepare(record.path, host, pipeline.parts_of(pipeline.collection_checks()), tmp_path / "prepared")
     record.write_answer("compute1", ["compute"], 1, "complete", "", [Output("underlay.filesystems", exit_code=0, stdout=FULL)])
     read, outputs = [], record.outputs
     monkeypatch.setattr(record, "outputs", lambda host: read.append(host) or outputs(host))
-    found = pipeline.judge(record, "underlay", tmp_path / "prepared").not_quiet("underlay.resource.disk")
+    found = pipeline.evaluate(record, "underlay", tmp_path / "prepared").not_quiet("underlay.resource.disk")
     assert {one.subject.host for one in found if one.status == "fail"} == {"compute1", "zk1"}
     assert read == ["compute1"]
 
@@ -104,20 +113,20 @@ def test_only_one_topology_is_kept(tmp_path: Path, prepare: bool) -> None:
     record = Record.open(tmp_path / "record")
     apis = [host for host in record.hosts() if "api" in record.planned_groups(host)]
     for host in apis if prepare else ():
-        host_facts.prepare(record.path, host, (), tmp_path, alone=True)
-    hosts = [host for batch in host_facts.batches(record, (), tmp_path) for host in batch.hosts]
+        prepared.prepare(record.path, host, (), tmp_path, alone=True)
+    hosts = [host for batch in batches.batches(record, (), tmp_path) for host in batch.hosts]
     assert sorted(host.name for host in hosts) == record.hosts()
     assert [host.name for host in hosts if host.facts["topology"]] == apis[:1] != apis
 
 
 def test_json_in_pieces_is_the_same_json() -> None:
     value = {"long": [{"n": number} for number in range(1001)], "short": [[], {}, {"b": None, "a": "é"}], "empty": {}}
-    assert "".join(pipeline.stored.json_pieces(value)) == json.dumps(value, sort_keys=True, separators=(",", ":"))
+    assert "".join(json_stream.json_pieces(value)) == json.dumps(value, sort_keys=True, separators=(",", ":"))
 
 
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
     for role in pipeline.roles():  # as a live run does: one role at a time, each with a record of its own
-        pipeline.judge(Record.open(record.path), role)
+        pipeline.evaluate(Record.open(record.path), role)
     pipeline.diagnose(Record.open(record.path))
     live = (record.path / "diagnosis.json").read_bytes()
     pipeline.diagnose(Record.open(record.path))
@@ -138,8 +147,8 @@ def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: in
     write.write(made, tmp_path / "record", lose=0.02)
     record = Record.open(tmp_path / "record")
     with pytest.MonkeyPatch.context() as as_if_large:
-        as_if_large.setattr(host_facts, "LARGE_FLEET", 0)
-        as_if_large.setattr(plain, "_IN_FULL", 2)
+        as_if_large.setattr(batches, "LARGE_FLEET", 0)
+        as_if_large.setattr(counting, "_IN_FULL", 2)
         as_if_large.setattr(packed, "_CHUNK", 7)
         counted = pipeline.diagnose(record)
     pipeline.render(record, counted)
@@ -236,7 +245,7 @@ def test_hosts_that_are_silent_are_told(record: Record) -> None:
 
 
 @pytest.mark.parametrize("damage", ["manifest", "host", "evidence", "everything derived", "no manifest"])
-def test_a_damaged_record_is_still_judged(record: Record, damage: str) -> None:
+def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> None:
     pipeline.diagnose(record)
     files = {
         "manifest": ["manifest.json"],
@@ -261,8 +270,8 @@ def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.Mo
             raise ZeroDivisionError("division by zero")
         return real(outputs, host)
 
-    real = host_facts.host_facts.groups_without_agent
-    monkeypatch.setattr(host_facts.host_facts, "groups_without_agent", broken)
+    real = host_facts.facts.groups_without_agent
+    monkeypatch.setattr(host_facts.facts, "groups_without_agent", broken)
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["verdict"]["tool_failed"]
     (error,) = diagnosis["tool_errors"]
@@ -280,33 +289,33 @@ def test_a_crash_in_one_subsystem_is_the_tools(record: Record, monkeypatch: pyte
     assert any(error.startswith("facts of compute1, links: KeyError") for error in diagnosis["tool_errors"])
 
 
-@pytest.mark.parametrize("where", ["fleet.build", "causes.find", "judged"])
+@pytest.mark.parametrize("where", ["fleet.build", "causes.find", "evaluation"])
 def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPatch, where: str) -> None:
     if where == "fleet.build":
-        real_build = pipeline.fleet.lists
-        monkeypatch.setattr(pipeline.fleet, "lists", lambda hosts: real_build(hosts) if hosts == [] else 1 / 0)
+        real_build = fleet.lists
+        monkeypatch.setattr(fleet, "lists", lambda hosts: real_build(hosts) if hosts == [] else 1 / 0)
     elif where == "causes.find":
-        monkeypatch.setattr(pipeline.causes, "find", lambda *_: 1 / 0)
+        monkeypatch.setattr(causes, "find", lambda *_: 1 / 0)
     else:
-        real = pipeline.judged
+        real = results.evaluate_lazily
 
         def broken(checks, *args, **kwargs):
             if any(check.id == "underlay.link.carrier" for check in checks):
                 raise ZeroDivisionError("division by zero")
             return real(checks, *args, **kwargs)
 
-        monkeypatch.setattr(pipeline, "judged", broken)
-        monkeypatch.setattr(pipeline, "judged_in_short", broken)
+        monkeypatch.setattr(results, "evaluate_lazily", broken)
+        monkeypatch.setattr(results, "evaluate_counting", broken)
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["verdict"]["tool_failed"]
     assert any("ZeroDivisionError" in error for error in diagnosis["tool_errors"])
-    if where != "fleet.build":  # that disk is judged with what the fleet knows of it
+    if where != "fleet.build":  # that disk is checked with what the fleet knows of it
         assert ("underlay.resource.disk", "zk1") in roots(diagnosis)
     assert len(diagnosis["counts"]["by_check"]) > 40
 
 
 def test_a_report_that_breaks_spares_the_others(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pipeline, "html", lambda *_: 1 / 0)
+    monkeypatch.setattr(reports, "html", lambda *_: 1 / 0)
     diagnosis = pipeline.diagnose(record)
     (failed,) = pipeline.render(record, diagnosis)
     assert failed.startswith("report.html: ZeroDivisionError")
@@ -330,19 +339,19 @@ def test_errors_while_asking_are_told(record: Record) -> None:
     assert diagnosis["tool_errors"] == ["collect for compute1: KeyError: 'x' (a.py line 3)"]
 
 
-def test_a_record_that_cannot_be_written_can_be_judged(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_record_that_cannot_be_written_can_be_evaluated(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*path):
         raise PermissionError(13, "Permission denied")
 
     read_only = Record.open(record.path)
     monkeypatch.setattr(read_only.files, "writing", refuse)
-    assert any(one.status == "fail" for one in pipeline.judge(read_only, "underlay"))
+    assert any(one.status == "fail" for one in pipeline.evaluate(read_only, "underlay"))
     assert not (record.path / "findings").exists()
 
 
 def test_without_a_date_the_day_is_today(tmp_path: Path) -> None:
     nameless = make(tmp_path / "nameless", started="yesterday")
-    assert abs((pipeline._day_of(nameless) - datetime.datetime.now(datetime.timezone.utc).date()).days) <= 1
+    assert abs((rules.day_of(nameless) - datetime.datetime.now(datetime.timezone.utc).date()).days) <= 1
 
 
 def test_roles_of_the_manifest(record: Record) -> None:

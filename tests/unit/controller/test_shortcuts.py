@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     rest_ports,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._grep import files
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, host_facts, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
@@ -83,7 +83,7 @@ def test_nothing_that_is_kept_depends_on_the_counters_of_taps() -> None:
     parts, skipped = pipeline.parts_of(pipeline.collection_checks()), 0
     for record in (Record.open(path.parent) for path in ROOT.glob("inventories/*/manifest.json")):
         for host in record.hosts():
-            full, lean = (pipeline.facts_of(record, host, skip) for skip in ((), ["tap counters"]))
+            full, lean = (host_facts.facts_of(record, host, skip) for skip in ((), ["tap counters"]))
             skipped += full != lean
             assert fleet.read_host(full, parts).facts == fleet.read_host(lean, parts).facts
     assert skipped

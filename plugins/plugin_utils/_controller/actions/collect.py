@@ -18,11 +18,12 @@ from typing import Any
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.scrub import TOO_MUCH, Pseudonymiser
-from .. import host_facts, pipeline
+from .. import pipeline
 from ..commands import CommandError, select
-from ..packed import LARGE_FLEET
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
+from ..speed.packed import LARGE_FLEET
+from ..speed.prepared import prepare
 from . import common, layers
 from . import options as public
 from .base import BaseAction, HostAction
@@ -125,7 +126,7 @@ class ActionModule(HostAction):
         if len(task_vars.get("ansible_play_hosts_all") or ()) > LARGE_FLEET:
             with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
                 parts = pipeline.parts_of(pipeline.collection_checks())
-                host_facts.prepare(record.path, host, parts, common.prepared_facts(number), alone="api" in groups)
+                prepare(record.path, host, parts, common.prepared_facts(number), alone="api" in groups)
         return {
             "state": state,
             "reason": reason,

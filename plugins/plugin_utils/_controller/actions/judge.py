@@ -37,7 +37,7 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
         judgement = common.as_user_error(
-            lambda: pipeline.judge(record, role, common.prepared_facts(2 if common.prepared_facts(2).exists() else 1))
+            lambda: pipeline.evaluate(record, role, common.prepared_facts(2 if common.prepared_facts(2).exists() else 1))
         )
         counts = sum((Counter(told) for told in judgement.counts.values()), Counter[str]())
         if not arguments.get("silent") and (judgement.hosts or _told(counts)):

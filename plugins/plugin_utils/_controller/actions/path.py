@@ -138,7 +138,7 @@ class ActionModule(FleetAction):
         notes = _notes(tools, diagnosis)
         if not any(one["check"] == _FIREWALL for cause in causes for one in cause["findings"]):
             sites = [paths.sites(topology, facts, *end) for end in ends]
-            path = paths.with_tunnel_rule(path, sites, pipeline.judge(record, "underlay").not_quiet(_FIREWALL), host_rule)
+            path = paths.with_tunnel_rule(path, sites, pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL), host_rule)
         if service.protocol:
             notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))
         self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
@@ -177,9 +177,7 @@ def _run(record: Record, **facts: Any) -> dict[str, Any]:
 
 def _notes(tools: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
-    unchecked = [
-        ("Neutron", t("trace.not_compared", why=one["reason"])) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]
-    ]
+    unchecked = [("Neutron", t("trace.not_compared", why=one["reason"])) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]]
     return [*((f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines), *unchecked[:1]]
 
 

@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import product
 from typing import Any
 
 from ..model import Layer, Status
@@ -64,23 +65,39 @@ class Check:
 
     @property
     def of_fleet(self) -> bool:
-        """Whether its subjects are found between hosts and not on one."""
+        """Whether its subjects come from the facts of the fleet, and not from those of one host."""
         return self.subjects[0] == "fleet"
+
+    def applies_to(self, groups: Iterable[str]) -> bool:
+        """Whether it is evaluated on a host in these groups."""
+        return not self.groups or not set(self.groups).isdisjoint(groups)
+
+    @property
+    def expressions(self) -> list[Expression]:
+        """Its conditions, and the expressions that name its subjects."""
+        conditions = [condition for _status, condition in self.verdicts]
+        optional = (self.where, self.skip_when, self.naming.name, self.naming.peer, self.naming.key)
+        return [*conditions, *filter(None, optional)]
 
     @cached_property
     def parts(self) -> frozenset[str]:
         """The subsystems of a host's facts that it looks at ("stack"), and at least the fields that it reads ("stack.delta")."""
         text = f"{'.'.join(self.subjects)} {self._text} reason"
         subsystems = set(re.findall(r"\bfacts\.(\w+)", text))
-        return frozenset([*subsystems, *(f"{name}.{word}" for name in subsystems for word in re.findall(r"\w+", text))])
+        words = set(re.findall(r"\w+", text))
+        fields = map(".".join, product(subsystems, words))
+        return frozenset(subsystems.union(fields))
 
     @cached_property
     def lists(self) -> frozenset[str]:
         """The facts of the fleet that it looks at besides its subjects."""
-        return frozenset([*re.findall(r"\bfleet\.(\w+)", self._text), *(["last_words"] if self.log else [])])
+        names = set(re.findall(r"\bfleet\.(\w+)", self._text))
+        if self.log:
+            names.add("last_words")
+        return frozenset(names)
 
     @property
     def _text(self) -> str:
-        naming = (self.naming.name, self.naming.peer, self.naming.key)
-        said = (self.where, self.skip_when, *dict(self.verdicts).values(), *naming, *self.messages.values(), *self.remedies.values())
-        return " ".join(one.text for one in said if one)
+        """The source of all its expressions and messages."""
+        sources: list[Expression | Template] = [*self.expressions, *self.messages.values(), *self.remedies.values()]
+        return " ".join(source.text for source in sources)

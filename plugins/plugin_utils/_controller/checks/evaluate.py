@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks against facts: one finding per check and subject, whatever the facts are like. PRIVATE to the collection."""
+"""Evaluate checks on facts: one finding per check and subject, whatever the facts are like. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -9,23 +9,26 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from itertools import chain
 from operator import itemgetter
-from typing import Any, TypeVar
+from typing import Any, NamedTuple
 
 from ..model import Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .expression import Frame
-from .waivers import WaiverRule, expired_finding
+from .waivers import WaiverRule, with_waivers
 
-_WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
+NOTHING_TO_CHECK = "there is nothing to check"
 _LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
 
 Facts = Mapping[str, Any]
-T = TypeVar("T")
+# Where values were read, by host and section of the facts. It is the same for all checks.
+EvidenceCache = dict[tuple[str, str], tuple[Evidence, ...]]
 
-# What was measured of the same kind of traffic decides over what an entry deduces from configuration (fleet/underlay/observed_traffic.py).
-_MEASURED: dict[tuple[Status, Any], tuple[Status, str]] = {
+# Observed traffic overrules what an entry deduces from configuration (fleet/underlay/observed_traffic.py).
+# By deduced status and observed outcome: the final status, and what is added to the message.
+_OVERRULED: dict[tuple[Status, Any], tuple[Status, str]] = {
     ("fail", "works"): ("info", "; however, {}"),
     ("warn", "works"): ("info", "; however, {}"),
     ("fail", "live"): ("warn", "; {}, but could not connect again"),
@@ -33,6 +36,51 @@ _MEASURED: dict[tuple[Status, Any], tuple[Status, str]] = {
     ("warn", "fails"): ("fail", "; {}"),
     ("info", "fails"): ("fail", "; {}"),
 }
+
+
+class NoEntries(NamedTuple):
+    """Why a check has no entries to look at."""
+
+    status: Status
+    reason: str
+
+
+@dataclass(slots=True)
+class Context:
+    """A check and what it looks at: one host's facts, or None for a check of the fleet."""
+
+    check: Check
+    facts: Facts | None
+    fleet: Facts
+    limits: Mapping[str, Any]
+    evidence: EvidenceCache
+
+    @property
+    def root(self) -> Facts:
+        """Where the path of the check's subjects begins."""
+        return self.fleet if self.facts is None else self.facts
+
+    @property
+    def host(self) -> Facts:
+        if self.facts is None:
+            return {}
+        return self.facts.get("host") or {}
+
+    @property
+    def host_name(self) -> str:
+        return str(self.host.get("name", ""))
+
+    @property
+    def around(self) -> dict[str, Any]:
+        """The names that every entry knows besides its own fields."""
+        if self.facts is None:
+            return {"fleet": self.fleet}
+        return {"fleet": self.fleet, "facts": self.facts, "host": self.host_name}
+
+    def about(self, section: str) -> Facts:
+        """Where a section of the facts came from. A section is a subsystem of a host, or a list of the fleet."""
+        by_section = self.root.get("about") or {}
+        return by_section.get(section) or {}
 
 
 def evaluate(
@@ -44,13 +92,13 @@ def evaluate(
     *,
     today: datetime.date | None = None,
 ) -> list[Finding]:
-    """Like judged(), in the order of the checks, then of the hosts."""
-    place = {check.id: number for number, check in enumerate(checks)}
-    found = judged(checks, hosts, fleet, limits, waivers, today=today)
-    return sorted(found, key=lambda finding: place.get(finding.check, len(place)))
+    """Like evaluate_lazily(), in the order of the checks, then of the hosts."""
+    position = {check.id: number for number, check in enumerate(checks)}
+    findings = evaluate_lazily(checks, hosts, fleet, limits, waivers, today=today)
+    return sorted(findings, key=lambda finding: position.get(finding.check, len(position)))
 
 
-def judged(
+def evaluate_lazily(
     checks: Sequence[Check],
     hosts: Iterable[Facts],
     fleet: Facts,
@@ -59,294 +107,293 @@ def judged(
     *,
     today: datetime.date | None = None,
 ) -> Iterator[Finding]:
-    """Judge every check on every subject.
+    """Evaluate every check on every subject.
 
-    hosts may be a stream: each host's facts are looked at once and not kept. limits are the operator's thresholds; those
-    that it does not name keep their defaults. today decides which waivers still hold (default: the real one).
-    Findings come in the order of the hosts, then of the checks; then those of the fleet. Never raises on facts: a check that
-    breaks on a subject gives a finding with the status error.
+    hosts   may be a stream: each host's facts are read once and not kept
+    limits  the operator's thresholds; all others keep their defaults
+    today   decides which waivers still hold (default: the real day)
+
+    Findings come in the order of the hosts, then of the checks; those of the fleet come last. Facts never make this raise: a check that
+    crashes on a subject gives a finding with the status error.
     """
-    found = _judged(checks, hosts, fleet, limits or {})
-    return with_waivers(found, waivers, today or datetime.date.today())
+    contexts = _contexts(checks, hosts, fleet, limits or {})
+    findings = chain.from_iterable(map(_evaluate_safely, contexts))
+    return with_waivers(findings, waivers, today or datetime.date.today())
 
 
-def _judged(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> Iterator[Finding]:
-    with_limits = [(check, {**check.limits, **limits}) for check in checks]
-    of_host = [(check, its) for check, its in with_limits if not check.of_fleet]
-    for facts in hosts if of_host else ():
-        places: Places = {}
-        for check, its in of_host:
-            yield from _guarded(Context(check, facts, fleet, its, places))
-    places = {}
-    for check, its in with_limits:
+def _contexts(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> Iterator[Context]:
+    """Each check of hosts with each host, then each check of the fleet."""
+    host_checks = [(check, {**check.limits, **limits}) for check in checks if not check.of_fleet]
+    if host_checks:
+        for facts in hosts:
+            host_evidence: EvidenceCache = {}
+            for check, check_limits in host_checks:
+                yield Context(check, facts, fleet, check_limits, host_evidence)
+
+    fleet_evidence: EvidenceCache = {}
+    for check in checks:
         if check.of_fleet:
-            yield from _guarded(Context(check, None, fleet, its, places))
+            yield Context(check, None, fleet, {**check.limits, **limits}, fleet_evidence)
 
 
-def with_waivers(findings: Iterable[Finding | T], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding | T]:
-    """The findings, those that an operator accepted marked so; at the end one for each waiver that would cover one and is over."""
-    ended: dict[WaiverRule, Finding] = {}
-    for finding in findings:
-        if not waivers or not isinstance(finding, Finding) or finding.status not in _WAIVABLE:
-            yield finding
-            continue
-        rules = [rule for rule in waivers if rule.covers(finding)]
-        holding = next((rule for rule in rules if not rule.expired(today)), None)
-        yield replace(finding, waiver=holding.waiver) if holding else finding
-        if not holding:
-            for rule in rules:
-                ended.setdefault(rule, expired_finding(rule, finding))
-    yield from ended.values()
-
-
-def _guarded(context: Context) -> Iterator[Finding]:
-    """The check on one host, or on the fleet; a crash on the way to the subjects is a finding too."""
+def _evaluate_safely(context: Context) -> Iterator[Finding]:
+    """A crash on the way to the subjects is a finding too."""
     try:
-        yield from _judge(context)
+        yield from _evaluate_check(context)
     except Exception as error:  # one broken check must not take the others along
-        host = str(((context.facts or {}).get("host") or {}).get("name", ""))
-        yield _broken(context.check, Subject(context.check.naming.kind, host), error)
+        yield _crash_finding(context.check, Subject(context.check.naming.kind, context.host_name), error)
 
 
-def _broken(check: Check, subject: Subject, error: Exception) -> Finding:
-    return Finding(check.id, subject, "error", check.layer, check.asserts, reason=f"the check crashed: {type(error).__name__}: {error}")
+def _crash_finding(check: Check, subject: Subject, error: Exception) -> Finding:
+    reason = f"the check crashed: {type(error).__name__}: {error}"
+    return Finding(check.id, subject, "error", check.layer, check.asserts, reason=reason)
 
 
-Places = dict[tuple[str, str], tuple[Evidence, ...]]
-
-
-@dataclass(slots=True)
-class Context:
-    """A check and what it looks at: one host's facts, or none for the fleet.
-
-    places  where values were read, by host and part of the facts: the same for all checks
-    """
-
-    check: Check
-    facts: Facts | None
-    fleet: Facts
-    limits: Mapping[str, Any]
-    places: Places
-
-    @property
-    def root(self) -> Facts:
-        return self.fleet if self.facts is None else self.facts
-
-    @property
-    def host(self) -> Facts:
-        return {} if self.facts is None else self.facts.get("host") or {}
-
-    @property
-    def host_name(self) -> str:
-        return "" if self.facts is None else str(self.host.get("name", ""))
-
-    @property
-    def around(self) -> dict[str, Any]:
-        """The names that every entry knows beside its own fields."""
-        return {"fleet": self.fleet} if self.facts is None else {"fleet": self.fleet, "facts": self.facts, "host": self.host_name}
-
-    def about(self, theme: str) -> Facts:
-        """What is known about where a part of the facts came from; the theme is a subsystem, or a list of the fleet."""
-        return (self.root.get("about") or {}).get(theme) or {}
-
-
-def _judge(context: Context) -> Iterator[Finding]:
-    records = subjects_of(context)
-    if records is None:
+def _evaluate_check(context: Context) -> Iterator[Finding]:
+    """The findings of one check on one host, or on the fleet."""
+    entries = entries_of(context)
+    if entries is None:
         return
-    if isinstance(records, tuple):
-        yield aside(context, *records)
+    if isinstance(entries, NoEntries):
+        yield overall_finding(context, entries.status, entries.reason)
         return
-    judged = False
-    for record in records:
-        finding = evaluated(context, record)
+
+    had_subjects = False
+    for entry in entries:
+        finding = evaluate_entry(context, entry)
         if finding is not None:
-            judged = True
+            had_subjects = True
             yield finding
-    if not judged:
-        yield aside(context, "skipped", context.check.none_reason or "there is nothing to check")
+    if not had_subjects:
+        yield overall_finding(context, "skipped", context.check.none_reason or NOTHING_TO_CHECK)
 
 
-def subjects_of(context: Context) -> list[Facts] | tuple[Status, str] | None:
-    """The entries that a check looks at, or its status and reason where there can be none; None on a host that it is not about."""
+def entries_of(context: Context) -> list[Facts] | NoEntries | None:
+    """The entries that a check looks at, or why there can be none. None on a host outside the check's groups."""
     check = context.check
-    if context.facts is not None and check.groups and set(check.groups).isdisjoint(context.host.get("groups") or ()):
-        return None
-    if context.facts is not None and check.generations:
-        generation = context.host.get("generation")
-        if generation is None:
-            return "unknown", "the host's MidoNet version is unknown"
-        if generation not in check.generations:
-            return "skipped", f"does not apply to generation {generation}"
-    records = _records(context)
-    if records is not None:
-        return records
-    about = context.about(check.subjects[1])
-    if about.get("state") == "not_applicable":
-        return "skipped", str(about.get("reason") or "does not apply to this host")
-    return "unknown", str(about.get("reason") or f"nothing is known about {check.subjects[-1]}")
+    if context.facts is not None:
+        if check.groups and not check.applies_to(context.host.get("groups") or ()):
+            return None
+        if check.generations:
+            generation = context.host.get("generation")
+            if generation is None:
+                return NoEntries("unknown", "the host's MidoNet version is unknown")
+            if generation not in check.generations:
+                return NoEntries("skipped", f"does not apply to generation {generation}")
 
-
-def _records(context: Context) -> list[Facts] | None:
-    """The entries at the check's path; None when they are not known."""
     value: Any = context.root
-    for name in context.check.subjects[1:]:
+    for name in check.subjects[1:]:
         value = value.get(name)
         if value is None:
-            return None
+            return _why_no_entries(context)
     return value if isinstance(value, list) else [value]
 
 
-def aside(context: Context, status: Status, reason: str) -> Finding:
-    """A finding about the host or the fleet as a whole, because there are no subjects to speak about."""
+def _why_no_entries(context: Context) -> NoEntries:
+    path = context.check.subjects
+    about = context.about(path[1])
+    if about.get("state") == "not_applicable":
+        return NoEntries("skipped", str(about.get("reason") or "does not apply to this host"))
+    return NoEntries("unknown", str(about.get("reason") or f"nothing is known about {path[-1]}"))
+
+
+def overall_finding(context: Context, status: Status, reason: str) -> Finding:
+    """The finding for the whole host or fleet when a check has no subjects."""
     check = context.check
     subject = Subject(check.naming.kind, context.host_name)
-    return Finding(check.id, subject, status, check.layer, check.asserts, reason=reason, evidence=_evidence(context, {}, None))
+    evidence = _evidence(context, reads={}, entry={})
+    return Finding(check.id, subject, status, check.layer, check.asserts, reason=reason, evidence=evidence)
 
 
-def evaluated(context: Context, record: Facts, brief: bool = False) -> Finding | None:
+def evaluate_entry(context: Context, entry: Facts, brief: bool = False) -> Finding | None:
     """The finding on one entry; None when the entry is no subject of the check. brief: list no evidence if the result is unknown."""
     check = context.check
     subject = None
     try:
-        names = _names(context, record)
-        frame = Frame(names, context.limits)
-        subject = _named(check, frame, str(names.get("host") or ""))
+        frame = Frame(_names(context, entry), context.limits)
+        subject = _name_subject(check, frame)
         frame.reads.clear()
-        selected = check.where.run(frame) if check.where else True
-        if selected is False:
+        is_subject = check.where.run(frame) if check.where else True
+        if is_subject is False:
             return None
         status: Status
-        reason = ""
-        if selected is None:
-            status, reason = "unknown", _why_unknown(context, record, frame)
+        if is_subject is None:
+            status = "unknown"
+            reason = _why_unknown(context, entry, frame)
         else:
-            status, reason = _verdict(context, record, frame)
-        message, remedy = check.asserts, ""
-        if status in check.messages and not reason:
-            message = check.messages[status].render(frame)
-            remedy = check.remedies[status].render(frame) if status in check.remedies else ""
-            reason = message if status == "unknown" else ""
-        measured = record.get("measured")
-        if isinstance(measured, dict) and (status, measured.get("outcome")) in _MEASURED:
-            status, more = _MEASURED[status, measured["outcome"]]
-            message += more.format(measured["seen"])
-            frame.reads["measured.seen"] = measured["seen"]
-    except Exception as error:  # the other subjects are still judged
-        return _broken(check, subject or Subject(check.naming.kind, str(record.get("host") or context.host_name)), error)
-    evidence = () if brief and status == "unknown" else _evidence(context, frame.reads, record)
-    finding = Finding(check.id, subject, status, check.layer, message, remedy, reason, _values(frame), evidence)
-    return _with_last_words(context, finding) if check.log and status == "fail" else finding
+            status, reason = _verdict(context, entry, frame)
+        finding = Finding(check.id, subject, status, check.layer, check.asserts, "", reason)
+        _add_message(finding, check, frame)
+        _overrule_by_observed_traffic(finding, entry, frame)
+    except Exception as error:  # the other subjects are still evaluated
+        if subject is None:
+            subject = Subject(check.naming.kind, str(entry.get("host") or context.host_name))
+        return _crash_finding(check, subject, error)
+
+    finding.values = _values(frame)
+    if not (brief and finding.status == "unknown"):
+        finding.evidence = _evidence(context, frame.reads, entry)
+    if check.log and finding.status == "fail":
+        return _with_last_error(context, finding)
+    return finding
 
 
-def _with_last_words(context: Context, finding: Finding) -> Finding:
-    """A failure with what the service's own log says of it, and with the remedy for that."""
-    host = finding.subject.host
-    told = context.fleet.get("last_words") or ()
-    start, end = (find(told, host, key=itemgetter("host")) for find in (bisect_left, bisect_right))
-    last = next((one for one in told[start:end] if one["service"] == context.check.log), None)
-    if last is None:
-        return finding
-    age = "" if last["age_s"] is None else duration(last["age_s"])
-    remedy = t("cause.restart", fix=last["remedy"], host=host) if last["remedy"] else finding.remedy
-    if not last["remedy"] and finding.values.get("running") is False:
-        remedy = f"Fix the error in the log first, or the service will stop again. {remedy}"
-    return replace(
-        finding,
-        message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=last["message"]),
-        remedy=remedy,
-        values={**finding.values, "log": last["message"]},
-        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, last["item"])])),
-    )
+def _names(context: Context, entry: Facts) -> dict[str, Any]:
+    """What the names in a check mean on one entry: its fields, and around them the host's and the fleet's facts."""
+    entry_is_whole_host = len(context.check.subjects) == 1
+    if entry_is_whole_host:
+        return context.around
+    return {**context.around, **entry}
 
 
-def _names(context: Context, record: Facts) -> dict[str, Any]:
-    """What the words of a check mean on one entry: its fields, and around them the host's and the fleet's facts."""
-    return {**context.around, **record} if len(context.check.subjects) > 1 else context.around
-
-
-def _named(check: Check, frame: Frame, host: str) -> Subject:
+def _name_subject(check: Check, frame: Frame) -> Subject:
     naming = check.naming
-    parts = [naming.kind, host]
+    fields = [naming.kind, str(frame.names.get("host") or "")]
     for expression in (naming.name, naming.peer, naming.key):
-        value = expression and expression.run(frame)
-        parts.append("" if value is None else str(value))
-    return tuple.__new__(Subject, parts)
+        value = expression.run(frame) if expression else None
+        fields.append("" if value is None else str(value))
+    return Subject._make(fields)
 
 
-def _verdict(context: Context, record: Facts, frame: Frame) -> tuple[Status, str]:
-    """The status, with a reason when it is no verdict. A worse condition that cannot be decided hides no decided one."""
+def _verdict(context: Context, entry: Facts, frame: Frame) -> tuple[Status, str]:
+    """The status, with a reason if it is skipped or unknown. A worse condition that cannot be decided hides no decided one."""
     check = context.check
     if check.skip_when:
         skip = check.skip_when.run(frame)
         if skip:
             return "skipped", check.skip_reason
         if skip is None:
-            return "unknown", _why_unknown(context, record, frame)
+            return "unknown", _why_unknown(context, entry, frame)
+
     undecided = False
     for status, condition in check.verdicts:
-        outcome = condition.run(frame)
-        if outcome:
+        holds = condition.run(frame)
+        if holds:
             return status, ""
-        undecided = undecided or outcome is None
-    return ("unknown", _why_unknown(context, record, frame)) if undecided else ("pass", "")
+        if holds is None:
+            undecided = True
+    if undecided:
+        return "unknown", _why_unknown(context, entry, frame)
+    return "pass", ""
 
 
-def _why_unknown(context: Context, record: Facts, frame: Frame) -> str:
-    """The nearest thing to an explanation: the entry's own, its source's, or the names of what is missing."""
+def _why_unknown(context: Context, entry: Facts, frame: Frame) -> str:
+    """The best available reason: from the entry, from its source, or the names of the missing fields."""
     check = context.check
-    own = record.get("reason")
-    if len(check.subjects) > 1 and isinstance(own, str) and own:
-        return own
+    own_reason = entry.get("reason")
+    if len(check.subjects) > 1 and isinstance(own_reason, str) and own_reason:
+        return own_reason
+
     missing = frame.missing()
-    for theme in _themes(check.subjects, *missing):
-        about = context.about(theme)
+    for section in _sections(check.subjects, *missing):
+        about = context.about(section)
         if about.get("reason") and about.get("state") != "known":
             return str(about["reason"])
-    return check.unknown_reason or f"the evidence does not show {', '.join(missing[:3]) or 'enough data'}"
+
+    if check.unknown_reason:
+        return check.unknown_reason
+    missing_fields = ", ".join(missing[:3]) or "enough data"
+    return f"the evidence does not show {missing_fields}"
 
 
-@lru_cache(maxsize=1024)
-def _themes(subjects: tuple[str, ...], *paths: str) -> list[str]:
-    """The parts of the facts in which paths lie, each once."""
-    themes = dict.fromkeys(subjects[1:2])
-    for path in paths:
-        words = path.split(".")
-        if words[0] in ("facts", "fleet") and len(words) > 1:
-            themes[words[1]] = None
-    return list(themes)
+def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
+    """Fill in the message and the remedy, if one of the check's own conditions decided the status."""
+    status = finding.status
+    if finding.reason or status not in check.messages:
+        return
+    finding.message = check.messages[status].render(frame)
+    if status in check.remedies:
+        finding.remedy = check.remedies[status].render(frame)
+    if status == "unknown":
+        finding.reason = finding.message
+
+
+def _overrule_by_observed_traffic(finding: Finding, entry: Facts, frame: Frame) -> None:
+    observed = entry.get("measured")
+    if not isinstance(observed, dict):
+        return
+    overruled = _OVERRULED.get((finding.status, observed.get("outcome")))
+    if overruled:
+        finding.status, addition = overruled
+        finding.message += addition.format(observed["seen"])
+        frame.reads["measured.seen"] = observed["seen"]
+
+
+def _with_last_error(context: Context, finding: Finding) -> Finding:
+    """A failure with the last error in the service's own log, and with the remedy for that."""
+    host = finding.subject.host
+    error = _last_error(context, host)
+    if error is None:
+        return finding
+
+    if error["remedy"]:
+        remedy = t("cause.restart", fix=error["remedy"], host=host)
+    elif finding.values.get("running") is False:
+        remedy = f"Fix the error in the log first, or the service will stop again. {finding.remedy}"
+    else:
+        remedy = finding.remedy
+    age = "" if error["age_s"] is None else duration(error["age_s"])
+    return replace(
+        finding,
+        message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=error["message"]),
+        remedy=remedy,
+        values={**finding.values, "log": error["message"]},
+        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, error["item"])])),
+    )
+
+
+def _last_error(context: Context, host: str) -> Facts | None:
+    errors: Sequence[Facts] = context.fleet.get("last_words") or ()  # sorted by host
+    start = bisect_left(errors, host, key=itemgetter("host"))
+    end = bisect_right(errors, host, key=itemgetter("host"))
+    for error in errors[start:end]:
+        if error["service"] == context.check.log:
+            return error
+    return None
 
 
 def _values(frame: Frame) -> dict[str, Any]:
+    """The values that were read, without mappings and nested lists."""
     values: dict[str, Any] = {}
     for path, value in frame.reads.items():
         if value is None or isinstance(value, (str, int, float)):
             values[path] = value
         elif isinstance(value, (list, tuple)):
-            if all(not isinstance(one, (dict, list)) for one in value):
+            is_nested = any(isinstance(element, (dict, list)) for element in value)
+            if not is_nested:
                 values[path] = list(value[:_LONGEST_LIST])
         elif not isinstance(value, Mapping):
             values[path] = value
     return values
 
 
-def _evidence(context: Context, reads: Mapping[str, Any], record: Facts | None) -> tuple[Evidence, ...]:
-    """Where the values of a finding can be looked up.
+@lru_cache(maxsize=1024)
+def _sections(subjects: tuple[str, ...], *paths: str) -> list[str]:
+    """The sections of the facts in which the subjects and these paths lie, each once."""
+    sections = list(subjects[1:2])
+    for path in paths:
+        root, *names = path.split(".")
+        if root in ("facts", "fleet"):
+            sections += names[:1]
+    return list(dict.fromkeys(sections))
 
-    A host's facts name their items; a list of the fleet names the items read on an entry's own host ("evidence") and
-    those read elsewhere ("shared", with their host).
-    """
-    host = context.host_name or str((record or {}).get("host") or "")
-    found = [_places(context, host, theme) for theme in _themes(context.check.subjects, *reads)]
-    return found[0] if len(found) == 1 else tuple(dict.fromkeys(one for some in found for one in some))
+
+def _evidence(context: Context, reads: Mapping[str, Any], entry: Facts) -> tuple[Evidence, ...]:
+    """Where the values of a finding can be looked up."""
+    host = context.host_name or str(entry.get("host") or "")
+    by_section = [_evidence_of_section(context, host, section) for section in _sections(context.check.subjects, *reads)]
+    if len(by_section) == 1:
+        return by_section[0]
+    return tuple(dict.fromkeys(chain.from_iterable(by_section)))
 
 
-def _places(context: Context, host: str, theme: str) -> tuple[Evidence, ...]:
-    """Likewise for one part of the facts."""
-    known = context.places.get((host, theme))
-    if known is None:
-        about = context.about(theme)
-        own = [Evidence(host, item) for item in about.get("evidence") or ()] if host else []
-        shared = [Evidence(one["host"], one["item"]) for one in about.get("shared") or ()]
-        known = context.places[host, theme] = tuple(dict.fromkeys([*own, *shared]))
-    return known
+def _evidence_of_section(context: Context, host: str, section: str) -> tuple[Evidence, ...]:
+    """A section names the commands that were read on an entry's own host ("evidence"), and those of other hosts ("shared")."""
+    if (host, section) not in context.evidence:
+        about = context.about(section)
+        evidence: list[Evidence] = []
+        if host:
+            evidence += [Evidence(host, command_id) for command_id in about.get("evidence") or ()]
+        evidence += [Evidence(source["host"], source["item"]) for source in about.get("shared") or ()]
+        context.evidence[host, section] = tuple(dict.fromkeys(evidence))
+    return context.evidence[host, section]

@@ -3,10 +3,11 @@
 """The small expression language of the checks: compare and name, with missing evidence as a value of its own.
 
 An expression such as ``delta.error_ratio >= limit('underlay_link_error_ratio')`` is read with Python's own grammar, of which
-only the forms below are let in, and compiled to closures; nothing is ever given to eval. Every path is looked up in the
-facts' schema when the check is loaded, so that a misspelt one is refused and does not pass for ever.
+only the forms below are accepted, and compiled to closures. Every path is looked up in the facts' schema when the check is
+loaded, so that a misspelt one is refused and does not pass for ever. speed/compiled.py translates accepted expressions a second
+time, into Python source that it executes: a form that is added here must be added there too.
 
-Values are three-valued. A field that no evidence tells is null, and null stays null through comparison and arithmetic;
+Values are three-valued. A field without evidence is null, and null stays null through comparison and arithmetic;
 ``and`` and ``or`` decide when one side suffices; ``known(path)`` is the only way to ask about null itself.
 PRIVATE to the collection.
 """
@@ -15,9 +16,11 @@ from __future__ import annotations
 
 import ast
 import operator
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from functools import partial
+from itertools import pairwise
+from typing import Any, NamedTuple
 
 from ..schema import did_you_mean
 from .errors import ExpressionError
@@ -26,9 +29,9 @@ from .schema import Shape
 
 @dataclass
 class Frame:
-    """One evaluation: what the names mean, and what was read on the way.
+    """The context of one evaluation: variable bindings, and the values that were read.
 
-    reads    every path that was looked at, with its value (null when no evidence told it)
+    reads    every path that was looked at, with its value (null if there is no evidence for it)
     guarded  the paths that were looked at only to ask whether they are known
     """
 
@@ -51,7 +54,7 @@ class Scope:
 
     names: Mapping[str, Shape]
     limits: Mapping[str, Any]
-    item: str = ""  # the variable of the enclosing loop
+    loop_variable: str = ""  # of the enclosing loop
 
 
 @dataclass(frozen=True)
@@ -77,7 +80,13 @@ _LONGEST = 2000  # characters
 _NUMBER = frozenset({"number"})
 _STRING = frozenset({"string"})
 _BOOLEAN = frozenset({"boolean"})
-_ORDER: dict[type[ast.cmpop], Callable[[Any, Any], Any]] = {
+_ARRAY = frozenset({"array"})
+_ANYTHING: frozenset[str] = frozenset()
+_COMPARISONS: dict[type[ast.cmpop], Callable[[Any, Any], Any]] = {
+    ast.Eq: operator.eq,
+    ast.NotEq: operator.ne,
+    ast.In: lambda element, collection: element in collection,
+    ast.NotIn: lambda element, collection: element not in collection,
     ast.Lt: operator.lt,
     ast.LtE: operator.le,
     ast.Gt: operator.gt,
@@ -96,7 +105,7 @@ def compile_condition(text: str, scope: Scope) -> Expression:
     """An expression that must come out as true, false or null. Raises ExpressionError."""
     compiled = compile_value(text, scope)
     if compiled.types and "boolean" not in compiled.types:
-        raise ExpressionError(f"is {_said(compiled.types)}, not a condition", 1)
+        raise ExpressionError(f"is {_describe_types(compiled.types)}, not a condition", 1)
     return compiled
 
 
@@ -110,9 +119,9 @@ def compile_value(text: str, scope: Scope) -> Expression:
         typed = _compile(tree.body, scope)
     except SyntaxError as error:
         raise ExpressionError(f"cannot be read: {error.msg}", error.offset or 1) from None
-    except (RecursionError, MemoryError, ValueError) as error:
-        if isinstance(error, ExpressionError):
-            raise
+    except ExpressionError:
+        raise
+    except (RecursionError, MemoryError, ValueError):
         raise ExpressionError("cannot be read: too deep or not text", 1) from None
     return Expression(source, typed.run, typed.types)
 
@@ -120,7 +129,7 @@ def compile_value(text: str, scope: Scope) -> Expression:
 def _compile(node: ast.expr, scope: Scope) -> Typed:
     compiler = _COMPILERS.get(type(node))
     if compiler is None:
-        raise _error(node, f"{type(node).__name__} is not part of the check language")
+        raise _unsupported(node, node)
     return compiler(node, scope)
 
 
@@ -128,13 +137,37 @@ def _error(node: ast.AST, what: str) -> ExpressionError:
     return ExpressionError(what, getattr(node, "col_offset", 0) + 1)
 
 
-def _said(types: frozenset[str]) -> str:
+def _unsupported(node: ast.AST, syntax: ast.AST) -> ExpressionError:
+    return _error(node, f"{type(syntax).__name__} is not part of the check language")
+
+
+def _describe_types(types: frozenset[str]) -> str:
     return " or ".join(_NAMES_OF_TYPES.get(name, name) for name in sorted(types))
 
 
-def _require(part: Typed, wanted: frozenset[str], node: ast.AST) -> None:
-    if part.types and not part.types & wanted:
-        raise _error(node, f"{ast.unparse(node) if isinstance(node, ast.expr) else 'this'} is {_said(part.types)}, not {_said(wanted)}")
+def _require(part: Typed, wanted: frozenset[str], node: ast.expr) -> None:
+    if part.types and part.types.isdisjoint(wanted):
+        raise _error(node, f"{ast.unparse(node)} is {_describe_types(part.types)}, not {_describe_types(wanted)}")
+
+
+def _operands(nodes: Sequence[ast.expr], wanted: frozenset[str], scope: Scope) -> list[Closure]:
+    """Compile operands that must have one of the wanted types."""
+    parts = [_compile(node, scope) for node in nodes]
+    for part, node in zip(parts, nodes, strict=True):
+        _require(part, wanted, node)
+    return [part.run for part in parts]
+
+
+def _types_of_value(value: object) -> frozenset[str]:
+    if isinstance(value, bool):
+        return _BOOLEAN
+    if isinstance(value, (int, float)):
+        return _NUMBER
+    if isinstance(value, str):
+        return _STRING
+    if isinstance(value, list):
+        return _ARRAY
+    return _ANYTHING
 
 
 # --- literals and paths
@@ -142,50 +175,54 @@ def _require(part: Typed, wanted: frozenset[str], node: ast.AST) -> None:
 
 def _constant(node: ast.Constant, _scope: Scope) -> Typed:
     value = node.value
-    if isinstance(value, bool):
-        return Typed(lambda _frame: value, _BOOLEAN, literals=(value,))
-    if isinstance(value, (int, float)):
-        return Typed(lambda _frame: value, _NUMBER, literals=(value,))
-    if isinstance(value, str):
-        return Typed(lambda _frame: value, _STRING, literals=(value,))
-    raise _error(node, f"{value!r} is not part of the check language; use known(…) to test for missing values")
+    types = _types_of_value(value)
+    if not types:
+        raise _error(node, f"{value!r} is not part of the check language; use known(…) to test for missing values")
+    return Typed(lambda _frame: value, types, literals=(value,))
 
 
 def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Typed:
     parts = [_compile(element, scope) for element in node.elts]
-    if any(part.literals is None for part in parts):
-        raise _error(node, "lists can only contain literals")
-    values = tuple(value for part in parts for value in part.literals or ())
-    return Typed(lambda _frame: values, frozenset({"array"}), literals=values)
+    values: tuple[Any, ...] = ()
+    for part in parts:
+        if part.literals is None:
+            raise _error(node, "lists can only contain literals")
+        values += part.literals
+    return Typed(lambda _frame: values, _ARRAY, literals=values)
 
 
 def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
-    parts = _parts(node)
-    shape = scope.names.get(parts[0][0])
+    root, attributes = _split_path(node)
+    shape = scope.names.get(root.id)
     if shape is None:
-        raise _error(parts[0][1], f'no field "{parts[0][0]}"{did_you_mean(parts[0][0], scope.names)}')
-    said = parts[0][0]
-    for name, place in parts[1:]:
+        raise _error(root, f'no field "{root.id}"{did_you_mean(root.id, scope.names)}')
+
+    names = [root.id]
+    for attribute in attributes:
+        name = attribute.attr
         inner = shape.field(name)
         if inner is None:
-            column = (place.end_col_offset or 0) - len(name) + 1
-            raise ExpressionError(f'no field "{name}" in {said}{did_you_mean(name, shape.fields())}', column)
-        shape, said = inner, f"{said}.{name}"
-    return Typed(_reader(tuple(name for name, _unused in parts)), shape.types(), shape)
+            column = (attribute.end_col_offset or 0) - len(name) + 1
+            raise ExpressionError(f'no field "{name}" in {".".join(names)}{did_you_mean(name, shape.fields())}', column)
+        shape = inner
+        names.append(name)
+    return Typed(_reader(names), shape.types(), shape)
 
 
-def _parts(node: ast.expr) -> list[tuple[str, ast.expr]]:
-    names: list[tuple[str, ast.expr]] = []
+def _split_path(node: ast.expr) -> tuple[ast.Name, list[ast.Attribute]]:
+    """The first name of a path such as ``a.b.c``, and the further ones from left to right."""
+    attributes: list[ast.Attribute] = []
     while isinstance(node, ast.Attribute):
-        names.append((node.attr, node))
+        attributes.insert(0, node)
         node = node.value
     if not isinstance(node, ast.Name):
         raise _error(node, "fields are named by words joined with dots")
-    return [(node.id, node), *reversed(names)]
+    return node, attributes
 
 
-def _reader(parts: tuple[str, ...]) -> Closure:
-    dotted, first, rest = ".".join(parts), parts[0], parts[1:]
+def _reader(names: Sequence[str]) -> Closure:
+    dotted = ".".join(names)
+    first, *rest = names
 
     def read(frame: Frame) -> Any:
         value = frame.names.get(first)
@@ -203,106 +240,145 @@ def _reader(parts: tuple[str, ...]) -> Closure:
 
 
 def _bool_op(node: ast.BoolOp, scope: Scope) -> Typed:
-    parts = [_compile(value, scope) for value in node.values]
-    for part, value in zip(parts, node.values, strict=True):
-        _require(part, _BOOLEAN, value)
-    decided = isinstance(node.op, ast.Or)  # the value of one side that settles the whole
-    return Typed(_settling([part.run for part in parts], decided), _BOOLEAN)
+    operands = _operands(node.values, _BOOLEAN, scope)
+    return Typed(_short_circuit(operands, decisive=isinstance(node.op, ast.Or)), _BOOLEAN)
 
 
-def _settling(parts: list[Closure], decided: bool) -> Closure:
+def _short_circuit(operands: list[Closure], decisive: bool) -> Closure:
+    """``or`` and ``and`` with null. decisive: the value of one operand that settles the whole."""
+
     def run(frame: Frame) -> Any:
         undecided = False
-        for part in parts:
-            value = part(frame)
-            if value is decided:
-                return decided
-            undecided = undecided or value is None
-        return None if undecided else not decided
+        for operand in operands:
+            value = operand(frame)
+            if value is decisive:
+                return decisive
+            if value is None:
+                undecided = True
+        return None if undecided else not decisive
 
     return run
 
 
 def _unary(node: ast.UnaryOp, scope: Scope) -> Typed:
-    part = _compile(node.operand, scope)
-    run = part.run
+    operand = _compile(node.operand, scope)
     if isinstance(node.op, ast.Not):
-        _require(part, _BOOLEAN, node.operand)
-        return Typed(lambda frame: None if (value := run(frame)) is None else not value, _BOOLEAN)
+        _require(operand, _BOOLEAN, node.operand)
+        return Typed(_unless_null(operator.not_, operand.run), _BOOLEAN)
     if isinstance(node.op, ast.USub):
-        _require(part, _NUMBER, node.operand)
-        return Typed(lambda frame: None if (value := run(frame)) is None else -value, _NUMBER)
-    raise _error(node, f"{type(node.op).__name__} is not part of the check language")
+        _require(operand, _NUMBER, node.operand)
+        return Typed(_unless_null(operator.neg, operand.run), _NUMBER)
+    raise _unsupported(node, node.op)
 
 
 def _binary(node: ast.BinOp, scope: Scope) -> Typed:
     compute = _ARITHMETIC.get(type(node.op))
     if compute is None:
-        raise _error(node, f"{type(node.op).__name__} is not part of the check language")
-    left, right = _compile(node.left, scope), _compile(node.right, scope)
-    _require(left, _NUMBER, node.left)
-    _require(right, _NUMBER, node.right)
-    return Typed(_strict(compute, left.run, right.run), _NUMBER)
+        raise _unsupported(node, node.op)
+    left, right = _operands([node.left, node.right], _NUMBER, scope)
+    return Typed(_unless_either_null(compute, left, right), _NUMBER)
 
 
-def _strict(compute: Callable[[Any, Any], Any], left: Closure, right: Closure) -> Closure:
+def _unless_null(compute: Callable[[Any], Any], operand: Closure) -> Closure:
+    """A function of one value that is null when the value is."""
+
+    def run(frame: Frame) -> Any:
+        value = operand(frame)
+        return None if value is None else compute(value)
+
+    return run
+
+
+def _unless_either_null(compute: Callable[[Any, Any], Any], left: Closure, right: Closure) -> Closure:
     """A function of two values that is null when one of them is."""
 
     def run(frame: Frame) -> Any:
         first = left(frame)
         second = right(frame)
-        return None if first is None or second is None else compute(first, second)
+        if first is None or second is None:
+            return None
+        return compute(first, second)
 
     return run
 
 
+class _Side(NamedTuple):
+    """One side of a comparison."""
+
+    node: ast.expr
+    typed: Typed
+
+
 def _compare(node: ast.Compare, scope: Scope) -> Typed:
-    nodes = [node.left, *node.comparators]
-    parts = [_compile(part, scope) for part in nodes]
+    sides = [_Side(operand, _compile(operand, scope)) for operand in (node.left, *node.comparators)]
     # A middle operand is evaluated twice, so each level of nesting would double the time.
-    if any(isinstance(inner, ast.Compare) and len(inner.ops) > 1 for middle in nodes[1:-1] for inner in ast.walk(middle)):
+    if any(map(_contains_chained_comparison, node.comparators[:-1])):
         raise _error(node, "chained comparisons cannot be nested")
-    runs = [_comparison(kind, parts[index], parts[index + 1], (nodes[index], nodes[index + 1])) for index, kind in enumerate(node.ops)]
-    return Typed(runs[0] if len(runs) == 1 else _settling(runs, False), _BOOLEAN)
+    comparisons = [_comparison(kind, left, right) for kind, (left, right) in zip(node.ops, pairwise(sides), strict=True)]
+    if len(comparisons) == 1:
+        return Typed(comparisons[0], _BOOLEAN)
+    return Typed(_short_circuit(comparisons, decisive=False), _BOOLEAN)
 
 
-def _comparison(kind: ast.cmpop, left: Typed, right: Typed, nodes: tuple[ast.expr, ast.expr]) -> Closure:
-    if type(kind) in _ORDER:
-        _require(left, _NUMBER, nodes[0])
-        _require(right, _NUMBER, nodes[1])
-        return _strict(_ORDER[type(kind)], left.run, right.run)
+def _contains_chained_comparison(node: ast.expr) -> bool:
+    return any(isinstance(inner, ast.Compare) and len(inner.ops) > 1 for inner in ast.walk(node))
+
+
+def _comparison(kind: ast.cmpop, left: _Side, right: _Side) -> Closure:
+    compute = _COMPARISONS.get(type(kind))
+    if compute is None:
+        raise _unsupported(right.node, kind)
     if isinstance(kind, (ast.Eq, ast.NotEq)):
-        if left.types and right.types and not left.types & right.types:
-            raise _error(nodes[1], f"{_said(left.types)} is compared with {_said(right.types)}")
-        _check_literals(left.shape, right.literals, nodes[1])
-        _check_literals(right.shape, left.literals, nodes[0])
-        return _strict(operator.eq if isinstance(kind, ast.Eq) else operator.ne, left.run, right.run)
-    if isinstance(kind, (ast.In, ast.NotIn)):
-        _require(right, frozenset({"array"}), nodes[1])
-        _check_literals(left.shape, right.literals, nodes[1])
-        _check_literals(right.shape.items() if right.shape else None, left.literals, nodes[0])
-        inside = isinstance(kind, ast.In)
-        return _strict(lambda one, many: (one in many) is inside, left.run, right.run)
-    raise _error(nodes[1], f"{type(kind).__name__} is not part of the check language")
+        _validate_equality(left, right)
+    elif isinstance(kind, (ast.In, ast.NotIn)):
+        _validate_membership(left, right)
+    else:
+        _require(left.typed, _NUMBER, left.node)
+        _require(right.typed, _NUMBER, right.node)
+    return _unless_either_null(compute, left.typed.run, right.typed.run)
 
 
-def _check_literals(shape: Shape | None, literals: tuple[Any, ...] | None, node: ast.expr) -> None:
+def _validate_equality(left: _Side, right: _Side) -> None:
+    left_types = left.typed.types
+    right_types = right.typed.types
+    if left_types and right_types and left_types.isdisjoint(right_types):
+        raise _error(right.node, f"{_describe_types(left_types)} is compared with {_describe_types(right_types)}")
+    _validate_literals(left.typed.shape, right)
+    _validate_literals(right.typed.shape, left)
+
+
+def _validate_membership(element: _Side, collection: _Side) -> None:
+    _require(collection.typed, _ARRAY, collection.node)
+    _validate_literals(element.typed.shape, collection)
+    if collection.typed.shape:
+        _validate_literals(collection.typed.shape.items(), element)
+
+
+def _validate_literals(field_shape: Shape | None, other: _Side) -> None:
     """Refuse to compare a field with a word that the field never holds: such a check would pass for ever."""
-    allowed = shape.enum() if shape else None
-    for value in literals or () if allowed is not None else ():
-        if value not in (allowed or ()):
-            raise _error(node, f'"{value}" is never a value of this field{did_you_mean(str(value), [str(word) for word in allowed or ()])}')
+    allowed = field_shape.enum() if field_shape else None
+    if allowed is None:
+        return
+    for value in other.typed.literals or ():
+        if value not in allowed:
+            raise _error(other.node, f'"{value}" is never a value of this field{did_you_mean(str(value), map(str, allowed))}')
 
 
 def _choice(node: ast.IfExp, scope: Scope) -> Typed:
-    test, yes, no = (_compile(part, scope) for part in (node.test, node.body, node.orelse))
+    test = _compile(node.test, scope)
+    if_true = _compile(node.body, scope)
+    if_false = _compile(node.orelse, scope)
     _require(test, _BOOLEAN, node.test)
 
     def run(frame: Frame) -> Any:
-        chosen = test.run(frame)
-        return None if chosen is None else yes.run(frame) if chosen else no.run(frame)
+        holds = test.run(frame)
+        if holds is None:
+            return None
+        return if_true.run(frame) if holds else if_false.run(frame)
 
-    return Typed(run, yes.types | no.types if yes.types and no.types else frozenset())
+    if if_true.types and if_false.types:
+        return Typed(run, if_true.types | if_false.types)
+    return Typed(run, _ANYTHING)
 
 
 # --- functions
@@ -316,32 +392,28 @@ def _call(node: ast.Call, scope: Scope) -> Typed:
         raise _error(node, f'no function "{name}"{did_you_mean(name, _FUNCTIONS)}')
     arity, build = _FUNCTIONS[name]
     if len(node.args) != arity:
-        raise _error(node, f"{name} takes {arity} argument{'s' if arity > 1 else ''}")
+        arguments = "arguments" if arity > 1 else "argument"
+        raise _error(node, f"{name} takes {arity} {arguments}")
     return build(node, scope)
 
 
 def _known(node: ast.Call, scope: Scope) -> Typed:
-    run = _path_argument(node, scope).run
-    dotted = ".".join(name for name, _unused in _parts(node.args[0]))
+    [argument] = node.args
+    if not isinstance(argument, (ast.Name, ast.Attribute)):
+        raise _error(argument, "this function takes a field")
+    read = _path(argument, scope).run
+    dotted = ast.unparse(argument)
 
     def known(frame: Frame) -> bool:
-        seen = dotted in frame.reads
-        value = run(frame)
-        if not seen:
+        if dotted not in frame.reads:
             frame.guarded.add(dotted)
-        return value is not None
+        return read(frame) is not None
 
     return Typed(known, _BOOLEAN)
 
 
-def _path_argument(node: ast.Call, scope: Scope) -> Typed:
-    if not isinstance(node.args[0], (ast.Name, ast.Attribute)):
-        raise _error(node.args[0], "this function takes a field")
-    return _path(node.args[0], scope)
-
-
 def _limit(node: ast.Call, scope: Scope) -> Typed:
-    argument = node.args[0]
+    [argument] = node.args
     if not isinstance(argument, ast.Constant) or not isinstance(argument.value, str):
         raise _error(argument, "limit takes the name of a threshold in quotes")
     name = argument.value
@@ -353,117 +425,101 @@ def _limit(node: ast.Call, scope: Scope) -> Typed:
         frame.reads[f"limit.{name}"] = value
         return value
 
-    default = scope.limits[name]
-    types = (
-        _BOOLEAN
-        if isinstance(default, bool)
-        else _NUMBER
-        if isinstance(default, (int, float))
-        else _STRING
-        if isinstance(default, str)
-        else None
-    )
-    return Typed(run, types or (frozenset({"array"}) if isinstance(default, list) else frozenset()))
+    return Typed(run, _types_of_value(scope.limits[name]))
 
 
 def _len(node: ast.Call, scope: Scope) -> Typed:
-    part = _compile(node.args[0], scope)
-    _require(part, frozenset({"array", "string"}), node.args[0])
-    run = part.run
-    return Typed(lambda frame: None if (value := run(frame)) is None else len(value), _NUMBER)
+    [operand] = _operands(node.args, _ARRAY | _STRING, scope)
+    return Typed(_unless_null(len, operand), _NUMBER)
 
 
 def _abs(node: ast.Call, scope: Scope) -> Typed:
-    part = _compile(node.args[0], scope)
-    _require(part, _NUMBER, node.args[0])
-    run = part.run
-    return Typed(lambda frame: None if (value := run(frame)) is None else abs(value), _NUMBER)
+    [operand] = _operands(node.args, _NUMBER, scope)
+    return Typed(_unless_null(abs, operand), _NUMBER)
 
 
-def _extreme(compute: Callable[[Any, Any], Any]) -> Callable[[ast.Call, Scope], Typed]:
-    def build(node: ast.Call, scope: Scope) -> Typed:
-        left, right = (_compile(argument, scope) for argument in node.args)
-        _require(left, _NUMBER, node.args[0])
-        _require(right, _NUMBER, node.args[1])
-        return Typed(_strict(compute, left.run, right.run), _NUMBER)
-
-    return build
+def _extreme(choose: Callable[[Any, Any], Any], node: ast.Call, scope: Scope) -> Typed:
+    """min and max."""
+    left, right = _operands(node.args, _NUMBER, scope)
+    return Typed(_unless_either_null(choose, left, right), _NUMBER)
 
 
 def _startswith(node: ast.Call, scope: Scope) -> Typed:
-    left, right = (_compile(argument, scope) for argument in node.args)
-    _require(left, _STRING, node.args[0])
-    _require(right, _STRING, node.args[1])
-    return Typed(_strict(lambda text, start: text.startswith(start), left.run, right.run), _BOOLEAN)
+    left, right = _operands(node.args, _STRING, scope)
+    return Typed(_unless_either_null(lambda text, prefix: text.startswith(prefix), left, right), _BOOLEAN)
 
 
-def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str]) -> Callable[[ast.Call, Scope], Typed]:
+def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], node: ast.Call, scope: Scope) -> Typed:
     """any, all and count: ``any(peer.up for peer in ring if peer.state == 'normal')``."""
+    [generator] = node.args
+    if not isinstance(generator, ast.GeneratorExp) or len(generator.generators) != 1:
+        raise _error(node, "this function takes: condition for name in list")
+    [loop] = generator.generators
+    if not isinstance(loop.target, ast.Name):
+        raise _error(node, "a loop has one name")
+    variable = loop.target.id
 
-    def build(node: ast.Call, scope: Scope) -> Typed:
-        generator = node.args[0]
-        if not isinstance(generator, ast.GeneratorExp) or len(generator.generators) != 1:
-            raise _error(node, "this function takes: condition for name in list")
-        loop = generator.generators[0]
-        if not isinstance(loop.target, ast.Name):
-            raise _error(node, "a loop has one name")
-        source = _compile(loop.iter, scope)
-        items = source.shape.items() if source.shape else None
-        if items is None:
-            raise _error(loop.iter, f"{ast.unparse(loop.iter)} is not a list of fields")
-        if scope.item and _parts(loop.iter)[0][0] != scope.item:  # each level would multiply the time
-            raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.item}")
-        inner = Scope({**scope.names, loop.target.id: items}, scope.limits, loop.target.id)
-        conditions = [_compile(condition, inner) for condition in (*loop.ifs, generator.elt)]
-        for part, place in zip(conditions, (*loop.ifs, generator.elt), strict=True):
-            _require(part, _BOOLEAN, place)
-        return Typed(_looped(source.run, loop.target.id, [part.run for part in conditions], summarise), types)
+    source = _compile(loop.iter, scope)
+    element_shape = source.shape.items() if source.shape else None
+    if element_shape is None:
+        raise _error(loop.iter, f"{ast.unparse(loop.iter)} is not a list of fields")
+    root, _attributes = _split_path(loop.iter)
+    if scope.loop_variable and root.id != scope.loop_variable:  # each level would multiply the time
+        raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.loop_variable}")
 
-    return build
+    inner = Scope({**scope.names, variable: element_shape}, scope.limits, variable)
+    *filters, test = _operands([*loop.ifs, generator.elt], _BOOLEAN, inner)
+    return Typed(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
 
 
-def _looped(source: Closure, name: str, conditions: list[Closure], summarise: Callable[[list[Any]], Any]) -> Closure:
-    *filters, test = conditions
+def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure) -> Closure:
+    """The test's result for each element that no filter rejects. It is null where a filter is."""
 
-    def run(frame: Frame) -> Any:
-        many = source(frame)
-        if many is None:
+    def run(frame: Frame) -> list[Any] | None:
+        elements = source(frame)
+        if elements is None:
             return None
         results: list[Any] = []
-        for one in many:
+        for element in elements:
             # Reads inside the loop are many and alike: the list itself is what the verdict used.
-            inner = Frame({**frame.names, name: one}, frame.limits)
-            kept = [condition(inner) for condition in filters]
-            if False not in kept:
-                results.append(None if None in kept else test(inner))
-        return summarise(results)
+            inner = Frame({**frame.names, variable: element}, frame.limits)
+            accepted = [condition(inner) for condition in filters]
+            if False in accepted:
+                continue
+            results.append(None if None in accepted else test(inner))
+        return results
 
     return run
 
 
 def _any(results: list[Any]) -> bool | None:
-    return True if True in results else None if None in results else False
+    if True in results:
+        return True
+    return None if None in results else False
 
 
 def _all(results: list[Any]) -> bool | None:
-    return False if False in results else None if None in results else True
+    if False in results:
+        return False
+    return None if None in results else True
 
 
 def _count(results: list[Any]) -> int | None:
     return None if None in results else results.count(True)
 
 
+# By name: the number of arguments, and the compiler.
 _FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Typed]]] = {
     "known": (1, _known),
     "limit": (1, _limit),
     "len": (1, _len),
     "abs": (1, _abs),
-    "min": (2, _extreme(min)),
-    "max": (2, _extreme(max)),
+    "min": (2, partial(_extreme, min)),
+    "max": (2, partial(_extreme, max)),
     "startswith": (2, _startswith),
-    "any": (1, _over_list(_any, _BOOLEAN)),
-    "all": (1, _over_list(_all, _BOOLEAN)),
-    "count": (1, _over_list(_count, _NUMBER)),
+    "any": (1, partial(_over_list, _any, _BOOLEAN)),
+    "all": (1, partial(_over_list, _all, _BOOLEAN)),
+    "count": (1, partial(_over_list, _count, _NUMBER)),
 }
 
 _COMPILERS: dict[type[ast.expr], Callable[[Any, Scope], Typed]] = {

@@ -26,7 +26,7 @@ from .template import Template, compile_template
 
 _FILE_SCHEMA = Path(__file__).resolve().parent / "check-file.schema.json"
 
-# Checks about the run itself are judged by the role that reports.
+# Checks about the run itself are evaluated by the role that reports.
 _ROLE_OF_WORD = {"meta": "report"}
 _CONDITIONS: tuple[tuple[Status, str], ...] = (
     ("fail", "fails_when"),
@@ -35,31 +35,35 @@ _CONDITIONS: tuple[tuple[Status, str], ...] = (
     ("info", "info_when"),
 )
 _TEXT = Shape({"type": "string"})
+_TRUTH_WORDS = {"true": True, "yes": True, "false": False, "no": False}
+_KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number", str: "a text", list: "a list"}
 
 
-class _Lines(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
+class _LoaderWithLines(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
     """YAML that refuses a repeated key and remembers at which line a mapping begins (under the key None)."""
 
 
-def _mapping(loader: _Lines, node: yaml.MappingNode) -> dict[Any, Any]:
-    keys = [loader.construct_object(key) for key, _unused in node.value]
-    for (key_node, _unused), key in zip(node.value, keys, strict=True):
+def _construct_mapping(loader: _LoaderWithLines, node: yaml.MappingNode) -> dict[Any, Any]:
+    key_nodes = [key_node for key_node, _value_node in node.value]
+    keys = [loader.construct_object(key_node) for key_node in key_nodes]
+    for key, key_node in zip(keys, key_nodes, strict=True):
         if not isinstance(key, (str, int, float, bool)):
             raise yaml.MarkedYAMLError(problem="keys must be strings", problem_mark=key_node.start_mark)
         if keys.count(key) > 1:
             raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
-    data: dict[Any, Any] = {key: loader.construct_object(value, deep=True) for key, (_unused, value) in zip(keys, node.value, strict=True)}
+    values = [loader.construct_object(value_node, deep=True) for _key_node, value_node in node.value]
+    data: dict[Any, Any] = dict(zip(keys, values, strict=True))
     data[None] = node.start_mark.line + 1
     return data
 
 
-_Lines.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _mapping)
+_LoaderWithLines.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _construct_mapping)
 
 
 def read_yaml(path: Path) -> Any:
     """The content of a YAML file; mappings carry their line under None. Raises CheckError with one line."""
     try:
-        return yaml.load(path.read_text(encoding="utf-8"), Loader=_Lines)  # a safe loader
+        return yaml.load(path.read_text(encoding="utf-8"), Loader=_LoaderWithLines)  # a safe loader
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark
         line = f":{mark.line + 1}" if mark else ""
@@ -84,19 +88,23 @@ def known_schemas() -> dict[str, Schema]:
     return {"facts": schema_of(HostFacts), "fleet": schema_of(FleetFacts)}
 
 
+@lru_cache(maxsize=1)
+def _file_schema() -> Schema:
+    return cast(Schema, json.loads(_FILE_SCHEMA.read_text()))
+
+
 def load_limits(paths: Iterable[Path | str]) -> dict[str, Any]:
     """Thresholds with their default values from the roles' defaults/main.yml. Raises CheckError."""
-    schema = cast(Schema, {"$ref": "#/$defs/limit"})
-    document = cast(Schema, json.loads(_FILE_SCHEMA.read_text()))
+    schema = {"$ref": "#/$defs/limit"}
     limits: dict[str, Any] = {}
     for path in paths:
         data = without_lines(read_yaml(Path(path))) or {}
         if not isinstance(data, dict):
             raise CheckError(f"{path}: is not a mapping of thresholds")
         for name, value in data.items():
-            found = problem(value, schema, document, str(name))
-            if found:
-                raise CheckError(f"{path}: {found}")
+            violation = problem(value, schema, _file_schema(), str(name))
+            if violation:
+                raise CheckError(f"{path}: {violation}")
             limits[str(name)] = value
     return limits
 
@@ -106,26 +114,41 @@ def with_given(defaults: Mapping[str, Any], given: Mapping[str, Any]) -> dict[st
 
     Names that are no thresholds are left out. Raises CheckError for a value that cannot be such a threshold.
     """
-    return {name: _in_type_of(name, default, given[name]) if name in given else default for name, default in defaults.items()}
+    limits = dict(defaults)
+    for name, default in defaults.items():
+        if name in given:
+            limits[name] = _convert_threshold(name, default, given[name])
+    return limits
 
 
-def _in_type_of(name: str, default: Any, value: Any) -> Any:
+def _convert_threshold(name: str, default: Any, value: Any) -> Any:
+    """The value in the type of the default. Raises CheckError."""
+    converted: Any
     if isinstance(default, bool):
-        if isinstance(value, bool) or str(value).lower() in ("true", "false", "yes", "no"):
-            return value if isinstance(value, bool) else str(value).lower() in ("true", "yes")
+        converted = _TRUTH_WORDS.get(str(value).lower())
     elif isinstance(default, (int, float)):
-        if isinstance(value, (int, float)) and not isinstance(value, bool):
-            return value
-        try:
-            number = float(str(value))
-            if math.isfinite(number):
-                return int(number) if number.is_integer() else number
-        except ValueError:
-            pass
+        converted = _as_number(value)
     elif type(value) is type(default):
         return value
-    kind = {bool: "true or false", int: "a number", float: "a number", str: "a text", list: "a list"}.get(type(default), "like its default")
-    raise CheckError(f'threshold {name}: "{value}" is not {kind} (its default is {json.dumps(default)})')
+    else:
+        converted = None
+
+    if converted is None:
+        kind = _KINDS_OF_THRESHOLDS.get(type(default), "like its default")
+        raise CheckError(f'threshold {name}: "{value}" is not {kind} (its default is {json.dumps(default)})')
+    return converted
+
+
+def _as_number(value: Any) -> float | None:
+    if isinstance(value, (int, float)) and not isinstance(value, bool):
+        return value
+    try:
+        number = float(str(value))
+    except ValueError:
+        return None
+    if not math.isfinite(number):
+        return None
+    return int(number) if number.is_integer() else number
 
 
 def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | None = None) -> list[Check]:
@@ -138,10 +161,7 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     """
     files = [Path(path) for path in paths]
     shapes = {name: Shape(schema) for name, schema in (schemas or known_schemas()).items()}
-    limits = load_limits([near for near in (path.parent / "defaults" / "main.yml" for path in files) if near.is_file()])
-    if not all((path.parent / "defaults" / "main.yml").is_file() for path in files):
-        # An operator's own file may use the thresholds of every role.
-        limits = {**load_limits(sorted((COLLECTION / "roles").glob("*/defaults/main.yml"))), **limits}
+    limits = _default_limits(files)
     checks: list[Check] = []
     places: dict[str, str] = {}
     for path in files:
@@ -153,24 +173,36 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     return checks
 
 
+def _default_limits(check_files: Iterable[Path]) -> dict[str, Any]:
+    """The thresholds of the files' roles. An operator's own file has no role, and may use those of every role."""
+    defaults_files = [path.parent / "defaults" / "main.yml" for path in check_files]
+    existing = [path for path in defaults_files if path.is_file()]
+    limits = load_limits(existing)
+    if existing == defaults_files:
+        return limits
+    of_all_roles = load_limits(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
+    return {**of_all_roles, **limits}
+
+
 def _load_file(path: Path, shapes: Mapping[str, Shape], limits: dict[str, Any]) -> list[Check]:
     marked = read_yaml(path)
     data = without_lines(marked)
-    schema = cast(Schema, json.loads(_FILE_SCHEMA.read_text()))
+    schema = _file_schema()
     if not isinstance(data, dict) or not isinstance(data.get("checks"), list):
         raise CheckError(f'{path}: has no list "checks"')
-    found = problem({**data, "checks": []}, schema)
-    if found:
-        raise CheckError(f"{path}: {found}")
+    violation = problem({**data, "checks": []}, schema)
+    if violation:
+        raise CheckError(f"{path}: {violation}")
     limits.update(data.get("limits", {}))
     checks = []
     for number, (raw, with_line) in enumerate(zip(data["checks"], marked["checks"], strict=True), 1):
         line = with_line.get(None) if isinstance(with_line, dict) else None
         place = f"{path}:{line}" if line else str(path)
-        name = str(raw["id"]) if isinstance(raw, dict) and "id" in raw else f"check {number}"
-        found = problem(raw, schema["$defs"]["check"], schema)
-        if found:
-            raise CheckError(f"{place}: {name}: {found}")
+        violation = problem(raw, schema["$defs"]["check"], schema)
+        if violation:
+            has_id = isinstance(raw, dict) and "id" in raw
+            name = raw["id"] if has_id else f"check {number}"
+            raise CheckError(f"{place}: {name}: {violation}")
         checks.append(_Compiler(raw, place, shapes, dict(limits)).check())
     return checks
 
@@ -182,11 +214,7 @@ class _Compiler:
         self.raw = raw
         self.place = place
         self.path = tuple(str(raw["subjects"]).split("."))
-        record = self._record(shapes)
-        names = {name: shape for name in record.fields() if (shape := record.field(name))} if len(self.path) > 1 else {}
-        # A fleet check has no single host whose facts it could name.
-        around = {"fleet": shapes["fleet"], **({"facts": shapes["facts"], "host": _TEXT} if self.path[0] == "facts" else {})}
-        self.scope = Scope({**around, **names}, limits)
+        self.scope = Scope(self._names(shapes), limits)
 
     def check(self) -> Check:
         raw = self.raw
@@ -206,11 +234,11 @@ class _Compiler:
             naming=self._naming(),
             guide=tuple(raw.get("guide", ())),
             groups=tuple(raw.get("groups", ())),
-            generations=tuple(EARLIER_GENERATIONS.get(one, one) for one in raw.get("generations", ())),
-            where=self._condition("where") if "where" in raw else None,
-            skip_when=self._condition("skip_when") if "skip_when" in raw else None,
+            generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in raw.get("generations", ())),
+            where=self._optional_condition("where"),
+            skip_when=self._optional_condition("skip_when"),
             skip_reason=raw.get("skip_reason", ""),
-            verdicts=tuple((status, condition) for status, condition in verdicts if condition),
+            verdicts=tuple(verdicts),
             messages=self._templates("message", statuses),
             remedies=self._templates("remedy", statuses) if "remedy" in raw else {},
             none_reason=raw.get("none_reason", ""),
@@ -223,21 +251,43 @@ class _Compiler:
         )
 
     def _error(self, key: str, what: str, column: int = 0, text: str = "") -> CheckError:
-        where = f", column {column} of: {text}" if column and text else f", in: {text}" if text else ""
-        return CheckError(f"{self.place}: {self.raw['id']}: {key}: {what}{where}")
+        message = f"{self.place}: {self.raw['id']}: {key}: {what}"
+        if not text:
+            return CheckError(message)
+        if column:
+            return CheckError(f"{message}, column {column} of: {text}")
+        return CheckError(f"{message}, in: {text}")
 
-    def _record(self, shapes: Mapping[str, Shape]) -> Shape:
-        shape = shapes[self.path[0]]
-        said = self.path[0]
-        for name in self.path[1:]:
+    def _names(self, shapes: Mapping[str, Shape]) -> dict[str, Shape]:
+        """What the check's expressions may name: the fields of an entry, and the facts around it."""
+        entry = self._entry_shape(shapes)
+        names = {"fleet": shapes["fleet"]}
+        if self.path[0] == "facts":  # a fleet check has no single host whose facts it could name
+            names.update(facts=shapes["facts"], host=_TEXT)
+        if len(self.path) == 1:
+            return names
+        for name in entry.fields():
+            shape = entry.field(name)
+            if shape:
+                names[name] = shape
+        return names
+
+    def _entry_shape(self, shapes: Mapping[str, Shape]) -> Shape:
+        path, *names = self.path
+        shape = shapes[path]
+        for name in names:
             inner = shape.field(name)
             if inner is None:
-                raise self._error("subjects", f'no field "{name}" in {said}{did_you_mean(name, shape.fields())}')
-            shape, said = inner, f"{said}.{name}"
-        record = shape.items() or shape
-        if "object" not in record.types():
-            raise self._error("subjects", f"{said} is neither a list of objects nor an object")
-        return record
+                raise self._error("subjects", f'no field "{name}" in {path}{did_you_mean(name, shape.fields())}')
+            shape = inner
+            path = f"{path}.{name}"
+        entry = shape.items() or shape
+        if "object" not in entry.types():
+            raise self._error("subjects", f"{path} is neither a list of objects nor an object")
+        return entry
+
+    def _optional_condition(self, key: str) -> Expression | None:
+        return self._condition(key) if key in self.raw else None
 
     def _condition(self, key: str) -> Expression:
         text = str(self.raw[key])
@@ -247,27 +297,31 @@ class _Compiler:
             raise self._error(key, str(error), error.column, " ".join(text.split())) from None
 
     def _naming(self) -> Naming:
-        raw = self.raw["subject"]
-        found: dict[str, Expression | None] = {}
-        for part in ("name", "peer", "key"):
-            text = raw.get(part, part if part != "name" and part in self.scope.names else "")
-            try:
-                found[part] = compile_value(text, self.scope) if text else None
-            except ExpressionError as error:
-                raise self._error(f"subject.{part}", str(error), error.column, text) from None
-        return Naming(raw["kind"], found["name"], found["peer"], found["key"])
+        return Naming(self.raw["subject"]["kind"], self._subject_part("name"), self._subject_part("peer"), self._subject_part("key"))
+
+    def _subject_part(self, part: str) -> Expression | None:
+        """The peer and the key default to the entry's fields of these names."""
+        has_default = part != "name" and part in self.scope.names
+        default = part if has_default else ""
+        text = self.raw["subject"].get(part, default)
+        if not text:
+            return None
+        try:
+            return compile_value(text, self.scope)
+        except ExpressionError as error:
+            raise self._error(f"subject.{part}", str(error), error.column, text) from None
 
     def _templates(self, key: str, statuses: list[Status]) -> dict[str, Template]:
-        raw = self.raw[key]
-        texts = raw if isinstance(raw, dict) else dict.fromkeys(statuses, raw)
+        """By status. The file has either one text for all statuses, or a mapping."""
+        texts = self.raw[key]
+        if not isinstance(texts, dict):
+            return dict.fromkeys(statuses, self._template(key, texts))
         for status in texts:
             if status not in statuses:
                 raise self._error(f"{key}.{status}", "no condition leads to it")
-        for status in statuses:
-            if key == "message" and status not in texts:
-                raise self._error(key, f'"{status}" is missing')
-        if not isinstance(raw, dict):
-            return dict.fromkeys(statuses, self._template(key, raw))
+        missing = [status for status in statuses if status not in texts]
+        if missing and key == "message":
+            raise self._error(key, f'"{missing[0]}" is missing')
         return {status: self._template(key, text) for status, text in texts.items()}
 
     def _template(self, key: str, text: Any) -> Template:

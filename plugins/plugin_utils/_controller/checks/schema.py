@@ -18,19 +18,26 @@ class Shape:
     schema: Schema
 
     def types(self) -> frozenset[str]:
-        """JSON type names without null; "number" stands for integers too. Empty when the schema does not tell."""
-        return frozenset("number" if name == "integer" else name for name in types_of(self.schema)) - {"null"}
+        """JSON type names without null; "number" stands for integers too. Empty when the schema names none."""
+        types = types_of(self.schema)
+        if "integer" in types:
+            types.add("number")
+        return frozenset(types - {"integer", "null"})
 
     def enum(self) -> tuple[Any, ...] | None:
         """The values that are allowed, when the schema lists them."""
-        return tuple(value for value in self.schema["enum"] if value is not None) if "enum" in self.schema else None
+        if "enum" not in self.schema:
+            return None
+        return tuple(value for value in self.schema["enum"] if value is not None)
 
     def fields(self) -> list[str]:
         return sorted(self.schema.get("properties", ()))
 
     def field(self, name: str) -> Shape | None:
         """The shape of one field of an object; None when the schema knows no such field."""
-        return _shape(self.schema["properties"].get(name) if "properties" in self.schema else self.schema.get("additionalProperties"))
+        if "properties" in self.schema:
+            return _shape(self.schema["properties"].get(name))
+        return _shape(self.schema.get("additionalProperties"))
 
     def items(self) -> Shape | None:
         """The shape of the elements of a list; None when this is not a list of known elements."""

@@ -28,11 +28,20 @@ WORDS_FORMAT = "words"
 DURATION_FORMAT = "duration"
 
 
-class _Sentence(NamedTuple):
-    """pieces: literal text, each followed by an expression with its format, or by nothing."""
+class _Piece(NamedTuple):
+    """Literal text, and the field in braces that follows it, if there is one."""
 
+    literal: str
+    expression: Expression | None = None
+    spec: str = ""
+
+
+class _Sentence(NamedTuple):
     when: Expression | None
-    pieces: tuple[tuple[str, Expression | None, str], ...]
+    pieces: tuple[_Piece, ...]
+
+    def values(self, frame: Frame) -> list[Any]:
+        return [piece.expression.run(frame) if piece.expression else "" for piece in self.pieces]
 
 
 @dataclass(frozen=True)
@@ -45,76 +54,92 @@ class Template:
 
     def render(self, frame: Frame) -> str:
         """The first sentence that applies. The values it reads are recorded in frame."""
-        for when, pieces in self.sentences:
-            if when is None or when.run(frame):
-                values = [expression.run(frame) if expression else "" for _literal, expression, _spec in pieces]
-                if None not in values:
-                    break
-        text = ""
-        for (literal, expression, spec), value in zip(pieces, values, strict=True):
-            text += literal
-            if not expression:
+        *alternatives, fallback = self.sentences
+        for sentence in alternatives:
+            if sentence.when and not sentence.when.run(frame):
                 continue
-            in_command = self.has_commands and text.count("`") % 2
-            written = _written(value, spec)
-            if self.has_commands and written:
-                # Values come from hosts and tenants: they must not start a command, or be more than one word of it.
-                written = written.replace("`", "'")
-                written = shlex.quote(written) if in_command else written
-            text += written
+            values = sentence.values(frame)
+            if None not in values:
+                return self._fill_in(sentence, values)
+        return self._fill_in(fallback, fallback.values(frame))
+
+    def _fill_in(self, sentence: _Sentence, values: Sequence[Any]) -> str:
+        text = ""
+        for piece, value in zip(sentence.pieces, values, strict=True):
+            text += piece.literal
+            if piece.expression is None:
+                continue
+            formatted = _format_value(value, piece.spec)
+            if self.has_commands and formatted:
+                formatted = _safe_to_paste(formatted, in_command=text.count("`") % 2 == 1)
+            text += formatted
         return text
+
+
+def _safe_to_paste(value: str, in_command: bool) -> str:
+    """Values come from hosts and tenants: they must not start a command, or be more than one word of it."""
+    value = value.replace("`", "'")
+    return shlex.quote(value) if in_command else value
 
 
 def compile_template(source: str | Sequence[str | Mapping[str, str]], scope: Scope, has_commands: bool = False) -> Template:
     """Raises ExpressionError for an unknown field, a format that does not fit it, or a list without a fallback."""
     entries = [source] if isinstance(source, str) else source
-    pairs = [("", one) if isinstance(one, str) else (one["when"], one["text"]) for one in entries]
-    if pairs[-1][0]:
+    alternatives = [{"when": "", "text": entry} if isinstance(entry, str) else entry for entry in entries]
+    if alternatives[-1]["when"]:
         raise ExpressionError('the last sentence is the fallback and cannot have "when"')
-    sentences = tuple(_Sentence(compile_condition(when, scope) if when else None, _pieces(text, scope)) for when, text in pairs)
-    return Template(" ".join(part for pair in pairs for part in pair if part), sentences, has_commands)
+
+    sentences = []
+    sources = []
+    for alternative in alternatives:
+        when = compile_condition(alternative["when"], scope) if alternative["when"] else None
+        sentences.append(_Sentence(when, _compile_pieces(alternative["text"], scope)))
+        sources += [alternative["when"], alternative["text"]]
+    return Template(" ".join(filter(None, sources)), tuple(sentences), has_commands)
 
 
-def _pieces(text: str, scope: Scope) -> tuple[tuple[str, Expression | None, str], ...]:
-    pieces: list[tuple[str, Expression | None, str]] = []
+def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
     try:
         parsed = list(Formatter().parse(" ".join(text.split())))
     except ValueError as error:
         raise ExpressionError(f"cannot be read: {error}") from None
+
+    pieces = []
     for literal, source, spec, conversion in parsed:
         if source is None:
-            pieces.append((literal, None, ""))
+            pieces.append(_Piece(literal))
             continue
         if not source or conversion:
             raise ExpressionError("a field in braces is an expression, without !conversion")
         expression = compile_value(source, scope)
-        _try_format(source, spec or "", expression.types)
-        pieces.append((literal, expression, spec or ""))
+        piece = _Piece(literal, expression, spec or "")
+        _validate_format(source, piece.spec, expression.types)
+        pieces.append(piece)
     return tuple(pieces)
 
 
-def _try_format(source: str, spec: str, types: frozenset[str]) -> None:
-    if not spec or spec == WORDS_FORMAT or (spec == DURATION_FORMAT and types & {"number", "integer"}):
+def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
+    is_number = "number" in types
+    if spec in ("", WORDS_FORMAT):
+        return
+    if spec == DURATION_FORMAT and is_number:
         return
     if re.search(r"\d{3}", spec):
         raise ExpressionError(f"the width and precision of {source} must be below 100")
+    example = 1.5 if is_number else ""
     try:
-        format(1.5 if "number" in types else "", spec)
+        format(example, spec)
     except ValueError:
         raise ExpressionError(f'the format "{spec}" does not fit {source}') from None
 
 
-def _written(value: Any, spec: str) -> str:
-    """Format a value."""
+def _format_value(value: Any, spec: str) -> str:
     if value is None:
         return t("word.unknown")
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")
     if isinstance(value, (list, tuple)):
-        words = [_written(one, spec) for one in value]
-        if spec == WORDS_FORMAT and len(words) > 1:
-            return t("word.and", first=", ".join(words[:-1]), last=words[-1])
-        return ", ".join(words) or t("word.none")
+        return _format_list(value, spec)
     if spec == WORDS_FORMAT:
         return _printable(term(value))
     if spec == DURATION_FORMAT:
@@ -124,6 +149,15 @@ def _written(value: Any, spec: str) -> str:
     return f"{value:g}" if isinstance(value, float) else _printable(str(value))
 
 
+def _format_list(values: Sequence[Any], spec: str) -> str:
+    words = [_format_value(value, spec) for value in values]
+    if spec == WORDS_FORMAT and len(words) > 1:
+        return t("word.and", first=", ".join(words[:-1]), last=words[-1])
+    return ", ".join(words) or t("word.none")
+
+
 def _printable(text: str) -> str:
-    """Evidence is hostile: what would move a terminal's cursor becomes a mark."""
-    return text if text.isprintable() else "".join(one if one.isprintable() else "\ufffd" for one in text)
+    """Evidence is hostile: control characters, which could move a terminal's cursor, are replaced."""
+    if text.isprintable():
+        return text
+    return "".join(character if character.isprintable() else "\ufffd" for character in text)

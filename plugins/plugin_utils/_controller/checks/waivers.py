@@ -8,33 +8,34 @@ A waived finding stays in the report and no longer counts; an expired waiver is 
 from __future__ import annotations
 
 import datetime
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, cast
+from typing import Any, TypeVar
 
-from ..model import Finding, Subject, Waiver
+from ..model import Finding, Status, Subject, Waiver
 from ..schema import Schema, problem
 from .errors import CheckError
 from .load import read_yaml, without_lines
 
+T = TypeVar("T")
+
+_WAIVABLE: tuple[Status, ...] = ("fail", "warn", "info")
+
 _PATTERN = {"type": "string", "minLength": 1}
-_SCHEMA = cast(
-    Schema,
-    {
-        "type": "object",
-        "additionalProperties": False,
-        "required": ["check", "reason", "until"],
-        "properties": {
-            "check": _PATTERN,
-            "host": _PATTERN,
-            "subject": _PATTERN,
-            "reason": _PATTERN,
-            "until": {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$", "description": "a day, YYYY-MM-DD"},
-        },
+_SCHEMA: Schema = {
+    "type": "object",
+    "additionalProperties": False,
+    "required": ["check", "reason", "until"],
+    "properties": {
+        "check": _PATTERN,
+        "host": _PATTERN,
+        "subject": _PATTERN,
+        "reason": _PATTERN,
+        "until": {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$", "description": "a day, YYYY-MM-DD"},
     },
-)
+}
 
 
 @dataclass(frozen=True)
@@ -51,11 +52,9 @@ class WaiverRule:
 
     def covers(self, finding: Finding) -> bool:
         subject = finding.subject
-        return (
-            fnmatchcase(finding.check, self.check)
-            and fnmatchcase(subject.host, self.host)
-            and (fnmatchcase(subject.name, self.subject) or fnmatchcase(str(subject), self.subject))
-        )
+        if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):
+            return False
+        return fnmatchcase(subject.name, self.subject) or fnmatchcase(str(subject), self.subject)
 
 
 def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
@@ -63,21 +62,22 @@ def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
     if isinstance(source, (str, Path)):
         place = str(source)
         data = without_lines(read_yaml(Path(source)))
-        data = data.get("waivers") if isinstance(data, dict) else data
+        if isinstance(data, dict):
+            data = data.get("waivers")
     else:
-        place, data = "waivers", list(source)
+        place = "waivers"
+        data = list(source)
     if not isinstance(data, list):
         raise CheckError(f"{place}: has no list of waivers")
-    return [_rule(entry, f"{place}: waiver {number}") for number, entry in enumerate(data, 1)]
+    return [_parse_rule(entry, f"{place}: waiver {number}") for number, entry in enumerate(data, 1)]
 
 
-def _rule(raw: Any, place: str) -> WaiverRule:
-    entry = dict(raw) if isinstance(raw, dict) else raw
+def _parse_rule(entry: Any, place: str) -> WaiverRule:
     if isinstance(entry, dict) and isinstance(entry.get("until"), datetime.date):
-        entry["until"] = entry["until"].isoformat()[:10]
-    found = problem(entry, _SCHEMA)
-    if found:
-        raise CheckError(f"{place}: {found}")
+        entry = {**entry, "until": entry["until"].isoformat()[:10]}  # YAML reads an unquoted day as a date
+    violation = problem(entry, _SCHEMA)
+    if violation:
+        raise CheckError(f"{place}: {violation}")
     try:
         datetime.date.fromisoformat(entry["until"])
     except ValueError:
@@ -86,8 +86,30 @@ def _rule(raw: Any, place: str) -> WaiverRule:
     return WaiverRule(entry["check"], entry.get("host", "*"), entry.get("subject", "*"), waiver)
 
 
-def expired_finding(rule: WaiverRule, finding: Finding) -> Finding:
-    """What is said of a waiver whose day is over and whose finding is still there."""
+def with_waivers(findings: Iterable[Finding | T], waivers: Sequence[WaiverRule], today: datetime.date) -> Iterator[Finding | T]:
+    """The findings with their waivers attached, and then one for each expired waiver that would cover one. Anything else passes through."""
+    if not waivers:
+        yield from findings
+        return
+
+    expired: dict[WaiverRule, Finding] = {}
+    for finding in findings:
+        if not isinstance(finding, Finding) or finding.status not in _WAIVABLE:
+            yield finding
+            continue
+        covering = [rule for rule in waivers if rule.covers(finding)]
+        valid = [rule for rule in covering if not rule.expired(today)]
+        if valid:
+            yield replace(finding, waiver=valid[0].waiver)
+            continue
+        yield finding
+        for rule in covering:
+            expired.setdefault(rule, _expiry_finding(rule, finding))
+    yield from expired.values()
+
+
+def _expiry_finding(rule: WaiverRule, finding: Finding) -> Finding:
+    """The note about an expired waiver whose finding still exists."""
     return Finding(
         check="meta.waiver.expired",
         subject=Subject("waiver", name=f"{rule.check} {rule.host} {rule.subject}", key=rule.check),

@@ -14,7 +14,7 @@ from itertools import chain
 from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
-from ..packed import PackedList
+from ..speed.packed import PackedList
 from . import coverage, last_errors, plan, times
 from .agent import agents, bindings, software
 from .bgp import gateways, routers, sessions, uplink_ports

@@ -34,7 +34,7 @@ from ....module_utils._host.facts.tunnels import Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
 from ....module_utils._host.parsers._parsed import blank
-from ..packed import Packer
+from ..speed.packed import Packer
 from ..speed.sharing import shared, shared_by_key
 from . import ip
 from .addresses import is_everywhere

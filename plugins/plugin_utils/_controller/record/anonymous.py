@@ -5,7 +5,7 @@
     names        of hosts, VMs, tenants, users, domains: host07, name12. A word that our parsers know is no name.
     IPv4         two addresses share as many leading bits as before; the last number stays, and so do networks and the class.
                  No alias begins like an address of the record.
-    IPv6, UUID, MAC   the same by hexadecimal digits; of a MAC the maker stays, of an IPv6 address the first group.
+    IPv6, UUID, MAC   the same by hexadecimal digits; of a MAC the vendor stays, of an IPv6 address the first group.
 
 Special addresses (loopback, link-local, multicast, netmasks) are kept. PRIVATE to the collection: may change without notice.
 """
@@ -19,6 +19,7 @@ import re
 import secrets
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from itertools import count
 
 from .. import COLLECTION
 
@@ -35,6 +36,7 @@ _ADDRESS = (
     rf"|(?:(?<=tap|qvo|qvb|qbr|qr-|qg-)(?P<port>{_HEX}{{8}}-{_HEX}{{2}})|(?<=bgp-)(?P<router>{_HEX}{{7,8}})){_END}"
     rf"|(?<![:\w.])(?P<ipv6>(?:{_HEX}{{0,4}}:){{2,7}}{_HEX}{{0,4}})(?![:\w]|\.[0-9])"
 )
+_KINDS = ("ipv4", "mac", "uuid", "port", "router", "ipv6", "name")  # the groups of _ADDRESS, and of names
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
 # chrony prints its source's address in hexadecimal too.
@@ -63,10 +65,12 @@ _PIECE = re.compile(r"[^\W_]+")
 _ESCAPED = re.compile(r"\\u(00[a-f][0-9a-f]|0[1-9a-f][0-9a-f]{2}|[1-9a-c][0-9a-f]{3})", re.IGNORECASE)
 
 # Not replaced: "this network", loopback, link-local, multicast and netmasks; and where the agent reaches its BGP daemons.
-_MEANT = [ipaddress.ip_network(one) for one in ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.23.0.0/16", "224.0.0.0/3")]
+_SPECIAL_NETWORKS = list(map(ipaddress.ip_network, ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.23.0.0/16", "224.0.0.0/3")))
 # First octets by address class. Old routing daemons omit classful prefix lengths.
 _CLASSES = (range(1, 127), range(128, 192), range(192, 224))
 _WELL_KNOWN = {10, 169, 172, 192}
+_HEX_DIGITS = "0123456789abcdef"
+_FLIPPED = {"0": "1", "1": "0"}
 
 
 class Aliases:
@@ -75,120 +79,191 @@ class Aliases:
     def __init__(self, hosts: Iterable[str], places: Iterable[str] = ()) -> None:
         """hosts: the inventory names; places: what the inventory calls racks and the like."""
         self.given: dict[str, str] = {}
-        self._key = secrets.token_bytes(16)
-        names = [list(_units(host)) for host in hosts]
-        self._hosts = {unit for name in names for unit in name[:1]}
-        self._names = {unit for name in names for unit in name[1:]} | {unit for place in places for unit in _units(place)}
+        self._addresses = _AddressAliases()
+        self._hosts: set[str] = set()
+        self._names: set[str] = set()
         self._links: set[str] = set()
-        self._first: dict[int, int] = {}
-        self._steady: set[tuple[int, int, int]] = set()
         self._aliases: dict[str, str] = {}
-        self._by_piece: dict[str, list[str]] = {}
+        self._names_by_first_piece: dict[str, list[str]] = {}
+        for host in hosts:
+            units = list(_units(host))
+            self._hosts.update(units[:1])
+            self._names.update(units[1:])
+        for place in places:
+            self._names.update(_units(place))
 
     def look(self, text: str) -> None:
         """Collect the names and networks in a text."""
         text = _unescaped(text)
-        self._links.update(link for match in _LINK.findall(text) for link in match if link)
+        for alternatives in _LINK.findall(text):
+            self._links.update(filter(None, alternatives))
         for match in _NAMED.finditer(text):
             self._names.update(_units(match[match.lastindex or 0]))
         for address, length in set(_NETWORK.findall(text)):
-            self._see_network(address, length)
+            self._addresses.note_network(address, length)
 
     def rewrite(self, text: str) -> str:
         """Apply the aliases, keeping columns aligned."""
         if not self._aliases:
-            self._name_all()
+            self._assign_names()
+            self._addresses.assign_first_octets()
         text = _unescaped(text)
-        here = {name for piece in set(_PIECE.findall(_folded(text))) for name in self._by_piece.get(piece, ())}
-        names = "|".join(re.escape(name) for name in sorted(here, key=lambda name: (-len(name), name)))
-        pattern = rf"(?:{_BEGIN}(?P<name>(?i:{names})){_END}|{_ADDRESS})" if names else f"(?:{_ADDRESS})"
-        text = re.sub(rf"{pattern}(?P<length>/[0-9]+)?(?P<blanks>  +)?", self._replaced, text)
-        return _IN_HEX.sub(lambda match: "".join(f"{int(number):02X}" for number in match[1].split(".")), text)
+        text = re.sub(self._pattern_for(text), self._replace, text)
+        return _IN_HEX.sub(_address_in_hex, text)
 
-    def _see_network(self, address: str, length: str) -> None:
-        first, second, third, last = map(int, address.split("."))
-        self._first[first] = first
-        # Without a prefix length, trailing zero octets are the host part.
-        bits = int(length) if length else 24 if last or third else 16 if second else 8
-        if not 8 <= bits < 24:
-            return
-        hosts = (1 << (24 - bits)) - 1
-        middle = second << 8 | third
-        for end in (middle & ~hosts, middle | hosts):
-            self._steady.update((first, depth, end >> (16 - depth)) for depth in range(bits - 8, 16))
-
-    def _name_all(self) -> None:
+    def _assign_names(self) -> None:
         """Number hosts in name order, so that ties are still broken the same way."""
-        taken = {_folded(name) for name in self._hosts | self._names}
-        ordinary = _ordinary_words() | {_folded(link) for link in self._links}
-        for word, names in (("host", self._hosts), ("name", self._names - self._hosts)):
-            wanted = sorted({_folded(name) for name in names} - ordinary - self._aliases.keys())
-            width = len(str(len(wanted)))
-            free = (alias for number in range(1, 10**9) if (alias := f"{word}{number:0{width}}") not in taken)
-            self._aliases.update(zip(wanted, free, strict=False))
-        self._aliases.setdefault("", "")
+        taken = set(map(_casefold, self._hosts | self._names))
+        ordinary = _ordinary_words().union(map(_casefold, self._links))
+        for prefix, names in (("host", self._hosts), ("name", self._names - self._hosts)):
+            to_replace = sorted(set(map(_casefold, names)) - ordinary - self._aliases.keys())
+            width = len(str(len(to_replace)))
+            candidates = (f"{prefix}{number:0{width}}" for number in count(1))
+            free = (alias for alias in candidates if alias not in taken)
+            self._aliases.update(zip(to_replace, free, strict=False))
+        self._aliases.setdefault("", "")  # marks the names as assigned, even if there are none
+
         for name in self._aliases:
-            for piece in _PIECE.findall(name)[:1]:
-                self._by_piece.setdefault(piece, []).append(name)
-        for numbers in _CLASSES:
-            unused = [number for number in numbers if number not in self._first and number not in _WELL_KNOWN]
+            first_piece = _PIECE.search(name)
+            if first_piece:
+                self._names_by_first_piece.setdefault(first_piece[0], []).append(name)
+
+    def _pattern_for(self, text: str) -> str:
+        """Matches addresses, and the names that may occur in this text, with the prefix length and the padding that follow them."""
+        names: set[str] = set()
+        for piece in set(_PIECE.findall(_casefold(text))):
+            names.update(self._names_by_first_piece.get(piece, ()))
+        value = _ADDRESS
+        if names:
+            longest_first = sorted(names, key=lambda name: (-len(name), name))
+            any_name = "|".join(map(re.escape, longest_first))
+            value = rf"{_BEGIN}(?P<name>(?i:{any_name})){_END}|{_ADDRESS}"
+        return rf"(?:{value})(?P<length>/[0-9]+)?(?P<blanks>  +)?"
+
+    def _replace(self, match: re.Match[str]) -> str:
+        groups = match.groupdict()
+        kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
+        original = match[kind]
+        alias = self._aliases[_casefold(original)] if kind == "name" else self._addresses.alias_of(kind, original)
+        if alias != original:
+            self.given[alias] = original
+
+        replacement = alias + (match["length"] or "")
+        if match["blanks"]:
+            column_width = len(original) + len(match["blanks"])
+            replacement += " " * max(column_width - len(alias), 1)
+        return replacement
+
+
+class _AddressAliases:
+    """Aliases of addresses and IDs. Each digit or bit changes depending on those before it, so common prefixes stay common."""
+
+    def __init__(self) -> None:
+        self._key = secrets.token_bytes(16)
+        self._first_octets: dict[int, int] = {}
+        # (first octet, leading bits of the next two) whose next bit stays, so that network and broadcast addresses remain such.
+        self._fixed_after: set[tuple[int, str]] = set()
+
+    def note_network(self, address: str, length: str) -> None:
+        first, second, third, last = map(int, address.split("."))
+        self._first_octets[first] = first
+        prefix_length = int(length) if length else _implied_prefix_length(second, third, last)
+        if not 8 <= prefix_length < 24:
+            return
+        network_bits = _middle_bits(second, third)[: prefix_length - 8]
+        for host_bit in "01":  # the network address, and the broadcast address
+            bits = network_bits.ljust(16, host_bit)
+            self._fixed_after.update((first, bits[:depth]) for depth in range(len(network_bits), 16))
+
+    def assign_first_octets(self) -> None:
+        """Give each first octet that was seen an unused one of the same class."""
+        for octets in _CLASSES:
+            used = [octet for octet in octets if octet in self._first_octets]
+            unused = sorted(set(octets).difference(used, _WELL_KNOWN))
             random.SystemRandom().shuffle(unused)
-            self._first.update(zip([number for number in numbers if number in self._first], unused, strict=False))
+            self._first_octets.update(zip(used, unused, strict=False))
 
-    def _replaced(self, match: re.Match[str]) -> str:
-        kind = next(kind for kind in ("ipv4", "mac", "uuid", "port", "router", "ipv6", "name") if match.groupdict().get(kind) is not None)
-        old = match[kind]
-        new = self._aliases[_folded(old)] if kind == "name" else self._address(kind, old)
-        if new != old:
-            self.given[new] = old
-        blanks = match["blanks"] and " " * max(len(old) + len(match["blanks"]) - len(new), 1)
-        return new + (match["length"] or "") + (blanks or "")
-
-    def _address(self, kind: str, old: str) -> str:
+    def alias_of(self, kind: str, original: str) -> str:
         if kind == "ipv4":
-            return self._ipv4(old)
+            return self._ipv4(original)
         if kind == "ipv6":
-            return self._ipv6(old)
+            return self._ipv6(original)
         if kind == "mac":
-            digits = old.replace(":", "").lower()
-            if int(digits[1], 16) % 2 or not digits.strip("0"):  # to several, or none
-                return old
-            digits = digits[:-6] + self._turned(digits[-6:])
-            return ":".join(digits[place : place + 2] for place in range(0, len(digits), 2))
-        turned = iter(self._turned(old.replace("-", "").lower(), zeros=True))
-        return "".join(digit if digit == "-" else next(turned) for digit in old)
+            return self._mac(original)
+        return self._uuid(original)
 
-    def _ipv4(self, old: str) -> str:
-        first, second, third, last = numbers = [int(number) for number in old.split(".")]
-        if max(numbers) > 255 or any(ipaddress.IPv4Address(bytes(numbers)) in network for network in _MEANT):
-            return old
-        middle, made = second << 8 | third, 0
-        for depth in range(16):
-            before = middle >> (16 - depth)
-            turn = (first, depth, before) not in self._steady and self._chance(f"{first} {depth} {before}") & 1
-            made = made << 1 | ((middle >> (15 - depth) & 1) ^ turn)
-        return f"{self._first.get(first, first)}.{made >> 8}.{made & 255}.{last}"
+    def _ipv4(self, original: str) -> str:
+        octets = [int(octet) for octet in original.split(".")]
+        if max(octets) > 255:
+            return original
+        address = ipaddress.IPv4Address(bytes(octets))
+        if any(address in network for network in _SPECIAL_NETWORKS):
+            return original
 
-    def _ipv6(self, old: str) -> str:
+        first, second, third, last = octets
+        bits = _middle_bits(second, third)
+        new_bits = ""
+        for depth, bit in enumerate(bits):
+            before = bits[:depth]
+            flips = (first, before) not in self._fixed_after and self._keyed_byte(f"{first} {before}") % 2 == 1
+            new_bits += _FLIPPED[bit] if flips else bit
+        return f"{self._first_octets.get(first, first)}.{int(new_bits[:8], 2)}.{int(new_bits[8:], 2)}.{last}"
+
+    def _ipv6(self, original: str) -> str:
         try:
-            address = ipaddress.IPv6Address(old)
+            address = ipaddress.IPv6Address(original)
         except ValueError:  # a time
-            return old
+            return original
         if address.is_loopback or address.is_multicast or address.is_unspecified:
-            return old
-        digits = f"{int(address):032x}"
-        return str(ipaddress.IPv6Address(int(digits[:4] + self._turned(digits[4:], zeros=True), 16)))
+            return original
+        digits = address.packed.hex()
+        new_digits = digits[:4] + self._shift_digits(digits[4:], keep_zeros=True)
+        return str(ipaddress.IPv6Address(bytes.fromhex(new_digits)))
 
-    def _turned(self, digits: str, zeros: bool = False) -> str:
-        """Shift each hex digit by an amount derived from the preceding ones. With `zeros`, only zero maps to zero."""
-        made = ""
-        for place, digit in enumerate(digits):
-            number, by = int(digit, 16), self._chance(digits[:place])
-            made += f"{(number + by) % 16:x}" if not zeros else f"{(number - 1 + by) % 15 + 1:x}" if number else "0"
-        return made
+    def _mac(self, original: str) -> str:
+        digits = original.replace(":", "").lower()
+        is_multicast = int(digits[1], 16) % 2 == 1
+        is_unset = not digits.strip("0")
+        if is_multicast or is_unset:
+            return original
+        new_digits = digits[:-6] + self._shift_digits(digits[-6:])
+        return bytes.fromhex(new_digits).hex(":")
 
-    def _chance(self, of: str) -> int:
-        return hashlib.blake2b(of.encode(), key=self._key, digest_size=1).digest()[0]
+    def _uuid(self, original: str) -> str:
+        """A UUID or its beginning, with its dashes where they were."""
+        new_digits = iter(self._shift_digits(original.replace("-", "").lower(), keep_zeros=True))
+        return "".join("-" if character == "-" else next(new_digits) for character in original)
+
+    def _shift_digits(self, digits: str, keep_zeros: bool = False) -> str:
+        """Shift each hex digit by an amount derived from the preceding ones. With `keep_zeros`, only zero maps to zero."""
+        alphabet = _HEX_DIGITS[1:] if keep_zeros else _HEX_DIGITS
+        shifted = ""
+        for position, digit in enumerate(digits):
+            if digit in alphabet:
+                distance = self._keyed_byte(digits[:position])
+                shifted += alphabet[(alphabet.index(digit) + distance) % len(alphabet)]
+            else:
+                shifted += digit
+        return shifted
+
+    def _keyed_byte(self, text: str) -> int:
+        """A number that is the same for the same text, and cannot be guessed."""
+        return hashlib.blake2b(text.encode(), key=self._key, digest_size=1).digest()[0]
+
+
+def _middle_bits(second_octet: int, third_octet: int) -> str:
+    return f"{second_octet:08b}{third_octet:08b}"
+
+
+def _implied_prefix_length(second: int, third: int, last: int) -> int:
+    """Without a prefix length, trailing zero octets are the host part."""
+    if third or last:
+        return 24
+    return 16 if second else 8
+
+
+def _address_in_hex(match: re.Match[str]) -> str:
+    return "".join(f"{int(octet):02X}" for octet in match[1].split("."))
 
 
 def _units(text: str) -> Iterator[str]:
@@ -198,9 +273,17 @@ def _units(text: str) -> Iterator[str]:
             yield unit.rstrip("-_")
 
 
-def _folded(text: str) -> str:
+def _casefold(text: str) -> str:
     """Fold case as regular expressions do. lower() is not enough for Turkish and Greek."""
-    return text.lower() if text.isascii() else "".join((char.upper() if len(char.upper()) == 1 else char).lower()[0] for char in text)
+    if text.isascii():
+        return text.lower()
+    return "".join(map(_casefold_character, text))
+
+
+def _casefold_character(character: str) -> str:
+    upper = character.upper()
+    single = upper if len(upper) == 1 else character
+    return single.lower()[0]
 
 
 def _unescaped(text: str) -> str:
@@ -212,5 +295,8 @@ def _unescaped(text: str) -> str:
 def _ordinary_words() -> frozenset[str]:
     """Words that the parsers depend on, which must not be replaced."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
-    texts = (file.read_text("utf-8").lower() for file in files if file.suffix in (".py", ".sh", ".yml"))
-    return frozenset(word for text in texts for word in re.findall(r"(?<![a-z0-9])[a-z][a-z_-]*(?![a-z0-9])", text))
+    words: set[str] = set()
+    for file in files:
+        if file.suffix in (".py", ".sh", ".yml"):
+            words.update(re.findall(r"(?<![a-z0-9])[a-z][a-z_-]*(?![a-z0-9])", file.read_text("utf-8").lower()))
+    return frozenset(words)

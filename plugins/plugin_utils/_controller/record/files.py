@@ -14,37 +14,29 @@ import stat
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, Protocol, TypeVar
+from typing import IO, TypeVar
 
 T = TypeVar("T")
 
 _DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
 
 
-class Files(Protocol):
-    """The interface for reading a record. Paths are given as components, and failures raise OSError."""
-
-    def names(self, *directory: str) -> list[str]:
-        """The names in a directory, sorted; [] when there is no such directory."""
-
-    def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
-        """At most `cap` bytes from the start of a regular file, and whether there are more."""
-
-
 class Directory:
-    """The files in a local directory."""
+    """The files in a local directory. Paths are given as components, and failures raise OSError."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
         self._held: dict[tuple[str, ...], int] = {}
 
     def names(self, *directory: str) -> list[str]:
+        """The names in a directory, sorted; [] when there is no such directory."""
         try:
             return self._inside(directory, _names)
         except OSError:
             return []
 
     def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
+        """At most `cap` bytes from the start of a regular file, and whether there are more."""
         return self._inside(path[:-1], _read, path[-1], cap)
 
     @contextmanager
@@ -53,7 +45,8 @@ class Directory:
         handle = None
         if directory not in self._held:
             with suppress(OSError):  # each read will report it
-                handle = self._held[directory] = self._open(directory)
+                handle = self._open(directory)
+                self._held[directory] = handle
         try:
             yield
         finally:
@@ -80,7 +73,7 @@ class Directory:
         """Like write(), as a stream; if the block is left by an exception, nothing was written."""
         handle = self._open(path[:-1], create=True)
         try:
-            name = _component(path[-1])
+            name = _checked_name(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
             file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600, dir_fd=handle)
             try:
@@ -113,44 +106,51 @@ class Directory:
             if not create:
                 raise
         for depth, name in enumerate(directory):
-            self._inside(directory[:depth], _make, name)
+            self._inside(directory[:depth], _make_directory, name)
         return self._open(directory)
 
 
 def _enter(parent: int, name: str) -> int:
-    return os.open(_component(name), _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+    return os.open(_checked_name(name), _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
 
 
 def _names(directory: int) -> list[str]:
-    return sorted([name for name in os.listdir(directory) if name[0] != "."])
+    return sorted([name for name in os.listdir(directory) if not name.startswith(".")])
 
 
 def _stamps(directory: int) -> dict[str, str]:
-    found = {name: os.lstat(name, dir_fd=directory) for name in _names(directory)}
-    return {name: f"{file.st_size}-{file.st_ctime_ns}" for name, file in found.items()}
+    stamps = {}
+    for name in _names(directory):
+        status = os.lstat(name, dir_fd=directory)
+        stamps[name] = f"{status.st_size}-{status.st_ctime_ns}"
+    return stamps
 
 
 def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
     # O_NONBLOCK: opening a named pipe must not wait for a writer.
-    file = os.open(_component(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory)
+    file = os.open(_checked_name(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory)
     try:
-        found = os.fstat(file)
-        if not stat.S_ISREG(found.st_mode):
+        status = os.fstat(file)
+        if not stat.S_ISREG(status.st_mode):
             raise OSError(f"{name} is not a regular file")
-        data, size = b"", min(found.st_size, cap)
-        while len(data) < size and (more := os.read(file, size - len(data))):
+        size = min(status.st_size, cap)
+        data = b""
+        while len(data) < size:
+            more = os.read(file, size - len(data))
+            if not more:
+                break
             data += more
-        return data, found.st_size > cap
+        return data, status.st_size > cap
     finally:
         os.close(file)
 
 
-def _make(parent: int, name: str) -> None:
+def _make_directory(parent: int, name: str) -> None:
     with suppress(FileExistsError):
-        os.mkdir(_component(name), 0o700, dir_fd=parent)
+        os.mkdir(_checked_name(name), 0o700, dir_fd=parent)
 
 
-def _component(name: str) -> str:
+def _checked_name(name: str) -> str:
     if name in ("", ".", "..") or "/" in name or "\0" in name:
         raise OSError(f"{name!r} is not a file name")
     return name

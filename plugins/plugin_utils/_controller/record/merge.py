@@ -2,38 +2,49 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Merge records from the slices of a run, or from hosts that were queried again.
 
-Records are untrusted directories or tar archives. Only record files are extracted, and only into the target directory. PRIVATE to the
-collection: may change without notice.
+Records are untrusted directories or tar archives. PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
 
 import json
 import shutil
-import tarfile
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..model import SERVERS
 from .anonymous import Aliases
-from .files import Directory
-from .names import is_safe, safe_name
+from .archive import unpack
+from .names import safe_name
 from .numbers import Numbers
-from .record import ANSWER_STATES, EVIDENCE_CAP, JSON_CAP, HostEntry, Record, RecordError
+from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, HostEntry, Record, RecordError, is_answer_file
+from .untrusted import as_text
 
-# Extraction limits: a multiple of the archive's size, or a fixed number of bytes for small archives.
-_RATIO, _SMALL = 200, 64 * 1024 * 1024
-_PER_FILE = 4096
-# The internal error log; see actions/errors.py.
-_ERRORS = "errors.log"
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "checks", "roles", "threshold", "accept_incomplete")
 
-# Contains the author's local paths.
-_OF_THIS_MACHINE = ("given", "last_healthy", "recheck")
+# Keys of the manifest that contain the author's local paths.
+_LOCAL_KEYS = ("given", "last_healthy", "recheck")
+
+_AGENT_GROUPS = frozenset({"compute", "gateway"})
+_DUPLICATE_NOTE = "is in more than one record: the most complete answer is used, or the latest if they are equal"
+
+Rewrite = Callable[[str], str]
+
+
+class _Answer(NamedTuple):
+    """A host's answer, and the record that holds it."""
+
+    record: Record
+    entry: HostEntry
+
+    @property
+    def rank(self) -> tuple[int, int]:
+        """Lower for a more complete answer."""
+        return ANSWER_STATES.index(self.entry.state), -len(self.entry.rounds)
 
 
 @contextmanager
@@ -42,75 +53,15 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
     with ExitStack() as stack:
         records: dict[str, Record] = {}
         for path in map(Path, paths):
+            directory = path
             if path.is_file():
                 directory = Path(stack.enter_context(TemporaryDirectory(prefix="midonet-record-")))
-                _unpack(path, directory)
-                record = Record.open(directory)
-            else:
-                record = Record.open(path)
-            records[str(path)] = record
+                unpack(path, directory)
+            records[str(path)] = Record.open(directory)
         yield records
 
 
-def _unpack(archive: Path, directory: Path) -> None:
-    """Extract the single record in an archive, which may be in a subdirectory."""
-    files = Directory(directory)
-    most = max(_SMALL, _RATIO * archive.stat().st_size)
-    room = min(most, shutil.disk_usage(directory).free // 2)
-    tops: set[tuple[str, ...]] = set()
-
-    class Counted(tarfile.TarInfo):
-        """Each header is charged before its data is read: skipped files, empty ones and extended headers cost time and memory, too."""
-
-        def _proc_member(self, tarfile: Any) -> Any:  # the hook that tarfile offers subclasses
-            charge(self.size + _PER_FILE)
-            return super()._proc_member(tarfile)  # type: ignore[misc]
-
-    def charge(size: int) -> None:
-        nonlocal room
-        room -= abs(size)
-        if room < 0:
-            raise RecordError(f"{archive} unpacks to more than {most} bytes, or more than half of the free space in {directory.parent}")
-
-    try:
-        with tarfile.open(archive, "r|*", tarinfo=Counted) as stream:
-            for member in stream:
-                if member.issparse() or "size" in member.pax_headers:  # larger than its header said
-                    charge(member.size)
-                top, inside = _place(member.name)
-                if not inside or not member.isreg():
-                    continue
-                tops.add(top)
-                if len(tops) > 1:
-                    raise RecordError(f"{archive} contains more than one record: unpack it and list them separately")
-                cap = EVIDENCE_CAP if inside[-1].endswith(".evidence") else JSON_CAP
-                content = stream.extractfile(member)
-                files.write(*inside, data=content.read(cap) if content else b"")
-    except (tarfile.TarError, EOFError, OSError, ValueError, OverflowError, RecursionError) as error:
-        if isinstance(error, RecordError):
-            raise
-        raise RecordError(f"{archive} is neither a directory nor a readable archive: {error}") from error
-    if not tops:
-        raise RecordError(f"{archive} holds no record: it has neither manifest.json nor hosts/")
-
-
-def _place(name: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Split an archive path into the record's location and the file's path within it. Other files give nothing."""
-    parts = tuple(part for part in PurePosixPath(name).parts if part not in ("/", "."))
-    if ".." in parts or not parts:
-        return (), ()
-    if parts[-1] in ("manifest.json", _ERRORS):
-        return parts[:-1], parts[-1:]
-    if len(parts) >= 3 and parts[-3] == "hosts" and is_safe(parts[-2]):
-        role, dot, suffix = parts[-1].rpartition(".")
-        if parts[-1] == "host.json" or (dot and suffix == "evidence" and is_safe(role)):
-            return parts[:-3], parts[-3:]
-    return (), ()
-
-
-def merge(
-    named: Mapping[str, Record], target: Path, rewrite: Callable[[str], str] = str, without: Collection[str] = ()
-) -> tuple[Record, list[str]]:
+def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = ()) -> tuple[Record, list[str]]:
     """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
 
     If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
@@ -120,93 +71,129 @@ def merge(
     without  hosts whose answers are left out
     """
     records = list(named.values())
-    notes = _differences(named)
-    chosen: dict[str, tuple[Record, HostEntry]] = {}
-    for record in sorted(records, key=lambda one: str(one.manifest.get("started") or "")):
-        for name in record.hosts():
-            entry = record.host(name)
-            if name in chosen and not SERVERS.intersection(entry.groups):
-                notes.append(f"{name} is in more than one record: the most complete answer is used, or the latest if they are equal")
-            if name not in chosen or _rank(entry) <= _rank(chosen[name][1]):
-                chosen[name] = (record, entry)
-    agents = {name for name, (_record, entry) in chosen.items() if {"compute", "gateway"}.intersection(entry.groups)}
-    if not any(agents.issubset(record.hosts()) for record in records):
-        alone = [name for name, one in named.items() if agents.intersection(one.hosts()) and not one.manifest.get("fleet_probes")]
-        if alone:
-            notes.append(f"hosts of {', '.join(alone)} did not probe the other slices: use gather with midonet_slice or midonet_plan")
-    numbers = Numbers()
-    merged = Record.create(target, json.loads(rewrite(json.dumps(_manifest(records, chosen)))))
+    notes = list(_rule_conflicts(named))
+    answers, duplicates = _best_answers(records)
+    notes += [f"{host} {_DUPLICATE_NOTE}" for host in duplicates]
+    isolated = _isolated_slices(named, answers)
+    if isolated:
+        notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: use gather with midonet_slice or midonet_plan")
+
+    merged = Record.create(target, _rewrite_json(_merged_manifest(records, answers), rewrite))
     try:
-        for name, (record, entry) in sorted(chosen.items()):
-            if name not in without:
-                _copy(record, entry, merged, rewrite(name), lambda text: rewrite(numbers.put(text, str(record.path))))  # noqa: B023
-        errors = "".join(record.read_text(_ERRORS) for record in records if _ERRORS in record.files.names())
-        if errors:
-            merged.write_text(_ERRORS, rewrite(errors))
+        numbers = Numbers()
+        for host in sorted(answers):
+            if host not in without:
+                _copy_answer(answers[host], merged, numbers, rewrite)
+        _copy_error_logs(records, merged, rewrite)
     except BaseException:
         # A partial record would look as if hosts had not answered.
         shutil.rmtree(target, ignore_errors=True)
         raise
-    notes += [f"{name}: {problem}" for name, record in named.items() for problem in record.problems]
+
+    for name, record in named.items():
+        notes += [f"{name}: {problem}" for problem in record.problems]
     return merged, list(dict.fromkeys(notes))
 
 
 def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     """Write an anonymised copy to `target`, and return it with its aliases. Raises RecordError on failure."""
     hosts = [record.host(name) for name in record.hosts()]
-    aliases = Aliases((host.name for host in hosts), (place for host in hosts for place in (host.address, *host.labels.values())))
+    places: list[str] = []
+    for host in hosts:
+        places += [host.address, *host.labels.values()]
+    aliases = Aliases(record.hosts(), places)
+
     aliases.look(json.dumps(record.manifest))
     for host in hosts:
-        for file in record.files.names("hosts", host.directory):
-            if file.endswith(".evidence"):
-                aliases.look(record.read_text(f"hosts/{host.directory}/{file}"))
-    made, _notes = merge({str(record.path): record}, target, aliases.rewrite)
-    made.update_manifest({**json.loads(aliases.rewrite(json.dumps(record.manifest))), **{name: {} for name in _OF_THIS_MACHINE}})
-    return made, aliases
+        for file in record.evidence_files(host.directory):
+            aliases.look(record.read_text(f"hosts/{host.directory}/{file}"))
+
+    copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
+    manifest = _rewrite_json(record.manifest, aliases.rewrite)
+    for key in _LOCAL_KEYS:
+        manifest[key] = {}
+    copy.update_manifest(manifest)
+    return copy, aliases
 
 
-def _rank(entry: HostEntry) -> tuple[int, int]:
-    return ANSWER_STATES.index(entry.state), -len(entry.rounds)
+def _rule_conflicts(named: Mapping[str, Record]) -> Iterator[str]:
+    (first_name, first), *others = named.items()
+    for name, record in others:
+        for rule in _RULES:
+            if record.manifest.get(rule) != first.manifest.get(rule):
+                yield f"{name} was collected with other {rule} than {first_name}, which takes precedence"
 
 
-def _manifest(records: Sequence[Record], chosen: Mapping[str, tuple[Record, HostEntry]]) -> dict[str, Any]:
+def _best_answers(records: Iterable[Record]) -> tuple[dict[str, _Answer], list[str]]:
+    """The answer to keep for each host, and the hosts with several answers. Servers are not listed, because every slice has them."""
+    answers: dict[str, _Answer] = {}
+    duplicates = []
+    for record in sorted(records, key=_start_time):
+        for host in record.hosts():
+            answer = _Answer(record, record.host(host))
+            earlier = answers.get(host)
+            if earlier and SERVERS.isdisjoint(answer.entry.groups):
+                duplicates.append(host)
+            if earlier is None or answer.rank <= earlier.rank:
+                answers[host] = answer
+    return answers, duplicates
+
+
+def _isolated_slices(named: Mapping[str, Record], answers: Mapping[str, _Answer]) -> list[str]:
+    """The names of the records whose agents probed only each other. There are none if one record has all agents."""
+    agents = {host for host, answer in answers.items() if _AGENT_GROUPS.intersection(answer.entry.groups)}
+    if any(agents.issubset(record.hosts()) for record in named.values()):
+        return []
+
+    def is_isolated(record: Record) -> bool:
+        return not agents.isdisjoint(record.hosts()) and not record.manifest.get("fleet_probes")
+
+    return [name for name, record in named.items() if is_isolated(record)]
+
+
+def _start_time(record: Record) -> str:
+    return as_text(record.manifest.get("started"))
+
+
+def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) -> dict[str, Any]:
     first = records[0].manifest
-    started = [str(one) for one in (record.manifest.get("started") for record in records) if one]
-    finished = [record.manifest.get("finished") for record in records]
-    hosts = {
-        name: {"groups": list(entry.groups), "address": entry.address or None, "labels": dict(entry.labels)}
-        for name, (_record, entry) in chosen.items()
+    manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
+    manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
+
+    # If any slice was interrupted, so is the merged run.
+    end_times = [as_text(record.manifest.get("finished")) for record in records]
+    manifest["finished"] = max(end_times) if all(end_times) else None
+
+    manifest["hosts"] = {
+        host: {"groups": list(entry.groups), "address": entry.address or None, "labels": dict(entry.labels)}
+        for host, (_record, entry) in answers.items()
     }
-    return {
-        **{name: first[name] for name in ("tool", "options", "given", *_RULES) if name in first},
-        "started": min(started) if started else None,
-        # If any slice was interrupted, so is the merged run.
-        "finished": max(map(str, finished)) if all(finished) else None,
-        "hosts": hosts,
-    }
+    return manifest
 
 
-def _differences(named: Mapping[str, Record]) -> list[str]:
-    (first, its), *others = named.items()
-    return [
-        f"{name} was collected with other {rule} than {first}, which takes precedence"
-        for name, record in others
-        for rule in _RULES
-        if record.manifest.get(rule) != its.manifest.get(rule)
-    ]
+def _rewrite_json(data: Mapping[str, Any], rewrite: Rewrite) -> dict[str, Any]:
+    rewritten: dict[str, Any] = json.loads(rewrite(json.dumps(data)))
+    return rewritten
 
 
-def _copy(record: Record, entry: HostEntry, merged: Record, name: str, rewrite: Callable[[str], str]) -> None:
-    """The files of one host."""
-    for file in record.files.names("hosts", entry.directory):
-        if file == "host.json" or file.endswith(".evidence"):
-            cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
-            try:
-                data, _more = record.files.read("hosts", entry.directory, file, cap=cap)
-            except OSError:
-                continue  # a link or directory, which the record's reader reports
-            text = rewrite(data.decode("utf-8", "surrogateescape"))
-            try:
-                merged.files.write("hosts", safe_name(name), file, data=text.encode("utf-8", "surrogateescape"))
-            except OSError as error:
-                raise RecordError(f"{merged.path} cannot be written: {error.strerror or error}") from error
+def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
+    record, entry = answer
+    target_directory = safe_name(rewrite(entry.name))
+    for file in filter(is_answer_file, record.files.names("hosts", entry.directory)):
+        cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
+        try:
+            data, _truncated = record.files.read("hosts", entry.directory, file, cap=cap)
+        except OSError:
+            continue  # a link or directory, which the record's reader reports
+        text = data.decode("utf-8", "surrogateescape")
+        text = rewrite(numbers.renumber(text, str(record.path)))
+        try:
+            merged.files.write("hosts", target_directory, file, data=text.encode("utf-8", "surrogateescape"))
+        except OSError as error:
+            raise RecordError(f"{merged.path} cannot be written: {error.strerror or error}") from error
+
+
+def _copy_error_logs(records: Iterable[Record], merged: Record, rewrite: Rewrite) -> None:
+    errors = "".join(record.read_text(ERROR_LOG) for record in records if ERROR_LOG in record.files.names())
+    if errors:
+        merged.write_text(ERROR_LOG, rewrite(errors))

@@ -13,6 +13,8 @@ import re
 # Below the 255 bytes that file systems allow, with room for what people put around it.
 LONGEST = 120
 _KEPT = frozenset(b"abcdefghijklmnopqrstuvwxyz0123456789_-.")
+_OUTER_DOT = re.compile(r"\A\.|\.\Z")
+_ESCAPED_BYTE = re.compile(rb"%([0-9a-f]{2})")
 _SAFE = re.compile(r"[a-z0-9_%-][a-z0-9_%.~-]*\Z")
 
 
@@ -23,11 +25,8 @@ def safe_name(name: str) -> str:
     systems ignore case. Long names are truncated and end in "~" and a hash.
     """
     raw = name.encode("utf-8", "surrogatepass")
-    last = len(raw) - 1
-    encoded = "".join(
-        chr(byte) if byte in _KEPT and not (byte == ord(".") and position in (0, last)) else f"%{byte:02x}"
-        for position, byte in enumerate(raw)
-    )
+    encoded = "".join(chr(byte) if byte in _KEPT else f"%{byte:02x}" for byte in raw)
+    encoded = _OUTER_DOT.sub("%2e", encoded)
     if len(encoded) > LONGEST:
         encoded = f"{encoded[: LONGEST - 17]}~{hashlib.sha256(raw).hexdigest()[:16]}"
     return encoded or "%"
@@ -40,6 +39,8 @@ def is_safe(directory: str) -> bool:
 
 def name_of(directory: str) -> str:
     """The inverse of safe_name(). A truncated name gives its remaining prefix."""
-    cut = directory.partition("~")[0]
-    raw = re.sub(rb"%([0-9a-f]{2})", lambda match: bytes([int(match.group(1), 16)]), cut.encode("ascii", "replace"))
-    return "" if directory == "%" else raw.decode("utf-8", "replace")
+    if directory == "%":
+        return ""
+    encoded, _tilde, _hash = directory.partition("~")
+    raw = _ESCAPED_BYTE.sub(lambda match: bytes([int(match[1], 16)]), encoded.encode("ascii", "replace"))
+    return raw.decode("utf-8", "replace")

@@ -10,7 +10,7 @@ import contextlib
 import re
 
 from ....module_utils._host.collector.pseudonyms import MARK
-from .record import Record, RecordError
+from .record import Record, RecordError, is_answer_file
 
 _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 # The slices of a fleet, whose secrets are compared when they are merged.
@@ -23,12 +23,14 @@ class Numbers:
     def __init__(self) -> None:
         self._known: dict[tuple[str, str], int] = {}
 
-    def put(self, text: str, source: str = "") -> str:
+    def renumber(self, text: str, source: str = "") -> str:
         """Replace hashes with numbers. `source` identifies the original record, because numbers are only valid within one."""
 
         def number(match: re.Match[str]) -> str:
-            key = (match[1], "" if "sha8=" in match[0] else source)
-            return f"{MARK}({self._known.setdefault(key, len(self._known) + 1)})***"
+            is_hash = "sha8=" in match[0]
+            valid_in = "" if is_hash else source
+            assigned = self._known.setdefault((match[1], valid_in), len(self._known) + 1)
+            return f"{MARK}({assigned})***"
 
         return _NUMBERED.sub(number, text) if MARK in text else text
 
@@ -40,11 +42,15 @@ def number_secrets(record: Record) -> None:
     numbers = Numbers()
     with contextlib.suppress(RecordError), record.files.holding("hosts"):
         for host in record.hosts():
-            directory = record.directory(host)
-            with record.files.holding("hosts", directory):
-                for file in record.files.names("hosts", directory):
-                    if file == "host.json" or file.endswith(".evidence"):
-                        text = record.read_text(f"hosts/{directory}/{file}")
-                        if (numbered := numbers.put(text)) != text:
-                            record.write_text(f"hosts/{directory}/{file}", numbered)
+            _number_in_directory(record, record.directory(host), numbers)
         record.update_manifest({"secrets": "numbered"})
+
+
+def _number_in_directory(record: Record, directory: str, numbers: Numbers) -> None:
+    with record.files.holding("hosts", directory):
+        for file in filter(is_answer_file, record.files.names("hosts", directory)):
+            path = f"hosts/{directory}/{file}"
+            text = record.read_text(path)
+            numbered = numbers.renumber(text)
+            if numbered != text:
+                record.write_text(path, numbered)

@@ -5,7 +5,7 @@
     manifest.json                    what run this is: schemas/manifest.schema.json
     plan/                            the scripts that were run on the hosts
     hosts/<safe name>/host.json      how one host answered: schemas/host.schema.json
-    hosts/<safe name>/<role>.evidence    what it said: see text.py
+    hosts/<safe name>/<role>.evidence    its output: see text.py
     hosts.json findings/ diagnosis.json report.html report.md junit.xml screen.txt    derived
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
@@ -21,7 +21,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Literal, cast
+from typing import Any, Literal, NamedTuple, cast
 
 from ....module_utils._host.collector.command import Output
 from ..model import EARLIER_GENERATIONS
@@ -29,6 +29,7 @@ from ..schema import FileError
 from . import text
 from .files import Directory
 from .names import is_safe, name_of, safe_name
+from .untrusted import as_dict, as_list, as_text
 
 FORMAT = 1
 
@@ -39,9 +40,16 @@ MOST_PROBLEMS = 200
 
 AnswerState = Literal["complete", "partial", "not_reached", "failed"]
 ANSWER_STATES: tuple[AnswerState, ...] = ("complete", "partial", "not_reached", "failed")
+ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
+
+# Where crashes of our own code are logged while hosts are queried; see actions/errors.py.
+ERROR_LOG = "errors.log"
+EVIDENCE_SUFFIX = ".evidence"
 
 _DECODER = json.JSONDecoder(parse_constant=lambda _word: None)
-_SUFFIX = ".evidence"
+
+# The group implied by a role's evidence, for records that have lost their group information.
+_GROUP_OF_ROLE = {"zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api", "bgp": "gateway", "overlay": "compute"}
 
 
 class RecordError(FileError):
@@ -71,13 +79,21 @@ class HostEntry:
     generation: str | None = None
 
 
+class _Round(NamedTuple):
+    """How a host answered in one round: an entry of "rounds" in host.json."""
+
+    round: int
+    state: AnswerState
+    reason: str
+
+
 class Record:
     """A record on disk. Use create, open or for_writing."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self.files = Directory(path)
-        self._single = False
+        self._for_one_host = False
         self._manifest: dict[str, Any] | None = None
         self._directories: dict[str, str] | None = None
         self._problems: dict[str, None] = {}
@@ -99,7 +115,7 @@ class Record:
                 raise RecordError(f"{path} {what}: choose another directory")
             path.chmod(0o700)
         except OSError as error:
-            raise RecordError(f"{path} cannot be used for a record: {_why(error)}") from error
+            raise RecordError(f"{path} cannot be used for a record: {_describe_error(error)}") from error
         record = cls(path)
         record._manifest = {}
         record.update_manifest(manifest)
@@ -128,7 +144,7 @@ class Record:
         It finds hosts by directory and never reads the manifest, which can be large. Host entries therefore lack addresses and labels.
         """
         record = cls(Path(path))
-        record._single = True
+        record._for_one_host = True
         return record
 
     # ---- the run
@@ -137,26 +153,25 @@ class Record:
     def manifest(self) -> dict[str, Any]:
         """The manifest as far as it can be read; {} when it cannot."""
         if self._manifest is None:
-            found = self.read_json("manifest.json")
-            if not isinstance(found, dict):
-                self._problem("manifest.json: cannot be read; the hosts are taken from hosts/")
-                found = {}
-            self._manifest = found
+            manifest = self.read_json("manifest.json")
+            if not isinstance(manifest, dict):
+                self._add_problem("manifest.json: cannot be read; the hosts are taken from hosts/")
+            self._manifest = as_dict(manifest)
         return self._manifest
 
     @property
     def rules(self) -> dict[str, Any]:
         """The manifest, with the current rules in place of the original run's."""
-        now = self.manifest.get("judged_by")
-        return {**self.manifest, **now} if isinstance(now, dict) else self.manifest
+        return {**self.manifest, **as_dict(self.manifest.get("judged_by"))}
 
     def update_manifest(self, changes: Mapping[str, Any]) -> None:
         """Set top-level keys of the manifest, for instance "finished"."""
         manifest = {**self.manifest, **changes}
         manifest["format"] = FORMAT
-        manifest["hosts"] = {name: {**entry, "directory": safe_name(name)} for name, entry in _dict_of_dicts(manifest.get("hosts")).items()}
+        manifest["hosts"] = {name: {**entry, "directory": safe_name(name)} for name, entry in _host_entries(manifest).items()}
         self.write_json("manifest.json", manifest)
-        self._manifest, self._directories = manifest, None
+        self._manifest = manifest
+        self._directories = None
 
     @property
     def problems(self) -> list[str]:
@@ -166,7 +181,7 @@ class Record:
     def note(self, problems: Iterable[str]) -> None:
         """Add read errors from another process."""
         for problem in problems:
-            self._problem(problem)
+            self._add_problem(problem)
 
     # ---- hosts
 
@@ -177,57 +192,56 @@ class Record:
     def host(self, name: str) -> HostEntry:
         """How `name` answered. KeyError for a name that is not in hosts()."""
         directory = self.directory(name)
-        planned = {} if self._single else self._planned(name)
-        answer = self.read_json(f"hosts/{directory}/host.json")
-        here = [] if isinstance(answer, dict) and answer.get("groups") else self.files.names("hosts", directory)
-        if isinstance(answer, dict):
-            state, reason = _state(answer)
-        elif any(file.endswith(_SUFFIX) for file in here):
-            answer, state, reason = {}, "partial", "host.json is missing or cannot be read, so the host's status is unknown"
-        else:
-            answer, state, reason = {}, "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
-        groups = answer.get("groups") or planned.get("groups") or _groups_from_files(here)
+        planned = {} if self._for_one_host else self._manifest_entry(name)
+        content = self.read_json(f"hosts/{directory}/host.json")
+        state, reason = _stated_state(content) if isinstance(content, dict) else self._guess_state(directory)
+        answer = as_dict(content)
+        groups = answer.get("groups") or planned.get("groups") or _groups_from_files(self.evidence_files(directory))
         return HostEntry(
             name=name,
-            groups=tuple(sorted(group for group in groups if isinstance(group, str))) if isinstance(groups, list) else (),
+            groups=tuple(sorted(group for group in as_list(groups) if isinstance(group, str))),
             state=state,
             reason=reason,
-            rounds={one["round"]: one["reason"] for one in _rounds(answer) if one["state"] in ("complete", "partial")},
+            rounds={entry.round: entry.reason for entry in _rounds(answer) if entry.state in ANSWERED},
             clock=_clock(answer.get("clock")),
-            labels={} if self._single else self.labels(name),
-            address=str(planned.get("address") or ""),
+            labels=_labels(planned),
+            address=as_text(planned.get("address")),
             directory=directory,
             generation=_generation(answer.get("generation")),
         )
 
+    def _guess_state(self, directory: str) -> tuple[AnswerState, str]:
+        """The state of a host without a readable host.json, and the reason for it."""
+        if self.evidence_files(directory):
+            return "partial", "host.json is missing or cannot be read, so the host's status is unknown"
+        return "not_reached", "the record has no answer from it: the run was interrupted, or the disk was full"
+
     def labels(self, name: str) -> dict[str, str]:
         """A host's inventory labels, such as its rack and role."""
-        labels = self._planned(name).get("labels")
-        return {key: str(value) for key, value in labels.items()} if isinstance(labels, dict) else {}
+        return _labels(self._manifest_entry(name))
 
     def planned_groups(self, name: str) -> list[Any]:
         """A host's groups in the manifest. Unlike host(), this reads no file."""
-        groups = self._planned(name).get("groups")
-        return groups if isinstance(groups, list) else []
+        return as_list(self._manifest_entry(name).get("groups"))
 
-    def _planned(self, name: str) -> dict[str, Any]:
+    def _manifest_entry(self, name: str) -> dict[str, Any]:
         """A host's manifest entry, or {}."""
-        hosts = self.manifest.get("hosts")
-        entry = hosts.get(name) if isinstance(hosts, dict) else None
-        return entry if isinstance(entry, dict) else {}
+        hosts = as_dict(self.manifest.get("hosts"))
+        return as_dict(hosts.get(name))
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """A host's outputs by command and round. The last of any duplicates wins."""
-        found: dict[tuple[str, int], Output] = {}
+        outputs: dict[tuple[str, int], Output] = {}
         directory = self.directory(name)
         with self.files.holding("hosts", directory):
-            for file in self._evidence_files(directory):
+            for file in self.evidence_files(directory):
                 path = f"hosts/{directory}/{file}"
                 evidence = text.load(self.read_text(path))
                 for problem in evidence.problems:
-                    self._problem(f"{path}: {problem}")
-                found.update({(output.item, output.round): output for output in evidence.outputs})
-        return found
+                    self._add_problem(f"{path}: {problem}")
+                for output in evidence.outputs:
+                    outputs[output.item, output.round] = output
+        return outputs
 
     def write_answer(
         self,
@@ -242,42 +256,53 @@ class Record:
     ) -> None:
         """Add what `host` answered in one round. Each host has one writer at a time; different hosts may have different ones."""
         directory = safe_name(host)
-        by_role: dict[str, list[Output]] = {}
-        for output in outputs:
-            by_role.setdefault(output.item.partition(".")[0], []).append(output)
-        here = self.files.names("hosts", directory)
-        for role, said in sorted(by_role.items()):
-            file = safe_name(role) + _SUFFIX
-            existing = self.read_text(f"hosts/{directory}/{file}") if file in here else ""
-            self._write(f"hosts/{directory}/{file}", text.append(existing, said, host))
-        before = self.read_json(f"hosts/{directory}/host.json") if "host.json" in here else None
-        before = before if isinstance(before, dict) else {}
-        rounds = [one for one in _rounds(before) if one["round"] != round]
-        rounds = sorted([*rounds, {"round": round, "state": state, "reason": reason}], key=lambda one: one["round"])
-        overall, why = _overall(rounds)
+        self._append_evidence(host, outputs)
+
+        earlier = as_dict(self._read_host_file(directory))
+        rounds = [entry for entry in _rounds(earlier) if entry.round != round]
+        rounds.append(_Round(round, state, reason))
+        rounds.sort(key=lambda entry: entry.round)
+        overall_state, overall_reason = _overall_state(rounds)
         answer = {
             "format": FORMAT,
             "name": host,
             "groups": sorted(groups),
-            "state": overall,
-            "reason": why,
-            "rounds": rounds,
-            "clock": dict(clock) if clock else before.get("clock"),
-            "generation": generation or before.get("generation"),
+            "state": overall_state,
+            "reason": overall_reason,
+            "rounds": [entry._asdict() for entry in rounds],
+            "clock": dict(clock) if clock else earlier.get("clock"),
+            "generation": generation or earlier.get("generation"),
         }
         self.write_json(f"hosts/{directory}/host.json", answer)
-        with suppress(OSError):
+        with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
+
+    def _append_evidence(self, host: str, outputs: Iterable[Output]) -> None:
+        by_file: dict[str, list[Output]] = {}
+        for output in outputs:
+            by_file.setdefault(evidence_file_of(output.item), []).append(output)
+        directory = safe_name(host)
+        existing_files = self.evidence_files(directory)
+        for file, new_outputs in sorted(by_file.items()):
+            path = f"hosts/{directory}/{file}"
+            existing = self.read_text(path) if file in existing_files else ""
+            self.write_text(path, text.append(existing, new_outputs, host))
+
+    def _read_host_file(self, directory: str) -> Any:
+        """The content of host.json; None, without a read error, if the directory lists none."""
+        if "host.json" not in self.files.names("hosts", directory):
+            return None
+        return self.read_json(f"hosts/{directory}/host.json")
 
     def stamp_of_run(self) -> str:
         """Changes whenever a run writes the manifest or an answer. Unlike stamp(), it misses evidence that is edited by hand."""
-        found = self.files.stamps()
-        return f"{found.get('manifest.json')} {found.get('hosts')}"
+        stamps = self.files.stamps()
+        return f"{stamps.get('manifest.json')} {stamps.get('hosts')}"
 
     def stamp(self, name: str) -> str:
         """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
-        found = self.files.stamps("hosts", self.directory(name))
-        return " ".join(f"{file}:{stamp}" for file, stamp in found.items() if file == "host.json" or file.endswith(_SUFFIX))
+        stamps = self.files.stamps("hosts", self.directory(name))
+        return " ".join(f"{file}:{stamp}" for file, stamp in stamps.items() if is_answer_file(file))
 
     # ---- files
 
@@ -289,7 +314,7 @@ class Record:
             return None
         except (OSError, ValueError, RecursionError) as error:
             if not derived:
-                self._problem(f"{name}: {_why(error)}")
+                self._add_problem(f"{name}: {_describe_error(error)}")
             return None
 
     def write_json(self, name: str, data: Any, *, derived: bool = False) -> None:
@@ -297,159 +322,177 @@ class Record:
 
         derived: the file is only read by programs, so it is written on one line, which is several times faster.
         """
-        self._write(name, json.dumps(data, sort_keys=True, indent=None if derived else 1, allow_nan=False) + "\n")
+        indent = None if derived else 1
+        self.write_text(name, json.dumps(data, sort_keys=True, indent=indent, allow_nan=False) + "\n")
 
     def read_text(self, name: str) -> str:
         """The content of a text file; "" with an entry in problems when it cannot be read."""
         try:
             return self._read(name, EVIDENCE_CAP).decode("utf-8", "surrogateescape")
         except OSError as error:
-            self._problem(f"{name}: {_why(error)}")
+            self._add_problem(f"{name}: {_describe_error(error)}")
             return ""
 
     def write_text(self, name: str, content: str) -> None:
         """Atomically write a text file."""
-        self._write(name, content)
+        self.write_stream(name, [content])
 
     def write_stream(self, name: str, parts: Iterable[str]) -> None:
         """Atomically write a text file from an iterable. Nothing is written if the iterable raises."""
         try:
             with self.files.writing(*name.split("/")) as stream:
                 for part in parts:
-                    stream.write(_bytes(part))
+                    stream.write(_encode(part))
         except OSError as error:
-            raise RecordError(f"{self.path / name} cannot be written: {_why(error)}") from error
+            raise RecordError(f"{self.path / name} cannot be written: {_describe_error(error)}") from error
 
     def _read(self, name: str, cap: int) -> bytes:
-        data, more = self.files.read(*name.split("/"), cap=cap)
-        if more:
-            self._problem(f"{name}: larger than {cap} bytes, the rest is not read")
+        data, truncated = self.files.read(*name.split("/"), cap=cap)
+        if truncated:
+            self._add_problem(f"{name}: larger than {cap} bytes, the rest is not read")
         return data
-
-    def _write(self, name: str, content: str) -> None:
-        try:
-            self.files.write(*name.split("/"), data=_bytes(content))
-        except OSError as error:
-            raise RecordError(f"{self.path / name} cannot be written: {_why(error)}") from error
 
     # ---- which directory is which host
 
     def directory(self, name: str) -> str:
         """The name of a host's directory under hosts/."""
-        return safe_name(name) if self._single else self._index()[name]
+        return safe_name(name) if self._for_one_host else self._index()[name]
 
     def _index(self) -> dict[str, str]:
         """Map host names to directories, from the manifest and then from hosts/."""
         if self._directories is None:
-            planned = _dict_of_dicts(self.manifest.get("hosts"))
-            found: dict[str, str] = {}
-            for name, entry in planned.items():
-                directory = entry.get("directory")
-                found[name] = directory if isinstance(directory, str) and is_safe(directory) else safe_name(name)
-            known = set(found.values())
+            directories = {name: _planned_directory(name, entry) for name, entry in _host_entries(self.manifest).items()}
+            planned = set(directories.values())
             for directory in self.files.names("hosts"):
-                if directory in known:
-                    continue
-                if not is_safe(directory):
-                    self._problem(f"hosts/{directory[:80]!r}: invalid name, ignored")
-                    continue
-                name = self._name_in(directory)
-                if name in found:
-                    self._problem(f"hosts/{directory}: {name!r} is already in hosts/{found[name]}")
-                    name = name_of(directory)
-                if name not in found:
-                    found[name] = directory
-            self._directories = found
+                if directory not in planned:
+                    self._add_unplanned(directory, directories)
+            self._directories = directories
         return self._directories
 
+    def _add_unplanned(self, directory: str, directories: dict[str, str]) -> None:
+        """Add a directory that the manifest does not mention to the index."""
+        if not is_safe(directory):
+            self._add_problem(f"hosts/{directory[:80]!r}: invalid name, ignored")
+            return
+        name = self._name_in(directory)
+        if name in directories:
+            self._add_problem(f"hosts/{directory}: {name!r} is already in hosts/{directories[name]}")
+            name = name_of(directory)
+        directories.setdefault(name, directory)
+
     def _name_in(self, directory: str) -> str:
-        """The host name of a directory that the manifest does not mention."""
-        here = self.files.names("hosts", directory)
-        answer = self.read_json(f"hosts/{directory}/host.json") if "host.json" in here else None
-        if isinstance(answer, dict) and isinstance(answer.get("name"), str) and answer["name"]:
-            return cast(str, answer["name"])
-        for file in here:
-            if file.endswith(_SUFFIX):
-                start, _whole = self.files.read("hosts", directory, file, cap=4096)
-                named = text.load(start.decode("utf-8", "surrogateescape")).host
-                if named:
-                    return named
+        """The name of a directory's host: from host.json, from the evidence, or else from the directory's own name."""
+        name = as_dict(self._read_host_file(directory)).get("name")
+        if isinstance(name, str) and name:
+            return name
+        for file in self.evidence_files(directory):
+            start, _truncated = self.files.read("hosts", directory, file, cap=4096)
+            evidence = text.load(start.decode("utf-8", "surrogateescape"))
+            if evidence.host:
+                return evidence.host
         return name_of(directory)
 
-    def _evidence_files(self, directory: str) -> list[str]:
-        return [file for file in self.files.names("hosts", directory) if file.endswith(_SUFFIX)]
+    def evidence_files(self, directory: str) -> list[str]:
+        """The names of the evidence files in a host's directory."""
+        return [file for file in self.files.names("hosts", directory) if file.endswith(EVIDENCE_SUFFIX)]
 
-    def _problem(self, problem: str) -> None:
+    def _add_problem(self, problem: str) -> None:
         if len(self._problems) < MOST_PROBLEMS:
             self._problems[problem] = None
         else:
             self._problems["… and more that could not be read"] = None
 
 
+def evidence_file_of(command_id: str) -> str:
+    """The file in a host's directory that holds a command's output."""
+    role, _dot, _name = command_id.partition(".")
+    return safe_name(role) + EVIDENCE_SUFFIX
+
+
+def is_answer_file(file: str) -> bool:
+    """Whether a file in a host's directory is part of its answer."""
+    return file == "host.json" or file.endswith(EVIDENCE_SUFFIX)
+
+
 def _looks_like_record(path: Path) -> bool:
     return (path / "manifest.json").is_file() or (path / "hosts").is_dir()
 
 
-def _bytes(content: str) -> bytes:
+def _encode(content: str) -> bytes:
     try:
         return content.encode("utf-8", "surrogateescape")
     except UnicodeEncodeError:  # a surrogate that stands for no byte: cannot come from a host's output
         return content.encode("utf-8", "surrogatepass")
 
 
-def _dict_of_dicts(value: Any) -> dict[str, dict[str, Any]]:
-    return {key: inner for key, inner in value.items() if isinstance(inner, dict)} if isinstance(value, dict) else {}
+def _host_entries(manifest: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    return {name: entry for name, entry in as_dict(manifest.get("hosts")).items() if isinstance(entry, dict)}
 
 
-def _rounds(answer: Mapping[str, Any]) -> list[dict[str, Any]]:
-    rounds = answer.get("rounds")
-    return [
-        {"round": one["round"], "state": one["state"], "reason": str(one.get("reason") or "")}
-        for one in (rounds if isinstance(rounds, list) else [])
-        if isinstance(one, dict) and isinstance(one.get("round"), int) and one.get("state") in ANSWER_STATES
-    ]
+def _planned_directory(name: str, entry: Mapping[str, Any]) -> str:
+    directory = entry.get("directory")
+    if isinstance(directory, str) and is_safe(directory):
+        return directory
+    return safe_name(name)
 
 
-def _overall(rounds: list[dict[str, Any]]) -> tuple[AnswerState, str]:
-    """One state for a host from those of its rounds."""
-    told = [one for one in rounds if one["state"] in ("complete", "partial")]
-    wanting = [one for one in rounds if one["state"] != "complete"]
-    reason = "; ".join(
-        dict.fromkeys(f"round {one['round']}: {one['reason'] or one['state']}" if told else one["reason"] for one in wanting)
-    )
-    if not told:
-        return wanting[0]["state"] if wanting else "not_reached", reason
-    return ("partial" if wanting else "complete"), reason
+def _labels(entry: Mapping[str, Any]) -> dict[str, str]:
+    return {key: str(value) for key, value in as_dict(entry.get("labels")).items()}
 
 
-def _state(answer: Mapping[str, Any]) -> tuple[AnswerState, str]:
-    state, reason = answer.get("state"), str(answer.get("reason") or "")
+def _rounds(answer: Mapping[str, Any]) -> list[_Round]:
+    """The well-formed rounds in the content of host.json."""
+    rounds = []
+    for entry in map(as_dict, as_list(answer.get("rounds"))):
+        number = entry.get("round")
+        if isinstance(number, int) and entry.get("state") in ANSWER_STATES:
+            rounds.append(_Round(number, entry["state"], as_text(entry.get("reason"))))
+    return rounds
+
+
+def _overall_state(rounds: list[_Round]) -> tuple[AnswerState, str]:
+    """One state and reason for a host from those of its rounds, of which there is at least one."""
+    incomplete = [entry for entry in rounds if entry.state != "complete"]
+    if not incomplete:
+        return "complete", ""
+    if any(entry.state in ANSWERED for entry in rounds):
+        reasons = [f"round {entry.round}: {entry.reason or entry.state}" for entry in incomplete]
+        return "partial", "; ".join(dict.fromkeys(reasons))
+    reasons = [entry.reason for entry in incomplete]
+    return incomplete[0].state, "; ".join(dict.fromkeys(reasons))
+
+
+def _stated_state(answer: Mapping[str, Any]) -> tuple[AnswerState, str]:
+    """The state and reason in the content of host.json."""
+    state = answer.get("state")
+    reason = as_text(answer.get("reason"))
     if state in ANSWER_STATES:
         return cast(AnswerState, state), reason
     return "partial", reason or "host.json does not say how the host answered"
 
 
 def _clock(value: Any) -> dict[str, Any]:
-    if not isinstance(value, dict):
-        return {}
-    return {key: number for key, number in value.items() if isinstance(number, (int, float)) and not isinstance(number, bool)}
+    return {key: number for key, number in as_dict(value).items() if type(number) in (int, float)}
 
 
 def _generation(value: Any) -> str | None:
-    name = EARLIER_GENERATIONS.get(value, value) if isinstance(value, str) else None
+    if not isinstance(value, str):
+        return None
+    name = EARLIER_GENERATIONS.get(value, value)
     return name if name in EARLIER_GENERATIONS.values() else None
 
 
-# The group implied by a role's evidence, for records that have lost their group information.
-_GROUP_OF_ROLE = {"zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api", "bgp": "gateway", "overlay": "compute"}
+def _groups_from_files(evidence_files: Iterable[str]) -> list[str]:
+    roles = {file.removesuffix(EVIDENCE_SUFFIX) for file in evidence_files}
+    groups = {group for role, group in _GROUP_OF_ROLE.items() if role in roles}
+    if "gateway" in groups:  # gateways have evidence of the overlay, too
+        groups.discard("compute")
+    return sorted(groups)
 
 
-def _groups_from_files(here: Iterable[str]) -> list[str]:
-    groups = {_GROUP_OF_ROLE[role] for role in (file.removesuffix(_SUFFIX) for file in here) if role in _GROUP_OF_ROLE}
-    return sorted(groups - {"compute"} if "gateway" in groups else groups)
-
-
-def _why(error: Exception) -> str:
+def _describe_error(error: Exception) -> str:
     if isinstance(error, OSError) and error.strerror:
         return error.strerror.lower()
-    return f"not understood ({str(error).splitlines()[0][:100] if str(error) else type(error).__name__})"
+    message = str(error)
+    detail = message.splitlines()[0][:100] if message else type(error).__name__
+    return f"not understood ({detail})"

@@ -15,7 +15,7 @@ A section begins with a line "==== ITEM", followed by what is known about it; al
 can write such a file by hand. The lines up to the next header are the output as it came. A line of output that could be
 taken for a header ("====" at its start, with or without backslashes before it) is stored with one more backslash.
 There are no byte counts: a line can be edited, added or removed. Lines beginning with "#" before the first header are
-comments, except that the two of the example tell who wrote the file (it then ends with "==== end", whose absence shows
+comments, except that the two of the example name the program that wrote the file (it then ends with "==== end", whose absence shows
 that the file was cut off) and the inventory name of the host.
 
 Text is str decoded from UTF-8 with surrogateescape, so that any bytes survive.
@@ -26,9 +26,9 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, get_args
+from typing import NamedTuple, cast, get_args
 
 from ....module_utils._host.collector.command import Output, State
 
@@ -65,7 +65,7 @@ def preamble(host: str) -> str:
 
 def dump(outputs: Iterable[Output]) -> str:
     """The sections of `outputs`, without the preamble and the end line."""
-    return "".join(_section(output) for output in outputs)
+    return "".join(_format_section(output) for output in outputs)
 
 
 def append(existing: str, outputs: Iterable[Output], host: str) -> str:
@@ -83,46 +83,52 @@ def load(text: str) -> EvidenceText:
 
 def _load_as_written(text: str) -> EvidenceText | None:
     """Read a file that is just as append() wrote it, several times faster; None for any other."""
-    host = _WRITTEN_PREAMBLE.match(text)
-    if host is None or not text.endswith(f"\n{END}"):
+    preamble_match = _WRITTEN_PREAMBLE.match(text)
+    if preamble_match is None or not text.endswith(f"\n{END}"):
         return None
+
     outputs: list[Output] = []
-    at, last, escaped = host.end(), len(text) - len(END), "\\" in text
-    while at < last:
-        header = _WRITTEN_HEADER.match(text, at)
+    has_escapes = "\\" in text
+    position = preamble_match.end()
+    end = len(text) - len(END)
+    while position < end:
+        header = _WRITTEN_HEADER.match(text, position)
         if header is None:
             return None
-        start = header.end()
-        at = text.find("\n====", start - 1) + 1
-        said = _unescaped(text[start:at]) if escaped else text[start:at]
-        item, number, state, code, ms, started, reason = header.groups("")
-        if item:
-            outputs.append(
-                Output(item, int(number), "ok" if state == "ok" else "failed", int(code), int(ms), said, "", False, reason, started)
-            )
-        elif said and outputs and not outputs[-1].stderr:
-            outputs[-1].stderr = said
+        position = text.find("\n====", header.end() - 1) + 1
+        content = text[header.end() : position]
+        if has_escapes:
+            content = _unescaped(content)
+
+        command_id, round_number, state_word, code, ms, started, reason = header.groups("")
+        if command_id:
+            state: State = "ok" if state_word == "ok" else "failed"
+            outputs.append(Output(command_id, int(round_number), state, int(code), int(ms), content, "", False, reason, started))
+        elif content and outputs and not outputs[-1].stderr:
+            outputs[-1].stderr = content
         else:
             return None
-    return EvidenceText(tuple(outputs), host[1])
+    return EvidenceText(tuple(outputs), preamble_match[1])
 
 
 def _load_any(text: str) -> EvidenceText:
     reader = _Reader()
-    number, start = 1, 0
-    for found in _HEADER_LINE.finditer(text):
-        if found.start() > start:
-            block = text[start : found.start() - 1]
-            reader.block(number, block)
-            number += block.count("\n") + 1
-        reader.header_line(number, found.group())
-        number, start = number + 1, found.end() + 1
+    line_number = 1
+    start = 0
+    for header in _HEADER_LINE.finditer(text):
+        if header.start() > start:
+            block = text[start : header.start() - 1]
+            reader.read_block(line_number, block)
+            line_number += block.count("\n") + 1
+        reader.read_header_line(line_number, header.group())
+        line_number += 1
+        start = header.end() + 1
     if start <= len(text):
-        reader.block(number, text[start:])
-    return reader.result(complete_last_line=text.endswith("\n") or not text)
+        reader.read_block(line_number, text[start:])
+    return reader.finish(complete_last_line=text.endswith("\n") or not text)
 
 
-def _section(output: Output) -> str:
+def _format_section(output: Output) -> str:
     words = [f"==== {output.item}", f"round={output.round}", f"state={output.state}"]
     if output.exit_code is not None:
         words.append(f"rc={output.exit_code}")
@@ -135,20 +141,23 @@ def _section(output: Output) -> str:
         words.append(_NO_FINAL_NEWLINE)
     if output.reason:
         words.append(f"reason={_escape_line(output.reason)}")
-    text = " ".join(words) + "\n" + _lines(output.stdout)
+    text = " ".join(words) + "\n" + _escape_content(output.stdout)
     if output.stderr:
         flag = "" if output.stderr.endswith("\n") else f" {_NO_FINAL_NEWLINE}"
-        text += f"==== stderr{flag}\n" + _lines(output.stderr)
+        text += f"==== stderr{flag}\n" + _escape_content(output.stderr)
     return text
 
 
-def _lines(content: str) -> str:
+def _escape_content(content: str) -> str:
     escaped = _HEADER_LIKE.sub(r"\\\1", content)
-    return escaped if not escaped or escaped.endswith("\n") else escaped + "\n"
+    if escaped and not escaped.endswith("\n"):
+        return escaped + "\n"
+    return escaped
 
 
 def _unescaped(content: str) -> str:
-    return _ESCAPED.sub(r"\1", content) if "\\" in content and "\\====" in content else content
+    may_be_escaped = "\\" in content and "\\====" in content  # one character is found much faster than five
+    return _ESCAPED.sub(r"\1", content) if may_be_escaped else content
 
 
 def _one_word(text: str) -> str:
@@ -166,61 +175,74 @@ def _unescape_line(text: str) -> str:
 
 @dataclass
 class _Reader:
-    """Collects the lines of the section it is in."""
+    """Reads any evidence file, header by header and block by block.
+
+    output         of the current section; None outside of one
+    stream         "stdout" or "stderr" while its lines are collected in `content`, else ""
+    final_newline  the current stream ends with a newline
+    by_program     the file has the title that append() writes, so it must also have the end line
+    """
 
     outputs: list[Output] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     host: str = ""
     by_program: bool = False
     ended: bool = False
-    header: dict[str, Any] | None = None
-    final_newline: bool = True
-    into: str = ""  # "stdout", "stderr", or "" outside of a section
+    output: Output | None = None
+    stream: str = ""
     content: list[str] = field(default_factory=list)
+    final_newline: bool = True
 
-    def header_line(self, number: int, line: str) -> None:
-        """A line that may be a header."""
+    def read_header_line(self, line_number: int, line: str) -> None:
+        """Read a line that may be a header."""
         match = _HEADER.match(line)
-        if match:
-            self._header(number, match.group(1), match.group(2) or "")
+        if match is None:
+            self.problems.append(f"line {line_number}: not understood as a header, taken as output: {line[:60]!r}")
+            self.read_block(line_number, line)
             return
-        self.problems.append(f"line {number}: not understood as a header, taken as output: {line[:60]!r}")
-        self.block(number, line)
 
-    def block(self, number: int, lines: str) -> None:
-        """The lines between two that may be headers, `number` is that of the first."""
-        if self.into:
+        name, attributes = match.groups("")
+        if name == "stderr":
+            self._begin_stderr(line_number, attributes)
+            return
+        self._end_section()
+        self.ended = name == "end"
+        if not self.ended:
+            self._begin_section(line_number, name, attributes)
+
+    def read_block(self, first_line_number: int, lines: str) -> None:
+        """Read the lines between two that may be headers."""
+        if self.stream:
             self.content.append(lines)
             return
-        for at, line in enumerate(lines.split("\n"), start=number):
-            if not self.outputs and self.header is None and line.startswith("#"):
-                self._comment(line)
+        in_preamble = not self.outputs and self.output is None
+        for line_number, line in enumerate(lines.split("\n"), start=first_line_number):
+            if in_preamble and line.startswith("#"):
+                self._read_comment(line)
             elif line.strip():
-                self.problems.append(f"line {at}: outside of any section: {line[:60]!r}")
+                self.problems.append(f"line {line_number}: outside of any section: {line[:60]!r}")
 
-    def result(self, complete_last_line: bool) -> EvidenceText:
-        if self.into and complete_last_line:
+    def finish(self, complete_last_line: bool) -> EvidenceText:
+        if self.stream and complete_last_line:
             last = self.content.pop()  # the empty line behind the last newline does not count
             if last:
                 self.content.append(last[:-1])
-        self._leave_content()
-        self._leave_section()
-        cut = self.by_program and not self.ended
-        if cut:
+        self._end_section()
+        if self.by_program and not self.ended:
             # Truncated output would make the lost ports or processes appear to be missing.
             lost = self.outputs.pop().item if self.outputs else "nothing"
             self.problems.append(f"the end line is missing: the file was cut off; left out: {lost}")
         return EvidenceText(tuple(self.outputs), self.host, tuple(self.problems))
 
-    def _comment(self, line: str) -> None:
+    def _read_comment(self, line: str) -> None:
         if line.startswith(_TITLE):
             self.by_program = True
-            version = line[len(_TITLE) :].strip()
+            version = line.removeprefix(_TITLE).strip()
             if version != str(FORMAT):
                 self.problems.append(f"format {version[:20]!r} is not {FORMAT}; some data may be missing")
         elif line.startswith(_HOST):
             try:
-                name = json.loads(line[len(_HOST) :])
+                name = json.loads(line.removeprefix(_HOST))
             except (ValueError, RecursionError):
                 name = None
             if isinstance(name, str):
@@ -228,78 +250,78 @@ class _Reader:
             else:
                 self.problems.append("the line that names the host is not understood")
 
-    def _header(self, number: int, name: str, words: str) -> None:
-        self._leave_content()
-        if name == "end":
-            self._leave_section()
-            self.ended = True
-            return
-        if name == "stderr":
-            if self.header is None or "stderr" in self.header:
-                self.problems.append(f"line {number}: a stderr section that follows no item")
-                self._leave_section()
-                return
-            self.into, self.final_newline = "stderr", _NO_FINAL_NEWLINE not in words.split()
-            self.header["stderr"] = ""
-            return
-        self._leave_section()
-        self.header = self._words(number, name, words)
-        self.into, self.ended = "stdout", False
+    def _begin_section(self, line_number: int, command_id: str, attributes: str) -> None:
+        words, reason = _split_off_reason(attributes)
+        values = dict(word.split("=", 1) for word in words if "=" in word)
+        round_number = self._number(line_number, "round", values)
+        exit_code = self._number(line_number, "rc", values)
+        duration_ms = self._number(line_number, "ms", values)
+        state = self._state(line_number, values)
+        if state is None:  # a header that was written by hand
+            state = "failed" if exit_code else "ok"
+            if "rc" not in values:
+                exit_code = 0
 
-    def _words(self, number: int, item: str, words: str) -> dict[str, Any]:
-        known: dict[str, Any] = {"item": item}
-        facts, has_reason, reason = words.partition("reason=")
-        if has_reason and (not facts or facts[-1:].isspace()):
-            known["reason"] = _unescape_line(reason)
-        else:
-            facts = words
-        flags = facts.split()
-        self.final_newline = _NO_FINAL_NEWLINE not in flags
-        known["truncated"] = "truncated" in flags
-        pairs = dict(word.split("=", 1) for word in flags if "=" in word)
-        for key, name in (("round", "round"), ("rc", "exit_code"), ("ms", "duration_ms")):
-            if key in pairs:
-                known[name] = self._number(number, key, pairs[key])
-        known["started"] = pairs.get("at", "")
-        if "state" in pairs:
-            if pairs["state"] in _STATES:
-                known["state"] = pairs["state"]
-            else:
-                self.problems.append(f"line {number}: no such state: {pairs['state'][:30]!r}")
-        return known
+        self.output = Output(
+            item=command_id,
+            round=round_number or 1,
+            state=state,
+            exit_code=exit_code,
+            duration_ms=duration_ms or 0,
+            truncated="truncated" in words,
+            reason=reason,
+            started=values.get("at", ""),
+        )
+        self.stream = "stdout"
+        self.final_newline = _NO_FINAL_NEWLINE not in words
 
-    def _number(self, number: int, key: str, text: str) -> int | None:
+    def _begin_stderr(self, line_number: int, attributes: str) -> None:
+        if self.stream != "stdout":
+            self.problems.append(f"line {line_number}: a stderr section that follows no item")
+            self._end_section()
+            return
+        self._end_stream()
+        self.stream = "stderr"
+        self.final_newline = _NO_FINAL_NEWLINE not in attributes.split()
+
+    def _number(self, line_number: int, key: str, values: Mapping[str, str]) -> int | None:
+        text = values.get(key)
+        if text is None:
+            return None
         if re.fullmatch(r"-?[0-9]{1,12}", text):
             return int(text)
-        self.problems.append(f"line {number}: {key} is not a number: {text[:30]!r}")
+        self.problems.append(f"line {line_number}: {key} is not a number: {text[:30]!r}")
         return None
 
-    def _leave_content(self) -> None:
-        if self.into and self.header is not None:
+    def _state(self, line_number: int, values: Mapping[str, str]) -> State | None:
+        word = values.get("state")
+        if word in _STATES:
+            return cast(State, word)
+        if word is not None:
+            self.problems.append(f"line {line_number}: no such state: {word[:30]!r}")
+        return None
+
+    def _end_stream(self) -> None:
+        if self.stream:
             text = _unescaped("\n".join(self.content))
-            # Between two headers each line had its newline; after the last header, result() has seen to that.
+            # Between two headers each line had its newline; after the last header, finish() has seen to that.
             if self.content and self.final_newline:
                 text += "\n"
-            self.header[self.into] = text
-        self.into, self.content = "", []
+            setattr(self.output, self.stream, text)
+        self.stream = ""
+        self.content = []
 
-    def _leave_section(self) -> None:
-        if self.header is not None:
-            self.outputs.append(_output(self.header))
-        self.header = None
+    def _end_section(self) -> None:
+        self._end_stream()
+        if self.output is not None:
+            self.outputs.append(self.output)
+        self.output = None
 
 
-def _output(known: dict[str, Any]) -> Output:
-    exit_code = known.get("exit_code")
-    return Output(
-        item=known["item"],
-        round=known.get("round") or 1,
-        state=known.get("state") or ("ok" if not exit_code else "failed"),
-        exit_code=exit_code if "exit_code" in known or known.get("state") else 0,
-        duration_ms=known.get("duration_ms") or 0,
-        stdout=known.get("stdout", ""),
-        stderr=known.get("stderr", ""),
-        truncated=known["truncated"],
-        reason=known.get("reason", ""),
-        started=known["started"],
-    )
+def _split_off_reason(attributes: str) -> tuple[list[str], str]:
+    """The words of a header, and its reason, which takes the rest of the line."""
+    before, separator, reason = attributes.partition("reason=")
+    begins_word = not before or before[-1].isspace()
+    if separator and begins_word:
+        return before.split(), _unescape_line(reason)
+    return attributes.split(), ""

@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, packed, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import QUIET, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.packed import from_columns
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import counting, packed
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -30,11 +30,15 @@ def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
     chosen, packer = [CHECKS[one] for one in ids], packed.Packer()
     found = checks.evaluate(chosen, built, fleet.build(built), LIMITS)
     hosts = [fleet.read_host(facts, pipeline.parts_of(chosen), packer) for facts in built]
-    wanted = checks.Wanted({}, lambda _check: frozenset())
-    short = list(checks.judged_in_short(chosen, [one.facts for one in hosts], fleet.lists(hosts), LIMITS, (), date.today(), wanted))
+    wanted = counting.Wanted({}, lambda _check: frozenset())
+    short = list(counting.evaluate_counting(chosen, [one.facts for one in hosts], fleet.lists(hosts), LIMITS, (), date.today(), wanted))
     assert sorted(repr(one) for one in short if isinstance(one, Finding)) == sorted(repr(one) for one in found if one.status not in QUIET)
     rows = [
-        row[:6] for one in short if not isinstance(one, Finding) for table in one.tables for row in zip(*from_columns(table), strict=True)
+        row[:6]
+        for one in short
+        if not isinstance(one, Finding)
+        for table in one.tables
+        for row in zip(*packed.from_columns(table), strict=True)
     ]
     assert sorted(rows) == sorted((one.status, one.reason, *one.subject[1:]) for one in found if one.status in QUIET)
     return found

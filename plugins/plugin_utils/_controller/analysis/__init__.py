@@ -1,0 +1,11 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The details of the steps in pipeline.py. PRIVATE to the collection: may change without notice.
+
+rules        the checks, thresholds and waivers that apply to a record
+facts        the facts of its hosts, and the overview of them that the diagnosis needs
+results      the findings of each role, from the record or evaluated now
+material     everything that goes into the diagnosis
+differences  what sets suspected hosts apart from their peers
+reports      the files that are rendered from a diagnosis
+"""

@@ -1,0 +1,121 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The facts of a record's hosts, and the overview of them that the diagnosis needs."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from sys import intern
+from typing import Any
+
+from .. import fleet
+from ..checks import Check
+from ..model import crash_text
+from ..record.record import Record, RecordError
+from ..record.untrusted import as_dict
+from ..speed.batches import batches
+from .rules import Rules, parts_of
+
+_OVERVIEW_FILE = "hosts.json"
+
+# The facts that become labels of a host, besides those from the inventory.
+_LABELS = ("kernel", "os_version", "generation")
+
+
+@dataclass
+class HostOverview:
+    """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts.
+
+    known    by host: "groups", "state", "reason", "labels", "uid", and the commands without an answer ("missing")
+    crashes  one line for each subsystem whose facts crashed our own code
+    unread   what could not be read of the record
+    """
+
+    known: dict[str, dict[str, Any]]
+    crashes: list[str]
+    unread: list[str]
+
+    @classmethod
+    def of(cls, record: Record, rules: Rules) -> HostOverview:
+        """The overview that is kept in the record, or a new one if that is outdated."""
+        stored = as_dict(record.read_json(_OVERVIEW_FILE, derived=True))
+        if stored.pop("stamp", None) == rules.stamp_of_facts:
+            with contextlib.suppress(TypeError):
+                return cls(**stored)
+        return LoadedFacts(record).overview(record)
+
+    def save(self, record: Record, rules: Rules) -> None:
+        with contextlib.suppress(RecordError):  # a read-only record can still be analysed
+            record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **vars(self)}, derived=True)
+
+    @property
+    def labels(self) -> dict[str, dict[str, str]]:
+        return {name: host["labels"] for name, host in self.known.items()}
+
+    @property
+    def roles(self) -> dict[str, str]:
+        return {name: intern(host["labels"]["role"]) for name, host in self.known.items()}
+
+
+class LoadedFacts:
+    """The facts that the fleet and some checks read. What cannot be built is left out and noted in `errors`."""
+
+    def __init__(self, record: Record, checks: Iterable[Check] = (), prepared: Path | None = None) -> None:
+        self.hosts: list[fleet.Host] = []
+        self.errors: list[str] = []
+        for batch in batches(record, parts_of(checks), prepared):
+            self.hosts += batch.hosts
+            self.errors += batch.errors
+            record.note(batch.problems)
+        for host in self.hosts:
+            host.name = intern(host.name)
+        self.hosts.sort(key=lambda host: host.name)
+
+    @property
+    def of_hosts(self) -> list[Any]:
+        return [host.facts for host in self.hosts]
+
+    @cached_property
+    def of_fleet(self) -> dict[str, Any]:
+        try:
+            return fleet.of_hosts(self.hosts)
+        except Exception as error:  # the checks of single hosts can still be evaluated
+            self.errors.append(f"facts of the fleet: {crash_text(error)}")
+            return fleet.of_hosts([])
+
+    def overview(self, record: Record) -> HostOverview:
+        infos = {host.name: host.info for host in self.hosts}
+        known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
+        return HostOverview(known, list(self._crashes()), record.problems)
+
+    def _crashes(self) -> Iterator[str]:
+        for host in self.hosts:
+            for subsystem, about in host.about.items():
+                if about["crash"]:
+                    yield f"facts of {host.name}, {subsystem}: {about['crash']}"
+
+
+def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[str, Any]:
+    """A host's entry in the overview. info: its own facts about itself, or empty if they could not be built."""
+    if info.get("answer"):
+        groups = sorted([*info["groups"], *info["without_agent"]])
+        state = info["answer"]
+        reason = info["answer_reason"]
+    else:
+        entry = record.host(name)
+        groups = list(entry.groups)
+        state = entry.state
+        reason = entry.reason
+
+    labels = {label: str(info[label]) for label in _LABELS if info.get(label)}
+    labels["role"] = "+".join(groups)
+    labels.update(record.labels(name))
+
+    description = {"groups": groups, "state": state, "reason": reason, "labels": labels, "uid": info.get("uid")}
+    if state == "partial":
+        description["missing"] = info.get("missing") or []
+    return description

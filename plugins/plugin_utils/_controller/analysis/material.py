@@ -1,0 +1,182 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Gather everything that goes into a diagnosis: findings, their causes, the hosts, and how the run was started."""
+
+from __future__ import annotations
+
+import datetime
+import os
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from .. import causes
+from ..model import STATUSES, Finding, crash_text
+from ..record.findings import CheckResults
+from ..record.record import ANSWERED, ERROR_LOG, Record
+from ..record.untrusted import as_dict, as_list, as_text
+from ..report.confirm import as_given
+from ..report.diagnosis import REACHABILITY, THRESHOLDS, HostSummary, Material
+from ..report.types import Threshold, Times
+from ..report.verdict import scope
+from .differences import with_differences
+from .facts import HostOverview
+from .results import checks_needing_quiet_subjects, results_by_role
+from .rules import Rules, roles_of
+
+# In the error log, each entry begins with this, the time and a one-line summary.
+_ERROR_HEADER = "==== "
+_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather")
+
+
+class _AllResults:
+    """The results of all roles as one."""
+
+    def __init__(self, results: Collection[CheckResults]) -> None:
+        self._results = results
+        self.findings: list[Finding] = []
+        self.counts: dict[str, dict[str, int]] = {}
+        self.asserts: dict[str, str] = {}
+        self.tool_errors: list[str] = []
+        for role_results in results:
+            self.findings += role_results.not_quiet(with_evidence={*STATUSES} - {"unknown"})
+            self.counts.update(role_results.counts)
+            self.asserts.update(role_results.asserts)
+            self.tool_errors += role_results.tool_errors
+        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts)
+
+    def quiet_of(self, check: str) -> Iterator[Finding]:
+        """The findings of a check that passed or were skipped, if they matter for the causes."""
+        if check in self._with_quiet_subjects:
+            for role_results in self._results:
+                yield from role_results.quiet_of(check)
+
+    def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
+        """The quiet findings of other hosts that tried to reach these."""
+        if not hosts:
+            return
+        for check in REACHABILITY:
+            yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
+
+    def counts_by_layer(self, rules: Rules) -> dict[tuple[str, str], Mapping[str, int]]:
+        layer_of = {check.id: check.layer for check in rules.checks}
+        layer_of.update((finding.check, finding.layer) for finding in self.findings)
+        return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
+
+
+def gather_material(record: Record) -> Material:
+    rules = Rules.of(record)
+    results = _AllResults(results_by_role(record, roles_of(record), rules).values())
+    overview = HostOverview.of(record, rules)
+    hosts = [_host_summary(name, host) for name, host in overview.known.items()]
+    answered = {host.name: tuple(host.groups) for host in hosts if host.state in ANSWERED}
+    silent = overview.known.keys() - answered.keys()
+
+    errors = [*_collection_errors(record), *results.tool_errors]
+    errors += _not_yet_reported(overview.crashes, errors)
+    try:
+        roots = causes.find(results.findings, causes.load_edges(), overview.labels, results.quiet_of)
+    except Exception as error:  # then each failure stands for itself
+        roots = causes.RootCauses(())
+        errors.append(f"naming the causes: {crash_text(error)}")
+    try:
+        root_causes = with_differences(record, answered, roots.causes, rules.checks)
+    except Exception as error:  # the causes hold without them
+        root_causes = roots.causes
+        errors.append(f"comparing hosts: {crash_text(error)}")
+
+    material = Material(
+        hosts=hosts,
+        findings=[*results.findings, *results.sightings_of(silent)],
+        counts=results.counts_by_layer(rules),
+        causes=root_causes,
+        waived=roots.waived,
+        unconfirmed=roots.unconfirmed,
+        asserts=results.asserts,
+        tool_errors=list(dict.fromkeys(errors)),
+        unread=sorted({*record.problems, *overview.unread}),
+        uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
+    )
+    return _with_run_details(material, record, rules)
+
+
+def _host_summary(name: str, host: Mapping[str, Any]) -> HostSummary:
+    return HostSummary(name, tuple(host["groups"]), host["state"], host["reason"], tuple(host.get("missing", ())))
+
+
+def _collection_errors(record: Record) -> list[str]:
+    """The crashes of our own code while hosts were queried."""
+    if ERROR_LOG not in record.files.names():
+        return []
+    errors = []
+    for line in record.read_text(ERROR_LOG).splitlines():
+        if line.startswith(_ERROR_HEADER):
+            _time, _space, summary = line.removeprefix(_ERROR_HEADER).partition(" ")
+            errors.append(summary)
+    return errors
+
+
+def _not_yet_reported(crashes: Iterable[str], errors: Sequence[str]) -> list[str]:
+    """The crashes at places that no error names."""
+    unreported = []
+    for crash in crashes:
+        place, _colon, _what = crash.partition(": ")
+        if not any(error.startswith(place) for error in errors):
+            unreported.append(crash)
+    return unreported
+
+
+def _with_run_details(material: Material, record: Record, rules: Rules) -> Material:
+    """Add what the manifest says about the run."""
+    manifest = record.rules
+    kind = as_text(manifest.get("kind"))
+    left_out = int(manifest.get("left_out") or 0)
+    layers = as_list(as_dict(manifest.get("options")).get("layers"))
+    threshold: Threshold = manifest["threshold"] if manifest.get("threshold") in THRESHOLDS else "fail"
+    login, options = as_given(_command_line(record))
+
+    essential = {check.id for check in rules.checks if check.essential}
+    if left_out:  # agents outside the inventory cannot be told from hosts that --limit left out
+        essential.discard("meta.inventory.matches")
+
+    return replace(
+        material,
+        essential=essential,
+        threshold=threshold,
+        accept_incomplete=bool(manifest.get("accept_incomplete")),
+        scope=scope(kind, layers, left_out),
+        interrupted=kind in _KINDS_THAT_COLLECT and manifest.get("finished", "") is None,
+        login=login,
+        options=options,
+        record="" if kind == "role" else record.path.name,
+        kind=kind,
+        version=as_text(as_dict(manifest.get("tool")).get("version")),
+        times=_times(manifest),
+    )
+
+
+def _command_line(record: Record) -> dict[str, Any]:
+    """How the run was started, without inventories that came inside the record: an inventory can be a program."""
+    record_directory = record.path.resolve()
+
+    def is_trusted(inventory: object) -> bool:
+        if not isinstance(inventory, str) or not inventory.isprintable():
+            return False
+        return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
+
+    given = dict(as_dict(record.manifest.get("given")))
+    if "record_dir" in record.rules:
+        given["midonet_record_dir"] = record.rules["record_dir"]
+    given["inventory"] = list(filter(is_trusted, as_list(given.get("inventory"))))
+    return given
+
+
+def _times(manifest: Mapping[str, Any]) -> Times:
+    started = as_text(manifest.get("started"))
+    finished = as_text(manifest.get("finished"))
+    try:
+        seconds = (datetime.datetime.fromisoformat(finished) - datetime.datetime.fromisoformat(started)).total_seconds()
+    except (ValueError, TypeError):
+        seconds = None
+    return {"started": started or None, "finished": finished or None, "seconds": seconds}

@@ -1,0 +1,90 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Write the reports of a diagnosis into its record."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import lru_cache
+from itertools import chain
+from typing import Any
+
+from ..model import Finding, crash_text
+from ..record.findings import CheckResults
+from ..record.record import Record, RecordError, evidence_file_of
+from ..report.html import html
+from ..report.junit import junit
+from ..report.markdown import markdown
+from ..report.pictures import PICTURE_CHECKS, TUNNEL_CHECKS
+from ..report.quotes import Quote
+from ..report.screen import screen
+from .facts import HostOverview
+from .results import results_by_role
+from .rules import Rules, roles_of
+
+
+def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> list[str]:
+    """Returns one line for each report that crashed. Raises RecordError when the record cannot be written."""
+    rules = Rules.of(record, same_run=True)
+    results = results_by_role(record, roles_of(record), rules).values()
+    hosts = HostOverview.of(record, rules)
+    quote = _quotes_from(record)
+
+    renderers: dict[str, Callable[[], Iterable[str]]] = {
+        "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
+        "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
+        "report.md": lambda: [markdown(diagnosis, quote)],
+        "report.html": lambda: [html(diagnosis, quote, hosts.labels, _findings_to_draw(results), _working_tunnels(results))],
+    }
+    errors = []
+    for name, render in renderers.items():
+        try:
+            record.write_stream(name, render())
+        except RecordError:
+            raise
+        except Exception as error:
+            errors.append(f"{name}: {crash_text(error)}")
+    return errors
+
+
+def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> Iterable[str]:
+    findings = chain.from_iterable(role_results.not_quiet(with_evidence=()) for role_results in results)
+    quiet_counts = chain.from_iterable(role_results.quiet_counts() for role_results in results)
+    return junit(diagnosis, findings, hosts.roles, quiet_counts)
+
+
+def _findings_to_draw(results: Iterable[CheckResults]) -> Iterator[Finding]:
+    """The findings for the pictures, apart from the tunnels that work."""
+    for role_results in results:
+        for check in PICTURE_CHECKS:
+            yield from role_results.not_quiet(check, with_evidence=())
+            if check not in TUNNEL_CHECKS:
+                yield from role_results.quiet_of(check)
+
+
+def _working_tunnels(results: Iterable[CheckResults]) -> Iterator[tuple[str, str]]:
+    for role_results in results:
+        for check in TUNNEL_CHECKS:
+            yield from role_results.passed_pairs(check)
+
+
+def _quotes_from(record: Record) -> Quote:
+    """A function that gives a command's file in the record, and its output in the first round that has any."""
+    hosts = set(record.hosts())
+
+    @lru_cache(maxsize=16)  # many findings also quote the same few servers
+    def outputs_of(host: str) -> dict[str, str]:
+        texts: dict[str, str] = {}
+        for (command_id, _round), output in sorted(record.outputs(host).items()):
+            text = output.stdout + output.stderr
+            if text:
+                texts.setdefault(command_id, text)
+        return texts
+
+    def quote(host: str, command_id: str) -> tuple[str, str]:
+        if host not in hosts:
+            return "", ""
+        path = f"hosts/{record.directory(host)}/{evidence_file_of(command_id)}"
+        return path, outputs_of(host).get(command_id, "")
+
+    return quote

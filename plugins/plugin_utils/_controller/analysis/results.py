@@ -1,0 +1,161 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The findings of each role: read from the record, or evaluated now and kept there."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from .. import causes, fleet
+from ..checks import Check, evaluate_lazily
+from ..model import QUIET, Cause, Finding, Quiet, Subject, crash_text
+from ..record import findings as findings_file
+from ..record.findings import CheckResults, ResultsBuilder
+from ..record.record import Record, RecordError
+from ..report.diagnosis import REACHABILITY
+from ..report.pictures import PICTURE_CHECKS
+from ..speed.counting import Wanted, evaluate_counting
+from ..speed.garbage import without_garbage_collection
+from .facts import LoadedFacts
+from .rules import Rules, roles_of
+
+_UNDECIDED = frozenset({"unknown", "error"})
+
+
+def results_by_role(
+    record: Record, roles: Sequence[str], rules: Rules, every: bool = False, prepared: Path | None = None
+) -> dict[str, CheckResults]:
+    """The results of these roles. every: with a finding for each subject that passed.
+
+    If one of them is missing or outdated, all roles of the record are evaluated, so that the facts are built only once.
+    """
+    stored = _stored_results(record, roles, rules, every)
+    if stored is not None:
+        return stored
+    all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
+    results = _evaluate_roles(record, all_roles, rules, every, prepared)
+    return {role: results[role] for role in roles}
+
+
+def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]]) -> set[str]:
+    """The checks whose quiet subjects matter for naming causes, given the statuses of each check's findings."""
+    undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
+    with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
+    return with_problems.union(REACHABILITY, causes.checks_to_know(causes.load_edges(), undecided))
+
+
+def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[str]:
+    """Titles of the conclusive causes. Only the conclusive checks are evaluated, and those that could explain them."""
+    edges = causes.load_edges()
+    conclusive = edges.rules.conclusive
+    needed = {edge.cause for edge in edges if edge.effect in conclusive}.union(conclusive)
+    outcomes = _count_passes([check for check in checks if check.id in needed], facts, rules, host_roles={})
+    findings = [outcome for outcome in outcomes if isinstance(outcome, Finding)]
+
+    def is_certain(cause: Cause) -> bool:
+        return cause.fails and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
+
+    return [cause.title for cause in causes.find(findings, edges, {}).causes if is_certain(cause)]
+
+
+def _stored_results(record: Record, roles: Sequence[str], rules: Rules, every: bool) -> dict[str, CheckResults] | None:
+    """The results that are kept in the record; None unless all of them are up to date."""
+    stored = {}
+    for role in roles:
+        results = findings_file.read(record, role, rules.stamp)
+        if results is None or (every and not results.every):
+            return None
+        stored[role] = results
+    return stored
+
+
+@without_garbage_collection()
+def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: bool, prepared: Path | None) -> dict[str, CheckResults]:
+    facts = LoadedFacts(record, rules.checks, prepared)
+    overview = facts.overview(record)
+    overview.save(record, rules)
+    host_roles = overview.roles
+    del overview  # memory is at its peak during the evaluation
+
+    checks = rules.checks_of(*roles)
+    checks_by_role = {role: rules.checks_of(role) for role in roles}
+    try:
+        outcomes = _evaluate_in_full(checks, facts, rules) if every else _count_passes(checks, facts, rules, host_roles)
+        results = _file_by_role(outcomes, checks_by_role, host_roles, facts.errors, every)
+    except Exception:  # whatever it is, find out which check caused it
+        results = _file_by_role(_evaluate_one_by_one(checks, facts, rules), checks_by_role, host_roles, facts.errors, every=True)
+    facts.hosts.clear()
+
+    with contextlib.suppress(RecordError):
+        for role_results in results.values():
+            findings_file.write(record, role_results, rules.stamp)
+    return results
+
+
+def _count_passes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules, host_roles: Mapping[str, str]) -> Iterator[Finding | Quiet]:
+    """The usual way: findings for what did not pass, and counts for the rest."""
+    edges = causes.load_edges()
+
+    def values_to_keep(check: str) -> frozenset[str]:
+        return causes.values_to_know(edges, check).union(PICTURE_CHECKS.get(check, ()))
+
+    wanted = Wanted(host_roles, values_to_keep)
+    return evaluate_counting(checks, facts.of_hosts, fleet.lists(facts.hosts), rules.limits, rules.waivers, rules.today, wanted)
+
+
+def _evaluate_in_full(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> Iterator[Finding]:
+    """A finding for every subject."""
+    return evaluate_lazily(checks, facts.of_hosts, facts.of_fleet, rules.limits, rules.waivers, today=rules.today)
+
+
+def _evaluate_one_by_one(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> Iterator[Finding]:
+    """After a crash: evaluate each check alone, so that only the one that crashes is lost."""
+    for check in checks:
+        try:
+            yield from list(_evaluate_in_full([check], facts, rules))
+        except Exception as error:
+            reason = f"the check crashed: {crash_text(error)}"
+            yield Finding(check.id, Subject(check.naming.kind), "error", check.layer, check.asserts, reason=reason)
+
+
+def _file_by_role(
+    outcomes: Iterable[Finding | Quiet],
+    checks_by_role: Mapping[str, Sequence[Check]],
+    host_roles: Mapping[str, str],
+    tool_errors: list[str],
+    every: bool,
+) -> dict[str, CheckResults]:
+    """Put each outcome into the results of its check's role."""
+    builders: dict[str, ResultsBuilder] = {}
+    builder_of_check: dict[str, ResultsBuilder] = {}
+    for role, checks in checks_by_role.items():
+        asserts = {check.id: check.asserts for check in checks}
+        builders[role] = ResultsBuilder(CheckResults(role, asserts, every, tool_errors), host_roles)
+        builder_of_check.update(dict.fromkeys(asserts, builders[role]))
+    last_builder = list(builders.values())[-1]  # takes the findings without a check, such as expired waivers
+
+    always_kept = _checks_with_subjects_always_kept()
+    for outcome in outcomes:
+        builder = builder_of_check.get(outcome.check, last_builder)
+        if isinstance(outcome, Finding):
+            builder.add(outcome)
+        elif outcome.check in always_kept or _causes_need_subjects(outcome.check, builder.results):
+            builder.add_quiet(outcome, outcome.tables)
+        else:
+            builder.add_quiet(outcome, ())
+    return {role: builder.finish() for role, builder in builders.items()}
+
+
+def _checks_with_subjects_always_kept() -> Collection[str]:
+    """The checks whose quiet subjects causes or pictures need, even if all of them passed."""
+    edges = causes.load_edges()
+    return causes.checks_to_know(edges, ()).union(*edges.rules.refuted_by.values(), PICTURE_CHECKS, REACHABILITY)
+
+
+def _causes_need_subjects(check: str, results: CheckResults) -> bool:
+    statuses = results.counts[check]
+    if not statuses.keys() - QUIET:
+        return False
+    return check in checks_needing_quiet_subjects({check: statuses})

@@ -1,0 +1,146 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The checks, thresholds and waivers that apply to a record."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import tempfile
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+from .. import COLLECTION, causes, texts
+from ..checks import Check, WaiverRule, load_checks, load_waivers
+from ..record.names import safe_name
+from ..record.record import Record
+from ..record.untrusted import as_dict, as_list
+from ..speed import stamps
+from ..speed.garbage import without_garbage_collection
+
+# This role checks the run itself, and takes the checks that no other role claims.
+_REPORT_ROLE = "report"
+
+
+@dataclass(frozen=True)
+class Rules:
+    """Everything that decides a record's findings.
+
+    stamp           changes when a rule or the facts do
+    stamp_of_facts  changes when the facts do
+    """
+
+    checks: Sequence[Check]
+    limits: Mapping[str, Any]
+    waivers: Sequence[WaiverRule]
+    today: datetime.date
+    stamp: str
+    stamp_of_facts: str
+
+    @classmethod
+    def of(cls, record: Record, same_run: bool = False) -> Rules:
+        """same_run: trust the stamp of the evidence that this run has already taken."""
+        manifest = record.rules
+        limits = limits_of(record)
+        today = day_of(record)
+        stamp_of_facts = stamps.stamp_of_facts(record, same_run)
+        inputs = (
+            stamp_of_facts,
+            [path.read_text("utf-8") for path in _check_files()],
+            str(texts.catalogue()),
+            manifest.get("checks"),
+            manifest.get("waivers"),
+            limits,
+            str(today),
+        )
+        return cls(
+            checks=_checks_for(record),
+            limits=limits,
+            waivers=load_waivers(as_list(manifest.get("waivers"))),
+            today=today,
+            stamp=stamps.stamp_of_findings(inputs),
+            stamp_of_facts=stamp_of_facts,
+        )
+
+    def checks_of(self, *wanted_roles: str) -> list[Check]:
+        """The checks that these roles evaluate, role by role."""
+        checks: list[Check] = []
+        for role in wanted_roles:
+            checks += [check for check in self.checks if role_of(check) == role]
+        return checks
+
+
+def roles() -> list[str]:
+    """The roles that have checks, the report last."""
+    return list(_roles())
+
+
+def roles_of(record: Record) -> list[str]:
+    """The roles that the record's manifest names, in its order; all roles if it names none."""
+    named = dict.fromkeys(as_list(record.rules.get("roles")))
+    return [role for role in named if role in _roles()] or roles()
+
+
+def role_of(check: Check) -> str:
+    """The role that evaluates a check."""
+    return check.role if check.role in _roles() else _REPORT_ROLE
+
+
+@lru_cache(maxsize=1)
+@without_garbage_collection()
+def collection_checks() -> tuple[Check, ...]:
+    """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
+    # These are cached too.
+    causes.load_edges()
+    stamps.code_versions()
+    return tuple(load_checks(_check_files()))
+
+
+def parts_of(checks: Iterable[Check]) -> frozenset[str]:
+    """The parts of a host's facts that these checks read."""
+    return frozenset().union(*(check.parts for check in checks))
+
+
+def limits_of(record: Record) -> dict[str, Any]:
+    """The thresholds: the defaults of the roles, overridden by the manifest."""
+    defaults = collection_checks()[-1].limits  # a check knows those of all files before it
+    return {**defaults, **as_dict(record.rules.get("limits"))}
+
+
+def day_of(record: Record) -> datetime.date:
+    """The day of the run. It decides which waivers still hold, so that an old record keeps its diagnosis."""
+    try:
+        return datetime.date.fromisoformat(str(record.manifest.get("started"))[:10])
+    except ValueError:
+        return datetime.datetime.now(datetime.timezone.utc).date()
+
+
+def _checks_for(record: Record) -> list[Check]:
+    """The collection's checks, and the operator's own that the manifest keeps."""
+    own_files = [entry for entry in as_list(record.rules.get("checks")) if isinstance(entry, dict)]
+    if not own_files:
+        return list(collection_checks())
+
+    with tempfile.TemporaryDirectory() as directory:
+        paths = []
+        for number, entry in enumerate(own_files, start=1):
+            content = dict(entry)
+            name = str(content.pop("file", None) or "checks.yml")
+            path = Path(directory) / f"{number}-{safe_name(name)}"
+            path.write_text(json.dumps(content), "utf-8")
+            paths.append(path)
+        return load_checks([*_check_files(), *paths])
+
+
+@lru_cache(maxsize=1)
+def _roles() -> tuple[str, ...]:
+    return tuple(path.parent.name for path in _check_files())
+
+
+@lru_cache(maxsize=1)
+def _check_files() -> list[Path]:
+    files = (COLLECTION / "roles").glob("*/checks.yml")
+    return sorted(files, key=lambda path: (path.parent.name == _REPORT_ROLE, path))
