@@ -10,9 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import importlib
-import sys
-from collections.abc import Mapping, Sequence
-from importlib.machinery import FileFinder, ModuleSpec, SourceFileLoader
+from collections.abc import Mapping
 from typing import Any
 
 from ansible import constants as C
@@ -20,6 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..speed.bytecode import cached_bytecode
 from ..texts import t
 from . import display as terminal
 from . import errors
@@ -133,17 +132,6 @@ class InfoAction(BaseAction):
         return {"failed": True, "changed": False, "msg": errors.crashed(error)["msg"]}
 
 
-class _BytecodeFinder:
-    """Imports our private packages with Python's own loader, which caches bytecode. Ansible's loader compiles them at every start."""
-
-    _PACKAGES = tuple(f"{__name__.partition('.plugin_utils.')[0]}.{name}." for name in ("module_utils._host", "plugin_utils._controller"))
-
-    def find_spec(self, name: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
-        if path and name.startswith(self._PACKAGES):
-            return FileFinder(path[0], (SourceFileLoader, [".py"])).find_spec(name)
-        return None
-
-
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:
     """The class ActionModule of actions/NAME.py.
 
@@ -153,10 +141,9 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
     base        the base class that handles the import error
     attributes  set on the class
     """
-    finder = _BytecodeFinder()
-    sys.meta_path.insert(0, finder)
     try:
-        found: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
+        with cached_bytecode():
+            found: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
     except (Exception, SystemExit) as error:
         failure = error
 
@@ -164,6 +151,4 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
             raise failure
 
         found = type("ActionModule", (base,), {"act": act})
-    finally:
-        sys.meta_path.remove(finder)
     return type("ActionModule", (found,), attributes)

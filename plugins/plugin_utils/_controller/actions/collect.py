@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import contextlib
 import fnmatch
-import gc
 import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -22,6 +21,7 @@ from .. import pipeline
 from ..commands import CommandError, select
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
+from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..speed.prepared import prepare
 from . import common, layers
@@ -40,8 +40,7 @@ with contextlib.suppress(CommandError):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
 script.sections()
 
-# Freeze before forking, so that garbage collection in workers does not copy shared pages.
-gc.freeze()
+freeze_before_forking()
 
 # An API is slow if its lists take longer than this, and a further second for each megabyte.
 _SLOW_API_MS, _BYTES_PER_MS = 5000, 1000

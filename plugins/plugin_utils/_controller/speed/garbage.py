@@ -9,6 +9,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 
+def freeze_before_forking() -> None:
+    """Exempt all existing objects from collection, so that a collection in a worker does not copy the pages shared with its parent."""
+    gc.freeze()
+
+
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
     """Facts and findings hold no cycles, and looking for some takes an eighth of the time."""
