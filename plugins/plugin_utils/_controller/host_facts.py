@@ -7,6 +7,7 @@ speed/batches.py decides when and in which process they are built. PRIVATE to th
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 
@@ -50,22 +51,18 @@ def build_batch(record: Record, names: Sequence[str], parts: Collection[str], pa
 
     hosts: list[fleet.Host] = []
     errors: list[str] = []
-
-    def add(some_names: Sequence[str]) -> None:
-        """After a crash, go host by host, so that only the host that causes it is lost."""
+    pending = deque(chunks(names, _HOSTS_AT_ONCE))
+    while pending:
+        chunk = pending.popleft()
         try:
-            hosts.extend(build(some_names))
+            hosts += build(chunk)
         except RecordError:
             raise
         except Exception as error:
-            if len(some_names) == 1:
-                errors.append(f"facts of {some_names[0]}: {crash_text(error)}")
-                return
-            for name in some_names:
-                add([name])
-
-    for chunk in chunks(names, _HOSTS_AT_ONCE):
-        add(chunk)
+            if len(chunk) == 1:
+                errors.append(f"facts of {chunk[0]}: {crash_text(error)}")
+            else:  # try again host by host, so that only the host that causes the crash is lost
+                pending.extendleft([name] for name in reversed(chunk))
     return Batch(hosts, errors, record.problems)
 
 
