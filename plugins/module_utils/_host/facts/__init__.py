@@ -7,26 +7,26 @@
 builder crashes, its subsystem is unknown and the crash is noted in `about`, so that it is reported as an internal error.
 
 How to add a parser and facts: docs/add-a-parser.md. A builder is a module with
-    ITEMS   the ids of the commands whose output it reads
-    GROUPS  the groups of hosts that have it; empty: all hosts
-    build(evidence: Evidence) -> data      raises Missing(reason) or NotApplicable(reason)
+    COMMANDS  the IDs of the commands whose output it reads
+    GROUPS    the groups of hosts that have it; empty: all hosts
+    build(evidence: Evidence) -> its record type      raises Missing(reason) or NotApplicable(reason)
 
-evidence.read(item, parse) gives the parsed data or raises Missing; evidence.read_optional(...) gives None and notes a gap;
-evidence.read_second_sample(item, parse) is the second sample, evidence.seconds_between(item) the time between the two, and
-delta() subtracts counters. The builder, its record type and a field of HostFacts below make a subsystem.
+evidence.read(command_id, parse) gives the parsed data or raises Missing; evidence.read_optional(...) gives None and notes a gap;
+evidence.read_second_sample(command_id, parse) is the second sample, evidence.seconds_between(command_id) the time between the two, and
+counter_deltas() subtracts counters. The builder, its record type and a field of HostFacts below make a subsystem.
 """
 
 from __future__ import annotations
 
-import sys
+import traceback
 from functools import lru_cache
 from importlib import import_module
-from typing import Any, Dict, List, Literal, Mapping, Sequence, Tuple, TypedDict, cast
+from typing import Any, Dict, FrozenSet, List, Literal, Mapping, Optional, Sequence, Tuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..parsers._memo import forget
 from ._agent_presence import groups_without_agent
-from ._context import Evidence, Missing, NotApplicable, Outputs, not_collected
+from ._context import Evidence, Missing, NotApplicable, Outputs, not_collected, with_detail
 from .addresses import Address
 from .agent import Agent
 from .api import Api
@@ -63,12 +63,14 @@ from .tunnels import Tunnels
 from .upcalls import Upcalls
 from .zookeeper import Zookeeper
 
+State = Literal["known", "partial", "unknown", "not_applicable"]
+
 
 class About(TypedDict):
     """How complete this subsystem's facts are, and where they came from."""
 
     state: Annotated[
-        Literal["known", "partial", "unknown", "not_applicable"],
+        State,
         "known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null; "
         "not_applicable: this host has no such subsystem.",
     ]
@@ -128,7 +130,6 @@ class HostFacts(TypedDict):
 
 # Builders by name. Each is imported explicitly above, because Ansible only ships modules that it finds in imports.
 SUBSYSTEMS: Dict[str, Any] = {name: import_module(f"{__name__}.{name}") for name in HostFacts.__annotations__ if name != "about"}
-_KEYS = {module: [(item, number) for item in module.ITEMS for number in (1, 2)] for module in SUBSYSTEMS.values()}
 
 __all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "build", "build_each", "forget", "not_collected"]
 
@@ -136,7 +137,7 @@ __all__ = ["SUBSYSTEMS", "Evidence", "HostFacts", "Missing", "NotApplicable", "b
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     """The facts of one host.
 
-    outputs  its command outputs, by (item id, round)
+    outputs  its command outputs, by (command ID, round)
     host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
              optionally "skip" (subsystems to leave unknown, and "tap counters") and "pack" (makes the topology's long lists)
     """
@@ -145,65 +146,76 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
 
 def build_each(answers: Sequence[Tuple[Outputs, Mapping[str, Any]]]) -> List[HostFacts]:
     """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
-    hosts = [(outputs, _as_found(outputs, host), cast(Dict[str, Any], {"about": {}})) for outputs, host in answers]
-    for name, module in SUBSYSTEMS.items():
-        for outputs, host, facts in hosts:
-            facts[name], facts["about"][name] = _build_one(module, {} if name in host.get("skip", ()) else outputs, host)
-    return [cast(HostFacts, facts) for _outputs, _host, facts in hosts]
+    answers = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in answers]
+    all_facts: List[Dict[str, Any]] = [{"about": {}} for _answer in answers]
+    for name, builder in SUBSYSTEMS.items():
+        for (outputs, host), facts in zip(answers, all_facts):
+            visible_outputs = {} if name in host.get("skip", ()) else outputs
+            facts[name], facts["about"][name] = _build_subsystem(builder, visible_outputs, host)
+    return cast(List[HostFacts], all_facts)
 
 
-def _as_found(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
-    absent = groups_without_agent(outputs, host)
-    return {**host, "groups": [group for group in host["groups"] if group not in absent], "without_agent": absent} if absent else host
+def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The host's entry. If it turns out to have no agent, its agent groups are moved to "without_agent"."""
+    without_agent = groups_without_agent(outputs, host)
+    if not without_agent:
+        return host
+    groups = [group for group in host["groups"] if group not in without_agent]
+    return {**host, "groups": groups, "without_agent": without_agent}
 
 
-def _build_one(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> Any:
-    """(data or None, about) of one subsystem."""
-    if module.GROUPS and _not_asked(module, outputs, host):
-        return None, _shared_about("not_applicable", f"only collected from hosts in {', '.join(module.GROUPS)}", (), (), 0, None)
+def _build_subsystem(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> Tuple[Any, About]:
+    """The facts of one subsystem, or None, and how complete they are."""
     evidence = Evidence(outputs, host)
+    if not _applies(builder, outputs, host):
+        return None, _about(evidence, "not_applicable", f"only collected from hosts in {', '.join(builder.GROUPS)}")
     try:
-        data = module.build(evidence)
-    except NotApplicable as why:
-        return None, _about(evidence, "not_applicable", str(why))
-    except Missing as why:
-        return None, _about(evidence, "unknown", _unreached(host) or str(why))
+        facts = builder.build(evidence)
+    except NotApplicable as reason:
+        return None, _about(evidence, "not_applicable", str(reason))
+    except Missing as reason:
+        return None, _about(evidence, "unknown", _why_no_answer(host) or str(reason))
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
-        return None, _about(evidence, "unknown", "internal error", _crash(crash))
-    return data, _about(evidence, "partial" if evidence.gaps or evidence.unread else "known", "; ".join(evidence.gaps))
+        return None, _about(evidence, "unknown", "internal error", _describe_crash(crash))
+    if evidence.gaps or evidence.unread:
+        return facts, _about(evidence, "partial", evidence.describe_gaps())
+    return facts, _about(evidence, "known", "")
 
 
-def _about(evidence: Evidence, state: str, reason: str, crash: Any = None) -> Dict[str, Any]:
-    return _shared_about(state, reason, tuple(evidence.items), tuple(evidence.cut), evidence.unread, crash)
+def _applies(builder: Any, outputs: Outputs, host: Mapping[str, Any]) -> bool:
+    """Whether the host may have the subsystem: it is in one of its groups, its groups are unknown, or it ran one of its commands."""
+    if not builder.GROUPS:
+        return True
+    groups = set(host.get("groups") or ())
+    groups_are_known = groups or host.get("without_agent")
+    if not groups_are_known or groups.intersection(builder.GROUPS):
+        return True
+    return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.COMMANDS)
+
+
+def _about(evidence: Evidence, state: State, reason: str, crash: Optional[str] = None) -> About:
+    return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unread, crash)
 
 
 @lru_cache(maxsize=512)
-def _shared_about(state: str, reason: str, items: Tuple[str, ...], cut: Tuple[str, ...], unread: int, crash: Any) -> Dict[str, Any]:
+def _shared_about(
+    state: State, reason: str, command_ids: FrozenSet[str], truncated: FrozenSet[str], unread: int, crash: Optional[str]
+) -> About:
     """The same on most hosts, so they share one object: do not change it."""
-    return {"state": state, "reason": reason, "evidence": sorted(items), "cut": sorted(cut), "unread": unread, "crash": crash}
+    return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)
 
 
-def _not_asked(module: Any, outputs: Outputs, host: Mapping[str, Any]) -> bool:
-    """Whether the subsystem was skipped because the host is in none of its groups."""
-    groups = host.get("groups") or ()
-    if not (groups or host.get("without_agent")) or not set(groups).isdisjoint(module.GROUPS):
-        return False
-    return outputs.keys().isdisjoint(_KEYS[module])
-
-
-def _unreached(host: Mapping[str, Any]) -> str:
+def _why_no_answer(host: Mapping[str, Any]) -> str:
     """Why the host returned no data; empty if it answered."""
-    if host.get("state") not in ("not_reached", "failed"):
-        return ""
-    words = "the host was not reached" if host["state"] == "not_reached" else "the host could not be queried"
-    return f"{words}: {host['reason']}" if host.get("reason") else words
+    if host.get("state") == "not_reached":
+        return with_detail("the host was not reached", host.get("reason"))
+    if host.get("state") == "failed":
+        return with_detail("the host could not be queried", host.get("reason"))
+    return ""
 
 
-def _crash(crash: Exception) -> str:
+def _describe_crash(crash: Exception) -> str:
     """What failed and where: "ValueError: … (links.py line 12)"."""
-    place = ""
-    trace = sys.exc_info()[2]
-    while trace is not None:
-        place = f"{trace.tb_frame.f_code.co_filename.replace(chr(92), '/').rsplit('/', 1)[-1]} line {trace.tb_lineno}"
-        trace = trace.tb_next
-    return f"{type(crash).__name__}: {str(crash)[:200]} ({place})"
+    frame = traceback.extract_tb(crash.__traceback__)[-1]
+    file_name = frame.filename.rsplit("/", 1)[-1]
+    return f"{type(crash).__name__}: {str(crash)[:200]} ({file_name} line {frame.lineno})"

@@ -5,17 +5,16 @@
 from __future__ import annotations
 
 import re
-from typing import Any, List, Mapping
+from typing import Any, List, Mapping, Optional
 
 from ..parsers import packages
-from ._context import Outputs
+from ._context import FINISHED, Output, Outputs
 
 AGENT_GROUPS = ("compute", "gateway")
 
-_PACKAGES, _PROCESSES, _FILES = "agent.packages", "agent.processes", "agent.files"
-_PROCESS = re.compile(r"midolman", re.IGNORECASE)
+_AGENT_PROCESS = re.compile(r"midolman", re.IGNORECASE)
 # Also in "/etc/midolman: Permission denied".
-_FILE = re.compile(r"/midolman\b|/midonet_host_id\.")
+_AGENT_FILE = re.compile(r"/midolman\b|/midonet_host_id\.")
 
 
 def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> List[str]:
@@ -23,18 +22,41 @@ def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> List[str]
 
     Empty if any of these exists or could not be checked.
     """
-    groups = [group for group in AGENT_GROUPS if group in (host.get("groups") or ())]
-    return groups if groups and _is_absent(outputs) else []
+    host_groups = host.get("groups") or ()
+    agent_groups = [group for group in AGENT_GROUPS if group in host_groups]
+    if agent_groups and _agent_is_absent(outputs):
+        return agent_groups
+    return []
 
 
-def _is_absent(outputs: Outputs) -> bool:
-    found = {item: outputs[item, 1] for item in (_PACKAGES, _PROCESSES, _FILES) if (item, 1) in outputs}
-    if len(found) < 3 or any(output.state not in ("ok", "failed") or output.truncated for output in found.values()):
+def _agent_is_absent(outputs: Outputs) -> bool:
+    package_list = _complete_output(outputs, "agent.packages")
+    process_list = _complete_output(outputs, "agent.processes")
+    file_list = _complete_output(outputs, "agent.files")
+    if package_list is None or process_list is None or file_list is None:
         return False
-    installed, processes, files = ((output.stdout or "", output.stderr or "") for output in found.values())
-    if "hidepid" in processes[1] or _PROCESS.search(processes[0]):
+    if _may_be_running(process_list):
         return False
-    states = {one["name"]: one["installed"] for one in packages.parse(installed[0]).data}
-    if "midolman" in states:
-        return not states["midolman"]  # a removed package may leave its configuration behind
-    return bool(files[0].strip()) and not any(_FILE.search(said) for said in files)
+    is_installed = {package["name"]: package["installed"] for package in packages.parse(package_list.stdout or "").data}
+    if "midolman" in is_installed:
+        return not is_installed["midolman"]  # a removed package may leave its configuration behind
+    return not _may_have_files(file_list)
+
+
+def _complete_output(outputs: Outputs, command_id: str) -> Optional[Output]:
+    output = outputs.get((command_id, 1))
+    if output is None or output.state not in FINISHED or output.truncated:
+        return None
+    return output
+
+
+def _may_be_running(process_list: Output) -> bool:
+    processes_are_hidden = "hidepid" in (process_list.stderr or "")
+    return processes_are_hidden or _AGENT_PROCESS.search(process_list.stdout or "") is not None
+
+
+def _may_have_files(file_list: Output) -> bool:
+    listing = file_list.stdout or ""
+    if not listing.strip():
+        return True
+    return bool(_AGENT_FILE.search(listing) or _AGENT_FILE.search(file_list.stderr or ""))

@@ -6,23 +6,35 @@ from __future__ import annotations
 
 import re
 from datetime import datetime
-from functools import lru_cache
-from typing import Any, Callable, Collection, Dict, List, Mapping, Optional, Tuple, TypeVar
+from typing import Any, Callable, Collection, Dict, Iterable, List, Literal, Mapping, Optional, Set, Tuple, TypeVar
 
 from ..parsers._memo import memoised
 from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
+from ..parsers._sections import Section, placed, sections
 
 T = TypeVar("T")
+U = TypeVar("U")
+N = TypeVar("N", int, float)
 
 # A command's result (collector.command.Output). Duck-typed, because this code also runs on managed hosts: state, exit_code, stdout, stderr,
 # truncated, reason, started.
 Output = Any
+# By command ID and round.
 Outputs = Mapping[Tuple[str, int], Output]
+# The exit codes that count as success; None accepts any, as when the code is only that of the last of several commands.
+ExitCodes = Optional[Collection[int]]
+Parser = Callable[[str], Parsed[T]]
+Generation = Literal["legacy", "v5"]
 
-# Shell and kernel errors for a command that could not be started.
-_COULD_NOT_START = {126: "could not be run (permission denied or not executable)", 127: "command not found"}
+# The shell's exit codes for a command that it could not start.
+NOT_EXECUTABLE = 126
+COMMAND_NOT_FOUND = 127
+# The states of a command that ran to its end.
+FINISHED = ("ok", "failed")
+# The states of a host that returned nothing.
+NO_ANSWER = ("not_reached", "failed")
 
-_STATES = {
+_UNFINISHED = {
     "timeout": "timed out",
     "killed": "was killed",
     "abandoned": "hung and was abandoned",
@@ -31,8 +43,9 @@ _STATES = {
 
 # Shells put their name and a line number of our script in front of this error.
 _NOT_FOUND = re.compile(r"(?:\S*sh|main|environment)(?:\[\d+\])?: (?:.*: )?(\S+): (?:command |inaccessible or )?not found.*")
-_ISO = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
-_VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.(\d+)", re.MULTILINE)
+_ISO_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
+_PACKAGE_VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.\d+", re.MULTILINE)
+_LONGEST_LINE = 160
 
 
 class Missing(Exception):
@@ -44,19 +57,23 @@ class NotApplicable(Exception):
 
 
 class Evidence:
-    """One builder's view of a host's outputs. Tracks the commands it read and the lines that could not be parsed.
+    """One builder's view of a host's outputs. Each subsystem gets its own instance, from which its `about` is made.
 
-    Each subsystem gets its own instance, so that `about` can list the commands it used.
+    command_ids  the commands that the builder looked at
+    unread       the number of lines that no parser understood
+    gaps         why the facts are incomplete
+    truncated    the round 1 commands whose lists may be incomplete, so that a missing entry proves nothing
     """
 
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
         self._outputs = outputs
         self.host = host
-        self.items: List[str] = []
+        self.command_ids: Set[str] = set()
         self.unread = 0
         self.gaps: List[str] = []
-        # Round 1 commands whose lists may be incomplete.
-        self.cut: List[str] = []
+        self.truncated: Set[str] = set()
+
+    # The host
 
     @property
     def name(self) -> str:
@@ -66,251 +83,365 @@ class Evidence:
     def groups(self) -> Tuple[str, ...]:
         return tuple(self.host.get("groups") or ())
 
-    def output(self, item: str, number: int = 1) -> Optional[Output]:
-        """The raw output of an item in one round, or None when it was not collected."""
-        if item not in self.items:
-            self.items.append(item)
-        return self._outputs.get((item, number))
+    @property
+    def generation(self) -> Optional[Generation]:
+        """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
+        return generation(self._outputs, self.host)
 
-    def text(self, item: str, number: int = 1, accept: Optional[Collection[int]] = (0,)) -> str:
+    @property
+    def wants_tap_counters(self) -> bool:
+        return "tap counters" not in self.host.get("skip", ())
+
+    def not_obtained(self) -> List[str]:
+        """Sorted IDs of the commands that were skipped, could not start or did not finish."""
+        return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
+
+    # Raw output
+
+    def output(self, command_id: str, round_number: int = 1) -> Optional[Output]:
+        """The output of a command in one round, or None when it was not collected."""
+        self.command_ids.add(command_id)
+        return self._outputs.get((command_id, round_number))
+
+    def was_collected(self, command_id: str, round_number: int = 1) -> bool:
+        """Whether an optional command was run. If it was not, that is no gap, and `about` does not list it."""
+        if self.output(command_id, round_number) is None:
+            self.command_ids.remove(command_id)
+            return False
+        return True
+
+    def stdout(self, command_id: str, round_number: int = 1) -> str:
+        """What the command printed, whether or not it succeeded; empty if it was not collected."""
+        return _stdout(self.output(command_id, round_number))
+
+    def stderr(self, command_id: str) -> str:
+        output = self.output(command_id)
+        if output is None:
+            return ""
+        return output.stderr or ""
+
+    def error_line(self, command_id: str) -> str:
+        """The first line of the command's standard error, fit to be shown; empty if there is none."""
+        return first_line(self.stderr(command_id))
+
+    def exit_code(self, command_id: str) -> Optional[int]:
+        output = self.output(command_id)
+        return None if output is None else output.exit_code
+
+    def failed(self, command_id: str) -> bool:
+        """Whether the command has an exit code other than 0."""
+        return self.exit_code(command_id) not in (0, None)
+
+    def ended_early(self, command_id: str) -> bool:
+        """Whether the command's first output is incomplete."""
+        output = self._outputs.get((command_id, 1))
+        if output is None:
+            return False
+        return bool(output.truncated) or output.state in _UNFINISHED
+
+    def seconds_between(self, command_id: str) -> Optional[float]:
+        """Seconds from a command's first to its second sample by the host's own clock; None when not known or not positive."""
+        first = self._outputs.get((command_id, 1))
+        second = self._outputs.get((command_id, 2))
+        if first is None or second is None:
+            return None
+        start = epoch_seconds(first.started)
+        end = epoch_seconds(second.started)
+        if start is None or end is None or end <= start:
+            return None
+        return round(end - start, 6)
+
+    # Checked output
+
+    def text(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str:
         """The command's output, which may be empty.
-
-        accept   expected exit codes; None to ignore the code (the last of several commands)
 
         Raises Missing if the command was not run or gave no usable output. Truncated output, or output with an unexpected exit code, is
         returned and noted as a gap.
         """
-        output = self.output(item, number)
+        output = self.output(command_id, round_number)
         if output is None:
-            raise Missing(not_collected(item) if number == 1 else f"{item} was not collected in round {number}")
-        text: str = output.stdout or ""
+            reason = not_collected(command_id)
+            raise Missing(reason if round_number == 1 else f"{reason} in round {round_number}")
+        text = _stdout(output)
         if output.state == "ok" and output.exit_code == 0 and not output.truncated:
             return text
-        problem = _problem(item, output, accept)
-        if problem and not text.strip():
-            raise Missing(problem)
-        if problem:
-            self.note_missing(problem)
+        failure = _failure(command_id, output, accept)
+        if failure:
+            if not text.strip():
+                raise Missing(failure)
+            self.note_gap(failure)
         if output.truncated:
-            self.note_missing(f"{item} was truncated at its size limit")
-        if number == 1 and self.ended_early(item):
-            self.mark_truncated(item)
+            self.note_gap(f"{command_id} was truncated at its size limit")
+        if round_number == 1 and self.ended_early(command_id):
+            self.truncated.add(command_id)
         return text
 
-    def take(self, item: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
+    def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> Optional[str]:
+        """Like text(), but notes a gap and returns None instead of raising."""
+        try:
+            return self.text(command_id, round_number, accept)
+        except Missing as missing:
+            self.note_gap(str(missing))
+            return None
+
+    def sections(self, command_id: str) -> Dict[str, Section]:
+        """The command's text() as sections_by_name(). Ignores the exit code, which only reflects the last section."""
+        return _shared_sections(self.text(command_id, accept=None))
+
+    # Parsed output
+
+    def take(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
         """Return the parsed data and record any unparsed lines. Raises Missing if nothing was parsed.
 
         empty_is_known   an empty answer means "there are none"; when it is False, an empty answer means unknown
         """
-        if item not in self.items:
-            self.items.append(item)
+        self.command_ids.add(command_id)
         self.unread += len(parsed.unread)
         if parsed.state == OK:
             return parsed.data
         if parsed.state == TOOL_ERROR:
-            raise Missing(f"{item}: {parsed.error or 'the command printed an error'}")
+            raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}")
         if parsed.state == NOT_UNDERSTOOD:
-            raise Missing(f"{item} was not understood" + _where(parsed))
+            raise Missing(f"{command_id} was not understood{_first_unread(parsed)}")
         if parsed.state == EMPTY and not empty_is_known:
-            output = self._outputs.get((item, 1))
-            said = first_line(output.stderr) if output is not None else ""
-            raise Missing(f"{item} printed nothing" + (f": {said}" if said else ""))
+            raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)))
         if parsed.state == PARTIAL:
-            self.note_missing(f"{item} was only partly understood" + _where(parsed))
-            self.mark_truncated(item)
+            self.note_gap(f"{command_id} was only partly understood{_first_unread(parsed)}")
+            self.truncated.add(command_id)
         return parsed.data
 
-    def read(
-        self,
-        item: str,
-        parse: Callable[[str], Parsed[T]],
-        number: int = 1,
-        accept: Optional[Collection[int]] = (0,),
-        empty_is_known: bool = True,
-    ) -> T:
+    def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> Optional[T]:
+        """Like take(), but notes a gap and returns None instead of raising."""
+        try:
+            return self.take(command_id, parsed, empty_is_known)
+        except Missing as missing:
+            self.note_gap(str(missing))
+            return None
+
+    def read(self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True) -> T:
         """Read and parse a command's output: text() followed by take()."""
-        parsed = parse(self.text(item, number, accept))
-        return parsed.data if parsed.state == OK and not parsed.unread else self.take(item, parsed, empty_is_known)
+        text = self.text(command_id, round_number, accept)
+        return self.take(command_id, parse(text), empty_is_known)
 
     def read_optional(
-        self,
-        item: str,
-        parse: Callable[[str], Parsed[T]],
-        number: int = 1,
-        accept: Optional[Collection[int]] = (0,),
-        empty_is_known: bool = True,
+        self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True
     ) -> Optional[T]:
         """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
         try:
-            return self.read(item, parse, number, accept, empty_is_known)
+            return self.read(command_id, parse, round_number, accept, empty_is_known)
         except Missing as missing:
-            self.note_missing(str(missing))
+            self.note_gap(str(missing))
             return None
 
-    def try_take(self, item: str, parsed: Parsed[T], empty_is_known: bool = True) -> Optional[T]:
-        """Like take(), but notes a gap and returns None instead of raising."""
-        try:
-            return self.take(item, parsed, empty_is_known)
-        except Missing as missing:
-            self.note_missing(str(missing))
+    def read_if_answered(self, command_id: str, parse: Parser[T]) -> Optional[T]:
+        """Like read_optional(), but it is no gap if the command was not run or printed nothing."""
+        if not self.was_collected(command_id) or not self.stdout(command_id).strip():
             return None
+        return self.read_optional(command_id, parse, accept=None)
 
-    def read_second_sample(self, item: str, parse: Callable[[str], Parsed[T]], accept: Optional[Collection[int]] = (0,)) -> Optional[T]:
+    def read_second_sample(self, command_id: str, parse: Parser[T], accept: ExitCodes = (0,)) -> Optional[T]:
         """A command's second sample (round 2), or None. A missing one is not a gap, because smoke runs have only one round."""
-        if (item, 2) not in self._outputs:
+        if (command_id, 2) not in self._outputs:
             return None
-        # Entries missing from the second sample only lose their delta.
-        before = list(self.cut)
-        found = self.read_optional(item, parse, 2, accept)
-        self.cut = before
-        return found
+        # Entries missing from the second sample only lose their delta, so it never counts as truncated.
+        truncated = set(self.truncated)
+        sample = self.read_optional(command_id, parse, 2, accept)
+        self.truncated = truncated
+        return sample
 
-    def seconds_between(self, item: str) -> Optional[float]:
-        """Seconds from the first to the second sample of an item by the host's own clock; None when not known or not positive."""
-        first, second = self._outputs.get((item, 1)), self._outputs.get((item, 2))
-        if first is None or second is None:
+    def parse_section(self, command_id: str, section: Section, parse: Parser[T], empty_is_known: bool = True) -> Optional[T]:
+        """Parse one section of a command's output. Notes a gap and returns None if it cannot be parsed."""
+        return self.take_optional(command_id, placed(parse(section.text), section), empty_is_known)
+
+    def parse_section_if_any(self, command_id: str, section: Optional[Section], parse: Parser[T]) -> Optional[T]:
+        """Like parse_section(), but returns None without a gap if the section is absent or blank."""
+        if section is None or not section.text.strip():
             return None
-        return _interval(getattr(first, "started", None), getattr(second, "started", None))
+        return self.parse_section(command_id, section, parse)
 
-    def ended_early(self, item: str) -> bool:
-        """Whether the command's first output is incomplete."""
-        output = self._outputs.get((item, 1))
-        return output is not None and bool(output.truncated or output.state in _STATES)
+    # Gaps
 
-    def note_missing(self, reason: str) -> None:
+    def note_gap(self, reason: str) -> None:
         """Note that the facts are incomplete, and why."""
         if reason not in self.gaps:
             self.gaps.append(reason)
 
-    def mark_truncated(self, item: str) -> None:
-        """Note that the command's lists may be incomplete, so a missing entry proves nothing."""
-        if item not in self.cut:
-            self.cut.append(item)
+    def note_error_line(self, command_id: str) -> None:
+        """Note the command's error_line() as a gap, if it has one."""
+        error = self.error_line(command_id)
+        if error:
+            self.note_gap(f"{command_id}: {error}")
 
-    def not_obtained(self) -> List[str]:
-        """Sorted IDs of the commands that were skipped, could not start or did not finish."""
-        return sorted(
-            {
-                item
-                for (item, _number), output in self._outputs.items()
-                if (output.exit_code or output.state != "ok") and _not_obtained(output)
-            }
-        )
+    def describe_gaps(self) -> str:
+        """All gaps in one line; empty if there are none."""
+        return "; ".join(self.gaps)
 
-    @property
-    def generation(self) -> Optional[str]:
-        """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
-        return generation(self._outputs, self.host)
+    def require_any(self, facts: Mapping[str, object], default_reason: str, besides: str = "") -> None:
+        """Raise Missing unless has_any_value(). The reason is the gaps, if there are any."""
+        if not has_any_value(facts, besides):
+            raise Missing(self.describe_gaps() or default_reason)
 
 
-def not_collected(item: str) -> str:
+def has_any_value(facts: Mapping[str, object], besides: str = "") -> bool:
+    """Whether any field is known, apart from the one named."""
+    return any(value is not None for field, value in facts.items() if field != besides)
+
+
+def not_collected(command_id: str) -> str:
     """The reason to give when a command was not run."""
-    return f"{item} was not collected"
+    return f"{command_id} was not collected"
 
 
-@lru_cache(maxsize=64)
-def _interval(first: Optional[str], second: Optional[str]) -> Optional[float]:
-    start, end = instant(first), instant(second)
-    return None if start is None or end is None or end <= start else round(end - start, 6)
+def with_detail(message: str, detail: Optional[str]) -> str:
+    """The message, followed by a colon and the detail if there is one."""
+    return f"{message}: {detail}" if detail else message
 
 
-@lru_cache(maxsize=64)
-def instant(text: Optional[str]) -> Optional[float]:
-    """Seconds since the epoch of an ISO time in UTC ("2026-11-22T03:14:07.25Z"); None for anything else."""
-    match = _ISO.match(text or "")
-    if match is None:
+def sections_by_name(text: str, is_name: Optional[Callable[[str], bool]] = None) -> Dict[str, Section]:
+    """The sections of a text, with "" for the part before the first header."""
+    return {section.name: section for section in sections(text, is_name)}
+
+
+_shared_sections = memoised(sections_by_name)
+
+
+def is_path(header: str) -> bool:
+    """Whether a section header names a file. Other headers are comments in the file that was printed."""
+    return header.startswith("/")
+
+
+def file_sections(text: str) -> List[Section]:
+    """The files that a command printed, each as a section named by its path."""
+    return [section for section in sections(text, is_name=is_path) if section.name]
+
+
+def complete_lines(text: str) -> str:
+    """The text without an unfinished last line."""
+    return text[: text.rfind("\n") + 1]
+
+
+def convert_each(convert: Callable[[T], U], values: Optional[Iterable[T]]) -> Optional[List[U]]:
+    """Convert each entry of a list that may be unknown. An unknown list stays unknown."""
+    if values is None:
         return None
-    try:
-        moment = datetime.fromisoformat(f"{match.group(1)}T{match.group(2)}+00:00")
-    except ValueError:
-        return None
-    return moment.timestamp() + float(match.group(3) or 0)
+    return [convert(value) for value in values]
 
 
-def delta(
-    before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]], seconds: Optional[float], names: Collection[str]
-) -> Optional[Dict[str, Any]]:
-    """Counter deltas between two samples: {"seconds": …, name: delta or None, …}.
+def sum_of_known(values: Iterable[Optional[N]]) -> Optional[N]:
+    """The sum of the values that are known; None if none is."""
+    known = [value for value in values if value is not None]
+    return sum(known) if known else None
 
-    None if there is no second sample, the interval is unknown, or a counter was reset (agent restart, recreated interface).
+
+def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: Iterable[str]) -> Optional[Dict[str, Optional[int]]]:
+    """The growth of each named counter between two samples, or None for a counter that one of them lacks.
+
+    None as a whole if any counter was reset (agent restart, recreated interface).
     """
-    if before is None or after is None or seconds is None:
-        return None
-    grown: Dict[str, Any] = {"seconds": seconds}
+    deltas: Dict[str, Optional[int]] = {}
     for name in names:
-        old, new = before.get(name), after.get(name)
+        old = before.get(name)
+        new = after.get(name)
         if old is None or new is None:
-            grown[name] = None
+            deltas[name] = None
         elif new < old:
             return None
         else:
-            grown[name] = new - old
-    return grown
+            deltas[name] = new - old
+    return deltas
 
 
-def ratio(bad: Optional[float], good: Optional[float]) -> Optional[float]:
-    """The fraction that is bad (0 to 1); 0 if the total is zero, and None if a number is unknown."""
-    if bad is None or good is None:
+def share(part: Optional[float], whole: Optional[float]) -> Optional[float]:
+    """The part as a fraction of the whole; None if either is unknown or the whole is zero."""
+    if part is None or not whole:
         return None
-    return round(bad / (bad + good), 6) if bad else 0.0
+    return round(part / whole, 6)
 
 
-def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[str]:
-    """ "legacy" (up to 2015.06), "v5" or None. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
-    versions = _VERSION.findall(_stdout(outputs, "agent.packages"))
-    if versions:
+def age_s(time_s: Optional[float], now_s: Optional[float]) -> Optional[float]:
+    """Seconds since a time, to the millisecond; None if either is unknown."""
+    if time_s is None or now_s is None:
+        return None
+    return round(now_s - time_s, 3)
+
+
+def epoch_seconds(iso_time: Optional[str]) -> Optional[float]:
+    """Seconds since the epoch of an ISO time in UTC ("2026-11-22T03:14:07.25Z"); None for anything else."""
+    match = _ISO_TIME.match(iso_time or "")
+    if match is None:
+        return None
+    day, time, fraction = match.groups()
+    try:
+        moment = datetime.fromisoformat(f"{day}T{time}+00:00")
+    except ValueError:
+        return None
+    return moment.timestamp() + float(fraction or 0)
+
+
+def generation(outputs: Outputs, host: Mapping[str, Any]) -> Optional[Generation]:
+    """MidoNet's generation on a host. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
+    version = _PACKAGE_VERSION.search(_stdout(outputs.get(("agent.packages", 1))))
+    if version:
+        major = int(version[1][:6])
         # MidoNet was numbered by year (2014.11 … 2015.06) before it was numbered 5.
-        return "legacy" if int(versions[0][0][:6]) >= 2000 or int(versions[0][0][:6]) < 5 else "v5"
-    shown = _stdout(outputs, "overlay.datapath").lstrip()
-    if shown.startswith("Datapath name"):
+        return "v5" if 5 <= major < 2000 else "legacy"
+    datapath = _stdout(outputs.get(("overlay.datapath", 1))).lstrip()
+    if datapath.startswith("Datapath name"):
         return "legacy"
-    if shown.startswith("Name:"):
+    if datapath.startswith("Name:"):
         return "v5"
-    seen = host.get("generation")
-    return seen if seen in ("legacy", "v5") else None
+    guess = host.get("generation")
+    return guess if guess in ("legacy", "v5") else None
 
 
-def _stdout(outputs: Outputs, item: str) -> str:
-    output = outputs.get((item, 1))
-    return (output.stdout or "") if output is not None else ""
+def _stdout(output: Optional[Output]) -> str:
+    if output is None:
+        return ""
+    return output.stdout or ""
 
 
-def _problem(item: str, output: Output, accept: Optional[Collection[int]]) -> str:
+def _failure(command_id: str, output: Output, accept: ExitCodes) -> str:
     """Why the command failed; empty if it succeeded."""
-    words = _STATES.get(output.state)
-    if words:
-        return f"{item} {words}: {output.reason}" if output.reason else f"{item} {words}"
+    if output.state in _UNFINISHED:
+        return with_detail(f"{command_id} {_UNFINISHED[output.state]}", output.reason)
     code = output.exit_code
     if accept is None or code is None or code in accept:
         return ""
-    said = first_line(output.stderr)
-    if code == 127:
-        return f"{item}: {said or _COULD_NOT_START[code]}"
-    problem = f"{item} {_COULD_NOT_START[code]}" if code == 126 else f"{item} failed with exit code {code}"
-    return f"{problem}: {said}" if said else problem
+    error = first_line(output.stderr)
+    if code == COMMAND_NOT_FOUND:
+        return f"{command_id}: {error or 'command not found'}"
+    if code == NOT_EXECUTABLE:
+        return with_detail(f"{command_id} could not be run (permission denied or not executable)", error)
+    return with_detail(f"{command_id} failed with exit code {code}", error)
 
 
-def _not_obtained(output: Output) -> bool:
-    return output.state in _STATES or (output.exit_code in _COULD_NOT_START and not (output.stdout or "").strip())
+def _was_not_obtained(output: Output) -> bool:
+    if output.state in _UNFINISHED:
+        return True
+    return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 
 
 def first_line(text: Optional[str]) -> str:
     """The first non-blank line, shortened, without control characters or shell noise."""
-    return _first_line(text) if text else ""
-
-
-@memoised
-def _first_line(text: str) -> str:
-    for line in text.splitlines():
-        printable = line if line.isprintable() else "".join(char if char.isprintable() else "?" for char in line)
-        clean = printable.strip()
-        if clean:
-            missing = _NOT_FOUND.fullmatch(clean[:160])
-            return f"command not found: {missing[1]}" if missing else clean[:160]
+    if not text:
+        return ""
+    for raw_line in text.splitlines():
+        line = _printable(raw_line).strip()[:_LONGEST_LINE]
+        if line:
+            not_found = _NOT_FOUND.fullmatch(line)
+            return f"command not found: {not_found[1]}" if not_found else line
     return ""
 
 
-def _where(parsed: Parsed[Any]) -> str:
+def _printable(line: str) -> str:
+    if line.isprintable():
+        return line
+    return "".join(char if char.isprintable() else "?" for char in line)
+
+
+def _first_unread(parsed: Parsed[Any]) -> str:
+    """The first line that was not understood and its position, to append to a message."""
     if not parsed.unread:
         return ""
     first = parsed.unread[0]

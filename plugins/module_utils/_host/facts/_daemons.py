@@ -1,17 +1,25 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Helpers for subsystems that inspect a host's processes and TCP services."""
+"""Helpers for subsystems that inspect a host's services: their processes, ports and settings."""
 
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Literal, Optional, Pattern, Tuple, TypedDict, TypeVar
+from typing import (
+    Any,
+    List,
+    Literal,
+    Mapping,
+    Optional,
+    Pattern,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
-from ..parsers import listening, ps
-from ..parsers._parsed import Parsed
-from . import _parts, _shared
-from ._context import Evidence, Missing, first_line
+from ..parsers import listening, midolman_conf, ps, shell_variables
+from . import _shared
+from ._context import FINISHED, Evidence, Missing, convert_each, first_line
 
 
 class Connection(TypedDict):
@@ -25,135 +33,134 @@ class Connection(TypedDict):
     ]
 
 
-T = TypeVar("T")
+# Why a TCP exchange got no answer; silent means connected, but no reply.
+NoAnswer = Literal["refused", "timeout", "silent"]
 
 PROCESSES = "agent.processes"
 _SOCKETS = "underlay.sockets"
 
 # Printed by process listings when /proc is mounted with hidepid.
-_HIDDEN = re.compile(r"^.*\bhidepid\b.*$", re.MULTILINE)
+_HIDEPID_WARNING = re.compile(r"^.*\bhidepid\b.*$", re.MULTILINE)
 _REFUSED = re.compile(r"[Cc]onnection refused|\brefused\b")
 _TIMED_OUT = re.compile(r"[Tt]imed out|TIMEOUT")
-_SECOND_ROUND = 2
 
 
-def processes(evidence: Evidence) -> Optional[List[ps.Process]]:
+def read_processes(evidence: Evidence) -> Optional[List[ps.Process]]:
     """The relevant processes, or None if unavailable. The list may be incomplete if the kernel hides some."""
     # The exit code comes from the end of the pipeline. No output on either stream means no such process.
-    found = evidence.read_optional(PROCESSES, _shared.parse_ps, accept=(0, 1))
-    output = evidence.output(PROCESSES)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if found is None or (not found and complaint):
-        if complaint:
-            evidence.note_missing(f"{PROCESSES}: {complaint}")
+    processes = evidence.read_optional(PROCESSES, _shared.parse_ps, accept=(0, 1))
+    if not processes and evidence.error_line(PROCESSES):
+        evidence.note_error_line(PROCESSES)
         return None
-    if hides(evidence, PROCESSES):
-        evidence.mark_truncated(PROCESSES)
-    return found
+    if processes is not None and hides_processes(evidence, PROCESSES):
+        evidence.truncated.add(PROCESSES)
+    return processes
 
 
-def hides(evidence: Evidence, item: str) -> bool:
+def hides_processes(evidence: Evidence, command_id: str) -> bool:
     """Whether the kernel hid processes from this command. Notes a gap if so."""
-    output = evidence.output(item)
-    said = _HIDDEN.search((output.stderr or "") if output is not None else "")
-    if said is not None:
-        evidence.note_missing(f"{item}: {first_line(said.group())}")
-    return said is not None
+    warning = _HIDEPID_WARNING.search(evidence.stderr(command_id))
+    if warning is None:
+        return False
+    evidence.note_gap(f"{command_id}: {first_line(warning.group())}")
+    return True
 
 
-def commands(evidence: Evidence) -> Optional[List[str]]:
-    """Command lines of the relevant processes, or None if unavailable."""
-    found = processes(evidence)
-    return None if found is None else [process["command"] for process in found]
-
-
-def running(evidence: Evidence, pattern: Pattern[str]) -> Optional[bool]:
-    """Whether any command line matches the pattern; None if the processes are unknown."""
-    found = commands(evidence)
-    if found is not None and any(pattern.search(command) for command in found):
+def is_running(evidence: Evidence, command_line: Pattern[str]) -> Optional[bool]:
+    """Whether the command line of any process matches; None if that is unknown."""
+    processes = read_processes(evidence)
+    if processes is None:
+        return None
+    if any(command_line.search(process["command"]) for process in processes):
         return True
     # It may be in the truncated part of the list.
-    return None if found is None or PROCESSES in evidence.cut else False
+    return None if PROCESSES in evidence.truncated else False
 
 
-def silence(evidence: Evidence, item: str) -> Optional[str]:
-    """Why a TCP exchange got no answer: refused, timeout, or silent (connected, but no reply).
+def why_unanswered(evidence: Evidence, command_id: str) -> Optional[NoAnswer]:
+    """Why a TCP exchange got no answer.
 
     None when there was an answer, or when it is not known (nothing was collected, or the host has no tool for TCP).
     """
-    output = evidence.output(item)
-    if output is None or output.state not in ("ok", "failed") or (output.stdout or "").strip():
+    output = evidence.output(command_id)
+    if output is None or output.state not in FINISHED or evidence.stdout(command_id).strip():
         return None
-    said = output.stderr or ""
-    if _REFUSED.search(said):
+    errors = evidence.stderr(command_id)
+    if _REFUSED.search(errors):
         return "refused"
-    if _TIMED_OUT.search(said):
+    if _TIMED_OUT.search(errors):
         return "timeout"
     # `say` exits silently with 0 or 1 if it connected but got no reply.
-    return "silent" if not said.strip() and output.exit_code in (0, 1) else None
-
-
-def takes_connections(evidence: Evidence, item: str, runs: Optional[bool], port: Optional[int], usual: Tuple[int, ...]) -> Optional[bool]:
-    """Interpret a refused connection: False if the service is not listening, None if it may be listening on another address.
-
-    port    the configured port; None if unknown
-    usual   the default for this service
-    """
-    ports = (port, *usual)
-    listed = _listeners(evidence)
-    found = next((one for one in listed or () if one["port"] in ports), None)
-    if found is not None:
-        evidence.note_missing(f"{item} was refused, but something is listening on {found['address']} port {found['port']}")
-        return None
-    # All of these services run on Java, so a Java listener on another address may be the service.
-    nowhere = listed is not None and _SOCKETS not in evidence.cut and (port or not any(_may_be_java(one) for one in listed))
-    if runs is False or nowhere:
-        return False
-    evidence.note_missing(f"{item} was refused, and the service's listen address is unknown")
+    if not errors.strip() and output.exit_code in (0, 1):
+        return "silent"
     return None
+
+
+def refusal_is_conclusive(
+    evidence: Evidence, command_id: str, running: Optional[bool], configured_port: Optional[int], default_ports: Tuple[int, ...]
+) -> bool:
+    """Whether a refused connection proves that the service is not listening. Notes a gap if it may listen on another address."""
+    listeners = _tcp_listeners(evidence)
+    for listener in listeners or ():
+        if listener["port"] in (configured_port, *default_ports):
+            evidence.note_gap(f"{command_id} was refused, but something is listening on {listener['address']} port {listener['port']}")
+            return False
+    if running is False:
+        return True
+    if listeners is not None and _SOCKETS not in evidence.truncated:
+        # All of these services run on Java, so if the port is unknown, any Java listener may be the service.
+        may_use_other_port = not configured_port and any(map(_may_be_java, listeners))
+        if not may_use_other_port:
+            return True
+    evidence.note_gap(f"{command_id} was refused, and the service's listen address is unknown")
+    return False
 
 
 def _may_be_java(socket: listening.Socket) -> bool:
     return not socket["owners"] or any(owner["name"] in (None, "java") for owner in socket["owners"])
 
 
-def _listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
+def _tcp_listeners(evidence: Evidence) -> Optional[List[listening.Socket]]:
     """Listening TCP sockets in the host's own namespace; None if unknown."""
-    if evidence.output(_SOCKETS) is None:
-        evidence.items.remove(_SOCKETS)
+    if not evidence.was_collected(_SOCKETS):
         return None
     try:
-        found = _parts.read(evidence, _SOCKETS, _parts.parts(evidence, _SOCKETS).get(""), listening.parse)
+        own_namespace = evidence.sections(_SOCKETS).get("")
     except Missing:
         return None
-    return None if found is None else [one for one in found if one["protocol"] == "tcp"]
-
-
-def optional(evidence: Evidence, item: str, parse: Callable[[str], Parsed[T]]) -> Optional[T]:
-    """Data from a supplementary command. Returns None, without noting a gap, if it was not run or got no answer."""
-    output = evidence.output(item)
-    if output is None:
-        evidence.items.remove(item)
+    sockets = evidence.parse_section_if_any(_SOCKETS, own_namespace, listening.parse)
+    if sockets is None:
         return None
-    if not (output.stdout or "").strip():
-        return None
-    return evidence.read_optional(item, parse, accept=None)
+    return [socket for socket in sockets if socket["protocol"] == "tcp"]
 
 
-def attempts(evidence: Evidence, item: str) -> Optional[List[Dict[str, Any]]]:
+def read_connections(evidence: Evidence, command_id: str) -> Optional[List[Connection]]:
     """The result of connecting to each server, or None without a second round."""
-    if evidence.output(item, _SECOND_ROUND) is None:
-        evidence.items.remove(item)
+    if not evidence.was_collected(command_id, round_number=2):
         return None
-    found = evidence.read_optional(item, _shared.parse_connect, _SECOND_ROUND, accept=None, empty_is_known=False)
-    if found is None:
+    attempts = evidence.read_optional(command_id, _shared.parse_connect, round_number=2, accept=None, empty_is_known=False)
+    return convert_each(_connection, attempts)
+
+
+def _connection(attempt: Mapping[str, Any]) -> Connection:
+    return Connection(
+        server=f"{attempt['host']}:{attempt['port']}",
+        address=attempt["host"].strip("[]"),
+        port=attempt["port"],
+        result=attempt["result"],
+    )
+
+
+def server_list(setting: object, default_port: int) -> Optional[List[str]]:
+    """The servers that a setting names, as address:port; None if it is not set."""
+    if not isinstance(setting, str):
         return None
-    return [
-        {
-            "server": f"{one['host']}:{one['port']}",
-            "address": one["host"].strip("[]"),
-            "port": one["port"],
-            "result": one["result"],
-        }
-        for one in found
-    ]
+    return midolman_conf.servers(setting, default_port)
+
+
+def max_heap_bytes(environment: Mapping[str, str]) -> Optional[int]:
+    """The heap size among the variables of a JVM's start script; None if it is not set or is not a size."""
+    try:
+        return shell_variables.size_bytes(environment.get("MAX_HEAP_SIZE", ""))
+    except ValueError:
+        return None

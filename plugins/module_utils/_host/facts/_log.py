@@ -4,12 +4,18 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    Any,
+    Dict,
+    List,
+    Optional,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import logs
-from . import _shared
-from ._context import Evidence, first_line
+from ._context import Evidence, age_s, first_line
 
 
 class Signature(TypedDict):
@@ -59,143 +65,186 @@ class Log(TypedDict):
 
 
 HOUR_S = 3600
+# The ending of the files in which the agent and the API log their starts and their NSDB sessions.
+EVENT_LOG = ".event.log"
+
 # Printed by the collector's log_records when none of the files exists.
-NONE_THERE = "no log:"
-_NEWEST = 5
-_WHILE_READING_S = 60
-_ERRORS = ("error", "fatal")
+_NO_LOG = "no log:"
+_ERROR_LEVELS = ("error", "fatal")
+_PROBLEM_LEVELS = (*_ERROR_LEVELS, "warn")
+_NEWEST_MESSAGES = 5
+_BUSIEST_LOGGERS = 20
+# The clock is read before the log, so an entry can appear to be this far in the future.
+_READING_TIME_S = 60
 
 
-def read(evidence: Evidence, item: str) -> Optional[logs.Log]:
+def build(evidence: Evidence, command_id: str) -> Optional[Log]:
+    """The summary of the logs that an optional command printed; None if it was not run or no log was readable."""
+    if not evidence.was_collected(command_id):
+        return None
+    log = read(evidence, command_id)
+    if log is None:
+        return None
+    return summarise(log, lacks_end(evidence, command_id))
+
+
+def read(evidence: Evidence, command_id: str) -> Optional[logs.Log]:
     """A command's log records, or None if no log was readable. Any unreadable log is noted as a gap."""
-    log = evidence.read_optional(item, _shared.parse_logs, accept=None)
-    output = evidence.output(item)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if log is not None and complaint:
-        evidence.note_missing(f"{item}: {complaint}")
-    back = reaches_back_s(log) if log is not None else None
-    if back is not None and back < HOUR_S:
-        evidence.note_missing(f"{item} covers only the last {back / 60:.0f} minutes")
-    return None if log is not None and complaint and not log["records"] and not log["files"] else log
+    log = evidence.read_optional(command_id, logs.parse, accept=None)
+    if log is None:
+        return None
+    evidence.note_error_line(command_id)
+    covered_s = _reaches_back_s(log)
+    if covered_s is not None and covered_s < HOUR_S:
+        evidence.note_gap(f"{command_id} covers only the last {covered_s / 60:.0f} minutes")
+    is_empty = not log["records"] and not log["files"]
+    if is_empty and evidence.error_line(command_id):
+        return None
+    return log
 
 
-def saw_all(evidence: Evidence, item: str) -> bool:
+def saw_every_file(evidence: Evidence, command_id: str) -> bool:
     """Whether the command saw every log, so that an unlisted one does not exist."""
-    output = evidence.output(item)
-    complaint = first_line(output.stderr) if output is not None else ""
-    return output is not None and (not complaint or complaint.startswith(NONE_THERE)) and not cut(evidence, item)
+    error = evidence.error_line(command_id)
+    if error and not error.startswith(_NO_LOG):
+        return False
+    return not lacks_end(evidence, command_id)
 
 
-def reaches_back_s(log: logs.Log) -> Optional[float]:
+def lacks_end(evidence: Evidence, command_id: str) -> bool:
+    """Whether the newest records are missing, because the command or its last line was cut short."""
+    ends_with_line_break = evidence.stdout(command_id).endswith("\n")
+    return evidence.ended_early(command_id) or not ends_with_line_break
+
+
+def has_event_log(log: logs.Log) -> bool:
+    return any(file.endswith(EVENT_LOG) for file in log["files"])
+
+
+def is_in_last_hour(time_s: Optional[float], now_s: Optional[float]) -> bool:
+    """False if either time is unknown."""
+    return time_s is not None and now_s is not None and now_s - time_s <= HOUR_S
+
+
+def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False) -> Log:
+    """Counts, known messages, the busiest loggers, and the newest errors and warnings. Without its end, hourly counts are unknown."""
+    now = log["now_s"]
+    records = _relevant_records(log, skip_event_logs)
+    errors = [record for record in records if record["level"] in _ERROR_LEVELS]
+    warnings = [record for record in records if record["level"] == "warn"]
+    notable = [record for record in records if _is_notable(record)]
+    can_count_last_hour = now is not None and not end_is_missing
+    return Log(
+        files=log["files"],
+        reaches_back_s=_reaches_back_s(log),
+        errors=len(errors),
+        warnings=len(warnings),
+        errors_last_hour=_count_last_hour(errors, now) if can_count_last_hour else None,
+        warnings_last_hour=_count_last_hour(warnings, now) if can_count_last_hour else None,
+        last_error_age_s=_age_of_newest(errors, now),
+        signatures=_signatures(records, now),
+        loggers=_loggers(records),
+        newest=[_message(record, now) for record in notable[-_NEWEST_MESSAGES:]],
+    )
+
+
+def _reaches_back_s(log: logs.Log) -> Optional[float]:
     """The period that all log files cover, or None if they were read from the start. Falls back to a file's oldest record."""
     now = log["now_s"]
     if now is None or not log["since_s"]:
         return None
-    oldest = {one["file"]: one["time_s"] for one in reversed(log["records"]) if one["time_s"] is not None}
-    begins = [oldest.get(file, now) if since is None else since for file, since in log["since_s"].items()]
-    return round(max(0.0, now - max(one for one in begins if one is not None)), 3)
+    oldest_by_file: Dict[Optional[str], float] = {}
+    for record in log["records"]:
+        if record["time_s"] is not None:
+            oldest_by_file.setdefault(record["file"], record["time_s"])
+    beginnings = [oldest_by_file.get(file, now) if since is None else since for file, since in log["since_s"].items()]
+    return round(max(0.0, now - max(beginnings)), 3)
 
 
-def cut(evidence: Evidence, item: str) -> bool:
-    """Whether the newest records are missing, because the command or its last line was cut short."""
-    output = evidence.output(item)
-    said = (output.stdout or "") if output is not None else ""
-    return evidence.ended_early(item) or not said.endswith("\n")
+def _relevant_records(log: logs.Log, skip_event_logs: bool) -> List[logs.Record]:
+    records = [record for record in _without_copies(log["records"]) if not record["benign"]]
+    if not skip_event_logs:
+        return records
+    event_logs = {file for file in log["files"] if EVENT_LOG in file}
+    return [record for record in records if record["file"] not in event_logs]
 
 
-def asked(evidence: Evidence, item: str) -> bool:
-    """Whether the command was run. Older records lack newer commands, and that is not a gap."""
-    if evidence.output(item) is not None:
-        return True
-    evidence.items.remove(item)
-    return False
-
-
-def build(evidence: Evidence, item: str, leave_out: Tuple[str, ...] = ()) -> Optional[Dict[str, Any]]:
-    """read() and summary() in one."""
-    return summary(read(evidence, item), leave_out, cut(evidence, item))
-
-
-def summary(log: Optional[logs.Log], leave_out: Tuple[str, ...] = (), is_cut: bool = False) -> Optional[Dict[str, Any]]:
-    """Counts, known messages, the busiest loggers, and the newest errors and warnings.
-
-    leave_out   skip files with these words in their names (the event logs)
-    is_cut      the end is missing: the hourly counts are unknown
-    """
-    if log is None:
-        return None
-    now = log["now_s"]
-    counted = now is not None and not is_cut
-    left_out = {file for file in log["files"] for word in leave_out if word in file}
-    records = [one for one in _once(log["records"]) if not one["benign"] and one["file"] not in left_out]
-    levels = [one["level"] for one in records]
-    recent = [one["level"] for one in records if now is not None and one["time_s"] is not None and now - one["time_s"] <= HOUR_S]
-    error_ages = [_age(record, now) for record in records if record["level"] in _ERRORS]
-    return {
-        "files": log["files"],
-        "reaches_back_s": reaches_back_s(log),
-        "errors": sum(map(levels.count, _ERRORS)),
-        "warnings": levels.count("warn"),
-        "errors_last_hour": sum(map(recent.count, _ERRORS)) if counted else None,
-        "warnings_last_hour": recent.count("warn") if counted else None,
-        "last_error_age_s": min((age for age in error_ages if age is not None), default=None),
-        "signatures": signatures(records, now),
-        "loggers": _loggers(records),
-        "newest": [_record(one, now) for one in list(filter(_is_bad, records))[-_NEWEST:]],
-    }
-
-
-def signatures(records: List[logs.Record], now: Optional[int]) -> List[Dict[str, Any]]:
-    """Known messages by ID, with how often and how long ago."""
-    found: Dict[str, List[logs.Record]] = {}
-    for record in records:
-        if record["signature"] is not None:
-            found.setdefault(record["signature"], []).append(record)
-    entries = []
-    for name, same in sorted(found.items()):
-        last = ([one for one in same if one["time_s"] is not None] or same)[-1]
-        message = first_line(same[-1]["message"])
-        entries.append({"signature": name, "count": len(same), "last": last["time_s"], "age_s": _age(last, now), "message": message})
-    return entries
-
-
-def _once(records: List[logs.Record]) -> List[logs.Record]:
+def _without_copies(records: List[logs.Record]) -> List[logs.Record]:
     """Drop records that another file already has: Tomcat's catalina.out repeats the API's log."""
-    told: Dict[Any, Optional[str]] = {}
-    return [one for one in records if told.setdefault((one["time_s"], one["level"], one["message"]), one["file"]) == one["file"]]
+    first_files: Dict[Tuple[Any, ...], Optional[str]] = {}
+    originals = []
+    for record in records:
+        content = (record["time_s"], record["level"], record["message"])
+        first_file = first_files.setdefault(content, record["file"])
+        if record["file"] == first_file:
+            originals.append(record)
+    return originals
 
 
-def _is_bad(record: logs.Record) -> bool:
-    return record["level"] in _ERRORS or record["level"] == "warn" or record["signature"] is not None
+def _is_notable(record: logs.Record) -> bool:
+    return record["level"] in _PROBLEM_LEVELS or record["signature"] is not None
+
+
+def _count_last_hour(records: List[logs.Record], now: Optional[int]) -> int:
+    return sum(is_in_last_hour(record["time_s"], now) for record in records)
 
 
 def _age(record: logs.Record, now: Optional[int]) -> Optional[float]:
-    if now is None or record["time_s"] is None:
-        return None
-    age = round(now - record["time_s"], 3)
-    # The clock was read before the log, so an entry can appear to be slightly in the future.
-    return 0.0 if -_WHILE_READING_S < age < 0 else age
+    age = age_s(record["time_s"], now)
+    if age is not None and -_READING_TIME_S < age < 0:
+        return 0.0
+    return age
 
 
-def _loggers(records: List[logs.Record]) -> List[Dict[str, Any]]:
-    """Loggers with errors or warnings, most errors first."""
-    found: Dict[str, Dict[str, Any]] = {}
+def _age_of_newest(records: List[logs.Record], now: Optional[int]) -> Optional[float]:
+    ages = [_age(record, now) for record in records]
+    return min((age for age in ages if age is not None), default=None)
+
+
+def _signatures(records: List[logs.Record], now: Optional[int]) -> List[Signature]:
+    """Known messages by ID, with how often and how long ago."""
+    occurrences: Dict[str, List[logs.Record]] = {}
     for record in records:
-        if record["level"] not in (*_ERRORS, "warn"):
+        if record["signature"] is not None:
+            occurrences.setdefault(record["signature"], []).append(record)
+    return [_signature(name, occurrences[name], now) for name in sorted(occurrences)]
+
+
+def _signature(name: str, occurrences: List[logs.Record], now: Optional[int]) -> Signature:
+    last = occurrences[-1]
+    last_dated = next((record for record in reversed(occurrences) if record["time_s"] is not None), last)
+    return Signature(
+        signature=name,
+        count=len(occurrences),
+        last=last_dated["time_s"],
+        age_s=_age(last_dated, now),
+        message=first_line(last["message"]),
+    )
+
+
+def _loggers(records: List[logs.Record]) -> List[Logger]:
+    """Loggers with errors or warnings, most errors first."""
+    loggers: Dict[str, Logger] = {}
+    for record in records:
+        if record["level"] not in _PROBLEM_LEVELS:
             continue
         name = record["logger"] or ""
-        entry = found.setdefault(name, {"logger": name, "errors": 0, "warnings": 0})
-        entry["errors" if record["level"] in _ERRORS else "warnings"] += 1
-    return sorted(found.values(), key=lambda entry: (-entry["errors"], -entry["warnings"], entry["logger"]))[:20]
+        logger = loggers.setdefault(name, Logger(logger=name, errors=0, warnings=0))
+        if record["level"] in _ERROR_LEVELS:
+            logger["errors"] += 1
+        else:
+            logger["warnings"] += 1
+    busiest_first = sorted(loggers.values(), key=lambda logger: (-logger["errors"], -logger["warnings"], logger["logger"]))
+    return busiest_first[:_BUSIEST_LOGGERS]
 
 
-def _record(record: logs.Record, now: Optional[int]) -> Dict[str, Any]:
-    return {
-        "file": record["file"],
-        "age_s": _age(record, now),
-        "level": record["level"],
-        "logger": record["logger"],
-        "message": first_line(record["message"]),
-        "signature": record["signature"],
-        "stack": [first_line(line) for line in record["stack"]],
-    }
+def _message(record: logs.Record, now: Optional[int]) -> Message:
+    return Message(
+        file=record["file"],
+        age_s=_age(record, now),
+        level=record["level"],
+        logger=record["logger"],
+        message=first_line(record["message"]),
+        signature=record["signature"],
+        stack=[first_line(line) for line in record["stack"]],
+    )

@@ -14,162 +14,134 @@ Content-Type: application/vnd.org.midonet.collection.Route-v1+json
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, NamedTuple, Optional
+from typing import Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
 
 from ..parsers import http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
-from ..parsers._sections import Section, placed, spans, without_codes
-from ._context import Evidence, Missing, first_line
+from ..parsers._sections import Section, spans, without_codes
+from ._context import Evidence, Parser
+
+T = TypeVar("T")
 
 LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
-_ITEMS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", DETAILS)
-# Details are requested for at most this many objects of each kind.
-_AT_MOST = 100
-_LONGEST_HEAD = 65536
-_OK = 200
-_UNAUTHORIZED = 401
-_SERVER_ERROR = 500
-# The API's login errors, by culprit. The first match wins.
-_REFUSALS = (
-    ("identity_service", ("Connection to Keystone failed", "Could not connect to Keystone")),
-    # Keystone returns 404 for an unknown token; the wording varies by release.
-    ("token", ("code=404", "Authentication error", "Token not found", "token has expired")),
-    ("credentials", ("Invalid Keystone credentials", "login creds not found", "Authorization header is not valid")),
-)
+COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", DETAILS)
+
+OK = 200
+UNAUTHORIZED = 401
 # Statuses for a list that this release does not have. A rejected media type (406) is a gap.
-_NO_SUCH = (404, 405)
+_NO_SUCH_LIST = (404, 405)
+# Details are requested for at most this many objects of each kind.
+_MOST_DETAILS = 100
+_LONGEST_HEAD = 65536
 
 
-class _Answer(NamedTuple):
-    item: str
-    status: Optional[int]
+class Response(NamedTuple):
+    """One response. Its body can have tens of megabytes, so it is only copied out of the command's output while it is parsed."""
+
+    command_id: str
     path: str
-    line: int
-    text: str  # of the whole item; the body, which can have tens of megabytes, is only copied while it is parsed
-    span: slice
+    status: Optional[int]
+    command_output: str
+    body_span: slice
+    body_line: int
 
     @property
     def body(self) -> Section:
-        return Section(self.path, self.line, self.text[self.span])
+        return Section(self.path, self.body_line, self.command_output[self.body_span])
 
 
-class Answers:
+class Responses:
     """API responses by path. A failed login is a gap, but a command that was not run is not."""
 
     def __init__(self, evidence: Evidence) -> None:
         self._evidence = evidence
-        self._answers: Dict[str, _Answer] = {}
-        for item in _ITEMS:
-            self._read(item)
+        self._by_path: Dict[str, Response] = {}
+        for command_id in COMMANDS:
+            if evidence.was_collected(command_id):
+                self._add_responses_of(command_id)
 
-    def _read(self, item: str) -> None:
-        output = self._evidence.output(item)
-        if output is None:
-            self._evidence.items.remove(item)
-            return
-        try:
-            # The exit code only reflects the last command.
-            text = self._evidence.text(item, accept=None)
-        except Missing as missing:
-            self._evidence.note_missing(str(missing))
-            return
-        complaint = first_line(output.stderr)
-        if complaint:
-            self._evidence.note_missing(f"{item}: {complaint}")
-        text = without_codes(text)
-        for path, first, start, end in spans(text, is_name=lambda name: name.startswith("/") or name == "login"):
-            if path:
-                head = text[start : min(end, start + _LONGEST_HEAD)]
-                status, body, line = http_response.split(head)
-                self._answers.setdefault(
-                    path, _Answer(item, status, path, first + line - 1, text, slice(start + len(head) - len(body), end))
-                )
-        login = self._answers.get("login")
-        if login is not None and login.status != _OK:
-            self._evidence.note_missing(f"{item}: API login failed ({login.status or 'no answer'})")
+    def get(self, path: str) -> Optional[Response]:
+        """The response to a path, or to "login"; None if it was not requested."""
+        return self._by_path.get(path)
 
-    def login(self) -> Optional[Dict[str, Any]]:
-        """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
-        answer = self._answers.get("login")
-        if answer is None:
-            return None
-        # The login only counts if its token works.
-        later = self._answers.get("/hosts")
-        let_in = answer.status == _OK
-        if let_in and later is not None and later.status == _UNAUTHORIZED:
-            answer = later
-        blamed = next((who for who, words in _REFUSALS if any(one in answer.body.text for one in words)), "other")
-        if let_in and blamed == "credentials":
-            # The client's credentials worked. The API then uses its own account to validate the token.
-            blamed = "own_credentials"
-        elif let_in and answer.status == _UNAUTHORIZED and '"message":"' not in answer.body.text:
-            # 5.x returns no message to users without the admin role.
-            blamed = "role"
-        if answer.status is None and self._timed_out(answer.item):
-            return {"http_status": None, "accepted": False, "blamed": "silence"}
-        return {
-            "http_status": answer.status,
-            "accepted": None if answer.status is None else answer.status == _OK,
-            "blamed": blamed if answer.status != _OK else None,
-        }
-
-    def _timed_out(self, item: str) -> bool:
-        """Whether the API accepted the request but never answered. curl reports that; the bash fallback prints nothing."""
-        output = self._evidence.output(item)
-        if output is None:
-            return False
-        complaint = (output.stderr or "").strip()
-        # The response may be in the truncated part.
-        return "(28) Operation timed out" in complaint if complaint else not self._evidence.ended_early(item)
-
-    def reads_database(self) -> Optional[bool]:
-        """Whether the API can list objects from its database after a login. None if it was not queried."""
-        login, hosts = self._answers.get("login"), self._answers.get("/hosts")
-        if login is None or hosts is None or login.status != _OK:
-            return None
-        return False if hosts.status is None or hosts.status >= _SERVER_ERROR else True if hosts.status == _OK else None
-
-    def answered(self, pattern: str) -> List[str]:
+    def answered_ids(self, path_pattern: str) -> List[str]:
         """The pattern's first group in each path that was answered successfully."""
-        return [match[1] for path, answer in self._answers.items() if answer.status == _OK and (match := re.fullmatch(pattern, path))]
+        matches = [re.fullmatch(path_pattern, path) for path, response in self._by_path.items() if response.status == OK]
+        return [match[1] for match in matches if match]
 
-    def rows(self, pattern: str, parse: Callable[[str], Parsed[List[Any]]]) -> Optional[List[Dict[str, Any]]]:
-        """The rows of all responses whose path matches, or None if there are no such responses.
+    def read_object(self, path: str, parse: Parser[T]) -> Optional[T]:
+        """The data of one response, or None if it is missing."""
+        response = self._by_path.get(path)
+        return None if response is None else self._parse(response, parse)
 
-        Named groups become fields of each row, because an object's parent often appears only in the path.
+    def read_list(self, path_pattern: str, parse: Parser[List[T]]) -> Optional[List[T]]:
+        """The objects of all responses whose path matches, or None if there are no such responses.
+
+        Named groups become fields of each object, because an object's parent often appears only in the path.
         """
-        found: Optional[List[Dict[str, Any]]] = None
-        asked = 0
-        for path, answer in self._answers.items():
-            match = re.fullmatch(pattern, path)
+        objects: List[T] = []
+        any_was_read = False
+        detail_requests = 0
+        pattern = re.compile(path_pattern)
+        for path, response in self._by_path.items():
+            match = pattern.fullmatch(path)
             if match is None:
                 continue
-            asked += answer.item == DETAILS
-            rows = self._take(answer, parse)
-            if rows is not None:
-                owner = {name: value for name, value in match.groupdict().items() if value}
-                found = found or []
-                found += [{**row, **owner} for row in rows] if owner else rows
-        if asked >= _AT_MOST:
-            kind = re.findall(r"[a-z_]+", pattern)[0]
-            self._evidence.note_missing(f"{DETAILS} is limited to {_AT_MOST} {kind}")
-        return found
+            if response.command_id == DETAILS:
+                detail_requests += 1
+            listed = self._parse(response, parse)
+            if listed is not None:
+                any_was_read = True
+                objects += _with_parent(listed, match.groupdict())
+        if detail_requests >= _MOST_DETAILS:
+            parent_kind = re.findall(r"[a-z_]+", path_pattern)[0]
+            self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {parent_kind}")
+        return objects if any_was_read else None
 
-    def one(self, path: str, parse: Callable[[str], Parsed[Any]]) -> Optional[Any]:
-        """The data of one response, or None if it is missing."""
-        answer = self._answers.get(path)
-        return None if answer is None else self._take(answer, parse)
+    def _add_responses_of(self, command_id: str) -> None:
+        # The exit code only reflects the last request.
+        text = self._evidence.text_optional(command_id, accept=None)
+        if text is None:
+            return
+        self._evidence.note_error_line(command_id)
+        text = without_codes(text)
+        for path, first_line, start, end in spans(text, is_name=_is_request):
+            if not path or path in self._by_path:
+                continue
+            head = text[start : min(end, start + _LONGEST_HEAD)]
+            status, body_in_head, body_line = http_response.split(head)
+            body_start = start + len(head) - len(body_in_head)
+            self._by_path[path] = Response(command_id, path, status, text, slice(body_start, end), first_line + body_line - 1)
+        login = self.get("login")
+        if login is not None and login.status != OK:
+            self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no answer'})")
 
-    def _take(self, answer: _Answer, parse: Callable[[str], Parsed[Any]]) -> Optional[Any]:
-        if answer.status in _NO_SUCH:
+    def _parse(self, response: Response, parse: Parser[T]) -> Optional[T]:
+        """The data of a successful response. Any other is a gap, unless this release has no such list."""
+        if response.status in _NO_SUCH_LIST:
             return None
-        body = answer.body
-        parsed = parse(body.text)
-        if answer.status == _OK:
-            return self._evidence.try_take(answer.item, placed(parsed, body), empty_is_known=False)
-        said = parsed.error if parsed.state == TOOL_ERROR else None
-        self._evidence.note_missing(
-            f"{answer.item}: {answer.path}: " + (said or (f"status {answer.status}" if answer.status else "no answer"))
-        )
+        if response.status == OK:
+            return self._evidence.parse_section(response.command_id, response.body, parse, empty_is_known=False)
+        reason = _why_failed(response.status, parse(response.body.text))
+        self._evidence.note_gap(f"{response.command_id}: {response.path}: {reason}")
         return None
+
+
+def _is_request(header: str) -> bool:
+    return header.startswith("/") or header == "login"
+
+
+def _why_failed(status: Optional[int], body: Parsed[T]) -> str:
+    if body.state == TOOL_ERROR and body.error:
+        return body.error
+    return f"status {status}" if status else "no answer"
+
+
+def _with_parent(objects: List[T], path_groups: Mapping[str, Optional[str]]) -> List[T]:
+    """The objects with the IDs from their path as fields."""
+    parent = {field: uuid for field, uuid in path_groups.items() if uuid}
+    if not parent:
+        return objects
+    records = cast("list[dict[str, object]]", objects)
+    return cast("list[T]", [{**record, **parent} for record in records])

@@ -5,38 +5,26 @@
 from __future__ import annotations
 
 from ..parsers import (
-    apparmor,
     connect,
     ethtool,
-    ip_rule,
     logback_xml,
-    logs,
     midolman_conf,
     mn_conf,
     modinfo,
     packages,
     proc_modules,
     ps,
-    selinux,
-    shell_variables,
     system,
-    timedatectl,
 )
 from ..parsers._memo import memoised
 
+parse_connect = memoised(connect.parse)
+parse_ethtool = memoised(ethtool.parse)
 parse_logback_xml = memoised(logback_xml.parse)
-parse_logs = memoised(logs.parse)
 parse_midolman_conf = memoised(midolman_conf.parse)
 parse_mn_conf = memoised(mn_conf.parse)
 parse_modinfo = memoised(modinfo.parse)
 parse_packages = memoised(packages.parse)
-parse_ps = memoised(ps.parse)
-parse_shell_variables = memoised(shell_variables.parse)
-parse_system = memoised(system.parse)
-parse_ip_rule = memoised(ip_rule.parse)
 parse_proc_modules = memoised(proc_modules.parse)
-parse_selinux = memoised(selinux.parse)
-parse_apparmor = memoised(apparmor.parse)
-parse_timedatectl = memoised(timedatectl.parse)
-parse_connect = memoised(connect.parse)
-parse_ethtool = memoised(ethtool.parse)
+parse_ps = memoised(ps.parse)
+parse_system = memoised(system.parse)

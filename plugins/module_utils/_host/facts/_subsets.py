@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from difflib import get_close_matches
-from typing import Any, Dict, Iterable, List, Mapping, Union
+from typing import Any, Dict, Iterable, List, Mapping, Set, Union
 
 # The options of midonet_facts, wherever it runs. gather_facts gives all fact modules the others; `query` is for the controller only.
 ARGUMENTS: Dict[str, Any] = {
@@ -17,15 +17,15 @@ ARGUMENTS: Dict[str, Any] = {
 }
 
 
-# Subsystems that need parameters, and the modules that accept them.
-_ELSEWHERE = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
+# Subsystems that need parameters, with a reason that names the module which accepts them.
+_NEED_PARAMETERS = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
 
 
 def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> Dict[str, Any]:
     """The wanted subsystems with their "about", as midonet_facts returns them."""
     chosen: Dict[str, Any] = {name: facts[name] for name in wanted}
     about = {name: facts["about"][name] for name in chosen}
-    for name, reason in _ELSEWHERE.items():
+    for name, reason in _NEED_PARAMETERS.items():
         if name in about and about[name]["state"] == "unknown":
             about[name] = {**about[name], "reason": reason}
     return {**chosen, "about": about}
@@ -38,41 +38,53 @@ def wanted_subsystems(gather_subset: Union[str, Iterable[str]], known: Iterable[
     ansible.builtin.setup ("hardware", "!facter", …) mean nothing here: gather_facts gives one list to all fact modules.
     Raises ValueError, one line, for any other word.
     """
-    words = _words(gather_subset)
     names = list(known)
-    meaning = {"all": set(names), "min": {"host"}}
-    meaning.update((name, {name}) for name in names)
-    for word in words:
-        name = word[1:] if word.startswith("!") else word
-        if name not in meaning and name not in _OF_SETUP:
-            near = get_close_matches(name, meaning, n=1)
-            hint = f"; did you mean {near[0]}?" if near else f": there are {', '.join(meaning)}"
-            raise ValueError(f"gather_subset: {name} is not a subset{hint}")
-    positive = [word for word in words if not word.startswith("!")]
-    named = set().union(*(meaning.get(word, set()) for word in positive))
-    chosen = named if positive else set(names)
-    # Applied first regardless of position: "!min,!all" selects nothing, as in setup.
-    if "!all" in words:
-        chosen = {"host"} | (named if "all" not in positive else set())
-    for word in words:
-        if word.startswith("!") and word != "!all":
-            chosen = chosen - meaning.get(word[1:], set())
+    subsets = {"all": set(names), "min": {"host"}}
+    subsets.update((name, {name}) for name in names)
+
+    included: Set[str] = set()
+    excluded: Set[str] = set()
+    for word in _words(gather_subset):
+        if word.startswith("!"):
+            excluded.add(_validated(word[1:], subsets))
+        else:
+            included.add(_validated(word, subsets))
+
+    if "all" in excluded:
+        # Applied first regardless of position: "!min,!all" selects nothing, as in setup.
+        included = {"min"} if "all" in included else included | {"min"}
+        excluded.remove("all")
+    chosen = _expand(included or {"all"}, subsets) - _expand(excluded, subsets)
     return [name for name in names if name in chosen]
 
 
 def names_subsystems(gather_subset: Union[str, Iterable[str]]) -> bool:
     """Whether subsystems are selected by name rather than by "all" or by exclusion."""
-    positive = [word for word in _words(gather_subset) if not word.startswith("!")]
-    return bool(positive) and "all" not in positive
+    included = [word for word in _words(gather_subset) if not word.startswith("!")]
+    return bool(included) and "all" not in included
 
 
 def _words(gather_subset: Union[str, Iterable[str]]) -> List[str]:
-    given = [gather_subset] if isinstance(gather_subset, str) else list(gather_subset)
-    return [part.strip() for word in given for part in str(word).split(",") if part.strip()]
+    """The option's words. It may be a list, a comma-separated string, or a list of such strings."""
+    text = gather_subset if isinstance(gather_subset, str) else ",".join(map(str, gather_subset))
+    return [word.strip() for word in text.split(",") if word.strip()]
+
+
+def _validated(name: str, subsets: Mapping[str, Set[str]]) -> str:
+    if name in subsets or name in _SETUP_SUBSETS:
+        return name
+    similar = get_close_matches(name, subsets, n=1)
+    hint = f"; did you mean {similar[0]}?" if similar else f": there are {', '.join(subsets)}"
+    raise ValueError(f"gather_subset: {name} is not a subset{hint}")
+
+
+def _expand(names: Iterable[str], subsets: Mapping[str, Set[str]]) -> Set[str]:
+    """The subsystems in the named subsets."""
+    return {subsystem for name in names for subsystem in subsets.get(name, ())}
 
 
 # The subsets of ansible.builtin.setup.
-_OF_SETUP = frozenset(
+_SETUP_SUBSETS = frozenset(
     """
     all_ipv4_addresses all_ipv6_addresses apparmor architecture caps chroot cmdline date_time default_ipv4 default_ipv6 devices
     distribution dns effective_group_ids effective_user_id env facter fibre_channel_wwn fips hardware interfaces is_chroot iscsi

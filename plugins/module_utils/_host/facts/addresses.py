@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import List, Tuple
+from typing import List
 
 from ..parsers import ip_addr
 from ._context import Evidence
@@ -14,10 +14,12 @@ class Address(ip_addr.Address):
     """An address of an interface."""
 
 
-ITEMS: Tuple[str, ...] = ("underlay.ip_addr",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.ip_addr"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[ip_addr.Address]:
-    """One object per address."""
-    return evidence.read("underlay.ip_addr", ip_addr.parse, empty_is_known=False)
+def build(evidence: Evidence) -> List[Address]:
+    """The addresses as `ip addr` lists them. Every host has one, so empty output means unknown."""
+    return evidence.read(_COMMAND, ip_addr.parse, empty_is_known=False)

@@ -5,14 +5,24 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Literal, Optional, Tuple, TypedDict, TypeVar
+from itertools import zip_longest
+from typing import (
+    Dict,
+    List,
+    Literal,
+    Mapping,
+    NamedTuple,
+    Optional,
+    TypedDict,
+    TypeVar,
+    cast,
+)
 
 from ..annotated import Annotated
-from ..parsers import _numbers as n
 from ..parsers import (
     host_id,
+    logs,
     metrics_log,
-    midolman_conf,
     mm_ctl,
     mm_meter,
     mm_trace,
@@ -20,10 +30,22 @@ from ..parsers import (
     watchdog_log,
 )
 from ..parsers._memo import memoised
-from ..parsers._parsed import Parsed
-from ..parsers._sections import placed, sections
+from ..parsers._numbers import maybe_integer
+from ..parsers._sections import sections
 from . import _daemons, _log, _shared
-from ._context import Evidence, Missing, first_line
+from ._agent_presence import AGENT_GROUPS
+from ._context import (
+    COMMAND_NOT_FOUND,
+    Evidence,
+    Parser,
+    age_s,
+    complete_lines,
+    file_sections,
+    first_line,
+    sum_of_known,
+)
+
+EndedBy = Literal["exit", "signal", "watchdog", "request"]
 
 
 class Config(TypedDict):
@@ -107,7 +129,7 @@ class Agent(TypedDict):
         "The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper was lost.",
     ]
     ended_by: Annotated[
-        Literal["exit", "signal", "watchdog", "request"] | None,
+        EndedBy | None,
         "What ended the last agent: its own exit, a signal from outside, the watchdog, or a request to stop. Null if it has not ended.",
     ]
     ended_age_s: Annotated[float | None, "Time since it ended, in seconds."]
@@ -132,347 +154,358 @@ class Agent(TypedDict):
     ]
 
 
+class _Processes(NamedTuple):
+    """The fields of Agent that come from the list of processes."""
+
+    running: Optional[bool] = None
+    agents: Optional[int] = None
+    pid: Optional[int] = None
+    uptime_s: Optional[int] = None
+    watchdog: Optional[bool] = None
+
+
+class _Ending(NamedTuple):
+    """How the last agent ended, and how long ago."""
+
+    cause: EndedBy
+    age_s: float
+
+
+class _History(NamedTuple):
+    """The fields of Agent that come from the watchdog's log."""
+
+    restarts_last_hour: Optional[int] = None
+    last_exit_code: Optional[int] = None
+    jvm_error: Optional[str] = None
+    ending: Optional[_Ending] = None
+
+
 T = TypeVar("T")
 
-ITEMS: Tuple[str, ...] = (
-    "agent.processes",
-    "agent.packages",
-    "agent.config",
-    "agent.settings",
-    "agent.host_id",
-    "agent.watchdog_log",
-    "agent.log",
-    "agent.metrics",
-    "agent.tracers",
-    "agent.meters",
-    "agent.hosts",
-)
-# API hosts have no agent, but use the same configuration file to find NSDB.
-GROUPS: Tuple[str, ...] = ("compute", "gateway", "api")
-_WITH_AGENT = ("compute", "gateway")
-
-_MIDOLMAN = re.compile(r"(?:^|\s)(?:[a-z]{1,20}\.)+Midolman(?:\s|$)")
-_PACKAGES = ("midolman", "midonet-cluster", "midonet-api")
-_UNREADABLE = re.compile(r"(?i)no such file|cannot open|can't open|permission denied")
-_HOUR_S = 3600
-_EVENTS = ".event.log"
+_PACKAGES = "agent.packages"
+_CONFIG = "agent.config"
 _SETTINGS = "agent.settings"
+_HOST_ID = "agent.host_id"
+_WATCHDOG_LOG = "agent.watchdog_log"
+_LOG = "agent.log"
+_METRICS = "agent.metrics"
+_TRACERS = "agent.tracers"
+_METERS = "agent.meters"
 _HOSTS = "agent.hosts"
+
+COMMANDS = (_daemons.PROCESSES, _PACKAGES, _CONFIG, _SETTINGS, _HOST_ID, _WATCHDOG_LOG, _LOG, _METRICS, _TRACERS, _METERS, _HOSTS)
+# API hosts have no agent, but use the same configuration file to find NSDB.
+GROUPS = ("compute", "gateway", "api")
+
+_MAIN_CLASS = re.compile(r"(?:^|\s)(?:[a-z]{1,20}\.)+Midolman(?:\s|$)")
+_VERSIONED_PACKAGES = ("midolman", "midonet-cluster", "midonet-api")
+_UNREADABLE_FILE = re.compile(r"(?i)no such file|cannot open|can't open|permission denied")
 _ZOOKEEPER_PORT = 2181
 _CASSANDRA_PORT = 9042
 # The watchdog logs an unresponsive child, kills it, and then logs its death. That is one restart.
 _SAME_RESTART_S = 60
-_NOT_ENDED = {"ended_by": None, "ended_age_s": None}
-_NO_WATCHDOG_LOG = {"restarts_last_hour": None, "last_exit_code": None, "jvm_error": None, **_NOT_ENDED}
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    with_agent = not evidence.groups or bool(set(evidence.groups) & set(_WITH_AGENT))
-    facts: Dict[str, Any] = _processes(evidence) if with_agent else _no_processes()
-    facts["host_id"] = evidence.read_optional("agent.host_id", host_id.parse) if with_agent else None
-    facts["packages"] = _packages(evidence)
-    facts["version"] = _version(facts["packages"])
-    facts["config"] = _config(evidence)
-    facts["settings"] = _settings(evidence)
-    facts.update(_restarts(evidence) if with_agent else _NO_WATCHDOG_LOG)
-    facts.update(_logs(evidence) if with_agent else {"log": None, "starts_last_hour": None})
-    if _ran_again(facts):
-        facts.update(_NOT_ENDED)
-    facts["session_lost"] = _session_lost(facts["log"], _log.cut(evidence, "agent.log"))
-    facts["pipeline"] = _pipeline(evidence) if with_agent else None
-    facts["tracers"] = _listed(evidence, "agent.tracers", mm_trace.parse)
-    facts["meters"] = _listed(evidence, "agent.meters", mm_meter.parse)
-    facts["hosts"] = _hosts(evidence)
-    if all(value is None for value in facts.values()):
-        raise Missing("; ".join(evidence.gaps) or "nothing was collected about the agent")
-    return facts
+def build(evidence: Evidence) -> Agent:
+    """Everything that is known about the agent. A host that only serves the API has packages and settings, but no process or logs."""
+    has_agent = not evidence.groups or any(group in evidence.groups for group in AGENT_GROUPS)
+    processes = _processes(evidence) if has_agent else _Processes()
+    uuid = evidence.read_optional(_HOST_ID, host_id.parse) if has_agent else None
+    packages = _installed_packages(evidence)
+    config = _config(evidence)
+    settings = _settings(evidence)
+    history = _history(evidence) if has_agent else _History()
+    log = _log.read(evidence, _LOG) if has_agent else None
+    log_lacks_end = _log.lacks_end(evidence, _LOG)
+    log_summary = None if log is None else _log.summarise(log, log_lacks_end, skip_event_logs=True)
+    ending = history.ending
+    if ending and (processes.running or _has_logged_since(ending, log_summary)):
+        ending = None  # another agent has run since
+
+    agent = Agent(
+        running=processes.running,
+        count=processes.agents,
+        pid=processes.pid,
+        uptime_s=processes.uptime_s,
+        watchdog=processes.watchdog,
+        host_id=uuid,
+        packages=packages,
+        version=_version(packages),
+        config=config,
+        settings=settings,
+        restarts_last_hour=history.restarts_last_hour,
+        last_exit_code=history.last_exit_code,
+        jvm_error=history.jvm_error,
+        ended_by=ending.cause if ending else None,
+        ended_age_s=ending.age_s if ending else None,
+        log=log_summary,
+        starts_last_hour=_starts_last_hour(log, log_lacks_end),
+        session_lost=_session_lost(log_summary, log_lacks_end),
+        pipeline=_pipeline(evidence) if has_agent else None,
+        tracers=_optional_list(evidence, _TRACERS, mm_trace.parse),
+        meters=_optional_list(evidence, _METERS, mm_meter.parse),
+        hosts=_hosts(evidence),
+    )
+    evidence.require_any(agent, "nothing was collected about the agent")
+    return agent
 
 
-def _no_processes() -> Dict[str, Any]:
-    return {"running": None, "count": None, "pid": None, "uptime_s": None, "watchdog": None}
+# Processes and packages
 
 
-def _processes(evidence: Evidence) -> Dict[str, Any]:
-    found = _daemons.processes(evidence)
-    if found is None:
-        return _no_processes()
-    agents = sorted((process for process in found if _is_agent(process["command"])), key=lambda process: process["age_s"] or 0)
-    # The agent may be in the truncated part of the list.
-    whole = "agent.processes" not in evidence.cut
-    watchdog = any(_is_watchdog(process["command"]) for process in found)
-    return {
-        "running": bool(agents) if agents or whole else None,
-        "count": len(agents) if whole else None,
-        "pid": agents[0]["pid"] if agents else None,
-        "uptime_s": agents[0]["age_s"] if agents else None,
-        "watchdog": watchdog if watchdog or whole else None,
-    }
+def _processes(evidence: Evidence) -> _Processes:
+    processes = _daemons.read_processes(evidence)
+    if processes is None:
+        return _Processes()
+    agents = [process for process in processes if _is_agent(process["command"])]
+    newest = min(agents, key=lambda process: process["age_s"] or 0, default=None)
+    has_watchdog = any(_is_watchdog(process["command"]) for process in processes)
+    status = _Processes(running=bool(agents), agents=len(agents), watchdog=has_watchdog)
+    if _daemons.PROCESSES in evidence.truncated:
+        # What was not found may be in the truncated part of the list.
+        status = _Processes(running=bool(agents) or None, watchdog=has_watchdog or None)
+    if newest is None:
+        return status
+    return status._replace(pid=newest["pid"], uptime_s=newest["age_s"])
 
 
-def _is_watchdog(command: str) -> bool:
+def _is_watchdog(command_line: str) -> bool:
     """The watchdog is a binary in 5.x and a Python script before, so check the first two words."""
-    return any(word.rsplit("/", 1)[-1] == "wdog" for word in command.split(None, 2)[:2])
+    return any(word.rsplit("/", 1)[-1] == "wdog" for word in command_line.split(None, 2)[:2])
 
 
 @memoised
-def _is_agent(command: str) -> bool:
+def _is_agent(command_line: str) -> bool:
     """Whether this is the agent's JVM. The watchdog's command line also contains the agent's class."""
-    return _MIDOLMAN.search(command) is not None and not _is_watchdog(command)
+    return _MAIN_CLASS.search(command_line) is not None and not _is_watchdog(command_line)
 
 
-def _version(installed: Optional[List[Dict[str, Any]]]) -> Optional[str]:
-    versions = {package["name"]: package["version"] for package in installed or []}
-    return next((versions[name] for name in _PACKAGES if versions.get(name)), None)
-
-
-def _packages(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    found = evidence.read_optional("agent.packages", _shared.parse_packages, accept=(0, 1))
-    return None if found is None else [{"name": one["name"], "version": one["version"]} for one in found if one["installed"]]
-
-
-def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    try:
-        text = evidence.text("agent.config")
-    except Missing as missing:
-        evidence.note_missing(str(missing))
+def _installed_packages(evidence: Evidence) -> Optional[List[Package]]:
+    packages = evidence.read_optional(_PACKAGES, _shared.parse_packages, accept=(0, 1))
+    if packages is None:
         return None
-    if evidence.ended_early("agent.config"):
-        text = text[: text.rfind("\n") + 1]  # "10.0.0.18:218" may have been 10.0.0.18:2181
+    return [Package(name=package["name"], version=package["version"]) for package in packages if package["installed"]]
+
+
+def _version(packages: Optional[List[Package]]) -> Optional[str]:
+    versions = {package["name"]: package["version"] for package in packages or []}
+    return next((versions[name] for name in _VERSIONED_PACKAGES if versions.get(name)), None)
+
+
+# Configuration
+
+
+def _config(evidence: Evidence) -> Optional[Config]:
+    """The settings in midolman.conf or midonet.conf, the start script's environment, and logback.xml."""
+    text = evidence.text_optional(_CONFIG)
+    if text is None:
+        return None
+    if evidence.ended_early(_CONFIG):
+        text = complete_lines(text)  # "10.0.0.18:218" may have been 10.0.0.18:2181
+    files = file_sections(text)
     values: Dict[str, str] = {}
-    environment: Optional[Dict[str, str]] = None
-    level: Optional[str] = None
-    files = [part for part in sections(text, is_name=_is_configuration) if part.name]
-    configured = False
-    for part in files:
-        if part.name.endswith("-env.sh"):
-            environment = evidence.try_take("agent.config", placed(_shared.parse_shell_variables(part.text), part))
-        elif part.name.endswith(".xml"):
-            logback = evidence.try_take("agent.config", placed(_shared.parse_logback_xml(part.text), part))
-            level = logback["root_level"] if logback else None
+    environment = None
+    log_level = None
+    has_main_file = False
+    for file in files:
+        if file.name.endswith("-env.sh"):
+            environment = evidence.parse_section(_CONFIG, file, shell_variables.parse)
+        elif file.name.endswith(".xml"):
+            logback = evidence.parse_section(_CONFIG, file, _shared.parse_logback_xml)
+            log_level = logback["root_level"] if logback else None
         else:
-            # midolman.conf takes precedence.
-            read = evidence.try_take("agent.config", placed(_shared.parse_midolman_conf(part.text), part))
-            values, configured = {**(read or {}), **values}, True
-    if not configured:
-        evidence.note_missing("agent.config: midolman.conf and midonet.conf are both missing")
+            has_main_file = True
+            file_values = evidence.parse_section(_CONFIG, file, _shared.parse_midolman_conf) or {}
+            values = {**file_values, **values}  # midolman.conf comes first and takes precedence
+    if not has_main_file:
+        evidence.note_gap(f"{_CONFIG}: midolman.conf and midonet.conf are both missing")
     if not files:
         return None
+    return _config_from(values, environment, log_level)
+
+
+def _config_from(values: Mapping[str, str], environment: Optional[Mapping[str, str]], log_level: Optional[str]) -> Config:
     variables = environment or {}
-    zookeeper = variables.get("MIDO_ZOOKEEPER_HOSTS") or values.get("zookeeper.zookeeper_hosts")
-    cassandra = values.get("cassandra.servers")
-    return {
-        "zookeeper_servers": None if zookeeper is None else midolman_conf.servers(zookeeper, _ZOOKEEPER_PORT),
-        "root_key": values.get("zookeeper.root_key") or values.get("zookeeper.midolman_root_key"),
-        "cassandra_servers": None if cassandra is None else midolman_conf.servers(cassandra, _CASSANDRA_PORT),
-        "max_flow_count": _whole(values.get("datapath.max_flow_count")),
-        "vxlan_overlay_udp_port": _whole(values.get("datapath.vxlan_overlay_udp_port")),
-        "vxlan_vtep_udp_port": _whole(values.get("datapath.vxlan_vtep_udp_port")),
-        "dhcp_mtu_bytes": _whole(values.get("midolman.dhcp_mtu")),
-        "log_level": level,
-        "max_heap_bytes": _size(variables.get("MAX_HEAP_SIZE")),
-        "watchdog_disabled": None if environment is None else "WATCHDOG_DISABLE" in variables,
-    }
+    zookeeper_servers = variables.get("MIDO_ZOOKEEPER_HOSTS") or values.get("zookeeper.zookeeper_hosts")
+    return Config(
+        zookeeper_servers=_daemons.server_list(zookeeper_servers, _ZOOKEEPER_PORT),
+        root_key=values.get("zookeeper.root_key") or values.get("zookeeper.midolman_root_key"),
+        cassandra_servers=_daemons.server_list(values.get("cassandra.servers"), _CASSANDRA_PORT),
+        max_flow_count=_integer(values.get("datapath.max_flow_count")),
+        vxlan_overlay_udp_port=_integer(values.get("datapath.vxlan_overlay_udp_port")),
+        vxlan_vtep_udp_port=_integer(values.get("datapath.vxlan_vtep_udp_port")),
+        dhcp_mtu_bytes=_integer(values.get("midolman.dhcp_mtu")),
+        log_level=log_level,
+        max_heap_bytes=_daemons.max_heap_bytes(variables),
+        watchdog_disabled=None if environment is None else "WATCHDOG_DISABLE" in environment,
+    )
 
 
-def _is_configuration(name: str) -> bool:
-    return name.startswith("/")
-
-
-def _whole(text: Optional[str]) -> Optional[int]:
-    return n.maybe_integer(text) if text is not None else None
-
-
-def _size(text: Optional[str]) -> Optional[int]:
-    try:
-        return shell_variables.size_bytes(text or "")
-    except ValueError:
-        return None
-
-
-def _settings(evidence: Evidence) -> Optional[Dict[str, Any]]:
+def _settings(evidence: Evidence) -> Optional[Settings]:
     """The effective settings from mn-conf. None, without a gap, if it was not run or does not exist (before 2015.03)."""
-    if not _log.asked(evidence, _SETTINGS):
+    if not evidence.was_collected(_SETTINGS):
         return None
-    output = evidence.output(_SETTINGS)
-    if output is not None and output.exit_code == 127 and not (output.stdout or "").strip():
+    if evidence.exit_code(_SETTINGS) == COMMAND_NOT_FOUND and not evidence.stdout(_SETTINGS).strip():
         return None
-    try:
-        # The exit code comes from grep.
-        text = evidence.text(_SETTINGS, accept=(0, 1))
-    except Missing as missing:
-        evidence.note_missing(str(missing))
+    # The exit code comes from grep.
+    text = evidence.text_optional(_SETTINGS, accept=(0, 1))
+    if text is None:
         return None
-    part = next((one for one in sections(text, is_name=lambda name: name in ("local", "default")) if one.name), None)
-    values = None
-    if part is not None and part.text.strip():
-        values = evidence.try_take(_SETTINGS, placed(_shared.parse_mn_conf(part.text), part))
-    if part is None or values is None:
-        complaint = first_line(output.stderr) if output is not None else ""
+    dumps = sections(text, is_name=lambda name: name in ("local", "default"))
+    dump = next((section for section in dumps if section.name), None)
+    values = evidence.parse_section_if_any(_SETTINGS, dump, _shared.parse_mn_conf)
+    if dump is None or values is None:
         if not evidence.ended_early(_SETTINGS):
-            evidence.note_missing(f"{_SETTINGS}: {complaint or 'the tool printed nothing'}")
+            reason = evidence.error_line(_SETTINGS) or "the tool printed nothing"
+            evidence.note_gap(f"{_SETTINGS}: {reason}")
         return None
-    servers = _text(values, "cassandra.servers")
-    return {
-        "of_host": part.name == "local",
-        "log_level": _upper(_text(values, "agent.loggers.root")),
-        "cluster_log_level": _upper(_text(values, "cluster.loggers.root")),
-        "max_flow_count": _number(values, "agent.datapath.max_flow_count"),
-        "vxlan_overlay_udp_port": _number(values, "agent.datapath.vxlan_overlay_udp_port"),
-        "vxlan_vtep_udp_port": _number(values, "agent.datapath.vxlan_vtep_udp_port"),
-        "dhcp_mtu_bytes": _number(values, "agent.midolman.dhcp_mtu"),
-        "max_bgp_peer_routes": _number(values, "agent.router.max_bgp_peer_routes"),
-        "cassandra_servers": None if servers is None else midolman_conf.servers(servers, _CASSANDRA_PORT),
-    }
+    return Settings(
+        of_host=dump.name == "local",
+        log_level=_log_level(values.get("agent.loggers.root")),
+        cluster_log_level=_log_level(values.get("cluster.loggers.root")),
+        max_flow_count=_integer(values.get("agent.datapath.max_flow_count")),
+        vxlan_overlay_udp_port=_integer(values.get("agent.datapath.vxlan_overlay_udp_port")),
+        vxlan_vtep_udp_port=_integer(values.get("agent.datapath.vxlan_vtep_udp_port")),
+        dhcp_mtu_bytes=_integer(values.get("agent.midolman.dhcp_mtu")),
+        max_bgp_peer_routes=_integer(values.get("agent.router.max_bgp_peer_routes")),
+        cassandra_servers=_daemons.server_list(values.get("cassandra.servers"), _CASSANDRA_PORT),
+    )
 
 
-def _text(values: Dict[str, Any], name: str) -> Optional[str]:
-    value = values.get(name)
-    return value if isinstance(value, str) else None
+def _log_level(value: object) -> Optional[str]:
+    return value.upper() if isinstance(value, str) else None
 
 
-def _upper(text: Optional[str]) -> Optional[str]:
-    return None if text is None else text.upper()
-
-
-def _number(values: Dict[str, Any], name: str) -> Optional[int]:
-    value = values.get(name)
+def _integer(value: object) -> Optional[int]:
+    """A setting as an integer, whether it is written as a number or as a string; None for anything else."""
     if isinstance(value, str):
-        return n.maybe_integer(value)
-    return value if isinstance(value, int) and not isinstance(value, bool) else None
+        return maybe_integer(value)
+    if isinstance(value, int) and not isinstance(value, bool):
+        return value
+    return None
 
 
-def _restarts(evidence: Evidence) -> Dict[str, Any]:
-    log = _unless_unreadable(evidence, "agent.watchdog_log", watchdog_log.parse, lambda found: not found["events"])
+# The watchdog's log
+
+
+def _history(evidence: Evidence) -> _History:
+    log = evidence.read_optional(_WATCHDOG_LOG, watchdog_log.parse)
     if log is None:
-        return _NO_WATCHDOG_LOG
-    statuses = [event["status"] for event in log["events"] if event["event"] == "died"]
-    now = log["now_s"]
-    if now is None or any(event["time_s"] is None for event in log["events"]):
-        evidence.note_missing("agent.watchdog_log: restart times could not be read")
-        restarts = None
-    elif _log.cut(evidence, "agent.watchdog_log"):
-        restarts = None
-    else:
-        restarts = sum(_in_last_hour(event, now) for event in _restart_events(log["events"]))
-    error = first_line(log["jvm_error"]) or None
-    return {"restarts_last_hour": restarts, "last_exit_code": statuses[-1] if statuses else None, "jvm_error": error, **_ending(log)}
+        return _History()
+    if not log["events"] and _UNREADABLE_FILE.search(evidence.error_line(_WATCHDOG_LOG)):
+        evidence.note_error_line(_WATCHDOG_LOG)
+        return _History()
+    exit_codes = [event["status"] for event in log["events"] if event["event"] == "died"]
+    return _History(
+        restarts_last_hour=_restarts_last_hour(evidence, log),
+        last_exit_code=exit_codes[-1] if exit_codes else None,
+        jvm_error=first_line(log["jvm_error"]) or None,
+        ending=_ending(log),
+    )
 
 
-def _ending(log: watchdog_log.WatchdogLog) -> Dict[str, Any]:
-    ending, now = log["ending"], log["now_s"]
-    if ending is None or ending["time_s"] is None or now is None:
-        return _NOT_ENDED
-    return {"ended_by": ending["cause"], "ended_age_s": max(0.0, now - ending["time_s"])}
-
-
-def _ran_again(facts: Dict[str, Any]) -> bool:
-    """Whether an agent has run since the ending that the watchdog logged last."""
-    if facts["running"]:
-        return True
-    if facts["ended_age_s"] is None or facts["log"] is None:
-        return False
-    ages = [entry["age_s"] for entry in facts["log"]["newest"] if entry["age_s"] is not None]
-    return any(age < facts["ended_age_s"] - _SAME_RESTART_S for age in ages)
-
-
-def _restart_events(events: List[watchdog_log.Event]) -> List[watchdog_log.Event]:
-    """One event per restart: an unresponsive child that died soon afterwards is the same restart."""
-    return [
-        event
-        for event, after in zip(events, [*events[1:], None])
-        if event["event"] == "died" or after is None or after["event"] != "died" or _seconds(event, after) > _SAME_RESTART_S
-    ]
-
-
-def _seconds(event: watchdog_log.Event, after: watchdog_log.Event) -> float:
-    return (after["time_s"] or 0.0) - (event["time_s"] or 0.0)
-
-
-def _in_last_hour(event: watchdog_log.Event, now: int) -> bool:
-    return now - (event["time_s"] or 0.0) <= _HOUR_S
-
-
-def _logs(evidence: Evidence) -> Dict[str, Any]:
-    """Summarise the agent's log, and count the starts in its event log."""
-    log = _log.read(evidence, "agent.log")
-    started: Optional[int] = None
-    is_cut = _log.cut(evidence, "agent.log")
-    if log is not None and not is_cut and log["now_s"] is not None and any(name.endswith(_EVENTS) for name in log["files"]):
-        now = log["now_s"]
-        events = [one for one in log["records"] if (one["file"] or "").endswith(_EVENTS) and one["message"].startswith("START")]
-        started = sum(one["time_s"] is not None and now - one["time_s"] <= _HOUR_S for one in events)
-    return {"log": _log.summary(log, (_EVENTS,), is_cut), "starts_last_hour": started}
-
-
-def _pipeline(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """The latest queue metrics. None, without a gap, if the agent logs none."""
-    found = _daemons.optional(evidence, "agent.metrics", metrics_log.parse)
-    if not found or not found["measures"]:
+def _restarts_last_hour(evidence: Evidence, log: watchdog_log.WatchdogLog) -> Optional[int]:
+    events = log["events"]
+    if log["now_s"] is None or any(event["time_s"] is None for event in events):
+        evidence.note_gap(f"{_WATCHDOG_LOG}: restart times could not be read")
         return None
-    newest: Dict[str, metrics_log.Measure] = {one["name"]: one for one in found["measures"]}
-
-    def total(ending: str, value: str) -> Optional[float]:
-        said = [one["values"].get(value) for name, one in newest.items() if name.endswith(ending)]
-        known = [one for one in said if one is not None]
-        return sum(known) if known else None
-
-    now, last = found["now_s"], found["measures"][-1]["time_s"]
-    return {
-        "age_s": None if now is None or last is None else round(now - last, 3),
-        "packets_on_hold": total(".packetsOnHold", "count"),
-        "queue_overflows_per_s": total(".packetQueue.overflow", "m1"),
-        "htb_drops_per_s": total(".htbDrops", "m1"),
-    }
+    if _log.lacks_end(evidence, _WATCHDOG_LOG):
+        return None
+    restarts = [event for event, following in zip_longest(events, events[1:]) if not _is_same_restart(event, following)]
+    return sum(_log.is_in_last_hour(restart["time_s"], log["now_s"]) for restart in restarts)
 
 
-def _session_lost(log: Optional[Dict[str, Any]], is_cut: bool) -> Optional[bool]:
+def _is_same_restart(event: watchdog_log.Event, following: Optional[watchdog_log.Event]) -> bool:
+    """Whether the event is an unresponsive child whose death follows soon afterwards."""
+    if following is None or event["event"] == "died" or following["event"] != "died":
+        return False
+    seconds_apart = (following["time_s"] or 0.0) - (event["time_s"] or 0.0)
+    return seconds_apart <= _SAME_RESTART_S
+
+
+def _ending(log: watchdog_log.WatchdogLog) -> Optional[_Ending]:
+    ending = log["ending"]
+    if ending is None or ending["time_s"] is None or log["now_s"] is None:
+        return None
+    return _Ending(cast(EndedBy, ending["cause"]), age_s=max(0.0, log["now_s"] - ending["time_s"]))
+
+
+# The agent's own logs
+
+
+def _has_logged_since(ending: _Ending, log: Optional[_log.Log]) -> bool:
+    if log is None:
+        return False
+    ages = [message["age_s"] for message in log["newest"] if message["age_s"] is not None]
+    return any(age < ending.age_s - _SAME_RESTART_S for age in ages)
+
+
+def _starts_last_hour(log: Optional[logs.Log], end_is_missing: bool) -> Optional[int]:
+    """Count the starts in the event log."""
+    if log is None or end_is_missing:
+        return None
+    if log["now_s"] is None or not _log.has_event_log(log):
+        return None
+    return sum(_log.is_in_last_hour(record["time_s"], log["now_s"]) for record in log["records"] if _is_start(record))
+
+
+def _is_start(record: logs.Record) -> bool:
+    file = record["file"] or ""
+    return file.endswith(_log.EVENT_LOG) and record["message"].startswith("START")
+
+
+def _session_lost(log: Optional[_log.Log], end_is_missing: bool) -> Optional[bool]:
     """Whether the agent ended within the last hour because ZooKeeper was lost."""
     if log is None:
         return None
-    ages = [one["age_s"] for one in log["signatures"] if one["signature"] == "zookeeper_exit" or "KeeperState is Expired" in one["message"]]
-    if any(age is None or age <= _HOUR_S for age in ages):
+    ages = [signature["age_s"] for signature in log["signatures"] if _is_session_loss(signature)]
+    if any(age is None or age <= _log.HOUR_S for age in ages):
         return True
-    back = log["reaches_back_s"]
-    return None if is_cut or (back is not None and back < _HOUR_S) else False
+    reaches_back_s = log["reaches_back_s"]
+    begins_too_late = reaches_back_s is not None and reaches_back_s < _log.HOUR_S
+    return None if end_is_missing or begins_too_late else False
 
 
-def _hosts(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
+def _is_session_loss(signature: _log.Signature) -> bool:
+    return signature["signature"] == "zookeeper_exit" or "KeeperState is Expired" in signature["message"]
+
+
+def _pipeline(evidence: Evidence) -> Optional[Pipeline]:
+    """The latest queue metrics. None, without a gap, if the agent logs none."""
+    metrics = evidence.read_if_answered(_METRICS, metrics_log.parse)
+    if not metrics or not metrics["measures"]:
+        return None
+    latest = {measure["name"]: measure["values"] for measure in metrics["measures"]}
+
+    def total(name_suffix: str, field: str) -> Optional[float]:
+        return sum_of_known(values.get(field) for name, values in latest.items() if name.endswith(name_suffix))
+
+    return Pipeline(
+        age_s=age_s(metrics["measures"][-1]["time_s"], metrics["now_s"]),
+        packets_on_hold=total(".packetsOnHold", "count"),
+        queue_overflows_per_s=total(".packetQueue.overflow", "m1"),
+        htb_drops_per_s=total(".htbDrops", "m1"),
+    )
+
+
+# The agent's tools
+
+
+def _hosts(evidence: Evidence) -> Optional[List[mm_ctl.Host]]:
     """The hosts that mm-ctl lists. None if it was not run or cannot list them (2015.06 and newer)."""
-    if not _log.asked(evidence, _HOSTS):
+    if not evidence.was_collected(_HOSTS):
         return None
-    output = evidence.output(_HOSTS)
-    if output is not None and output.exit_code == 0 and not (output.stdout or "").strip():
+    if evidence.exit_code(_HOSTS) == 0 and not evidence.stdout(_HOSTS).strip():
         return None
-    found = evidence.read_optional(_HOSTS, mm_ctl.parse)
-    return None if found is None else [dict(host) for host in found]
+    return evidence.read_optional(_HOSTS, mm_ctl.parse)
 
 
-def _listed(evidence: Evidence, item: str, parse: Callable[[str], Parsed[List[T]]]) -> Optional[List[T]]:
+def _optional_list(evidence: Evidence, command_id: str, parse: Parser[List[T]]) -> Optional[List[T]]:
     """Tracers or meters, which only modules collect. Empty output with an error message means unknown."""
-    if not _log.asked(evidence, item):
+    if not evidence.was_collected(command_id):
         return None
-    found = evidence.read_optional(item, parse)
-    output = evidence.output(item)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if found == [] and complaint:
-        evidence.note_missing(f"{item}: {complaint}")
+    entries = evidence.read_optional(command_id, parse)
+    if entries == [] and evidence.error_line(command_id):
+        evidence.note_error_line(command_id)
         return None
-    return found
-
-
-def _unless_unreadable(
-    evidence: Evidence,
-    item: str,
-    parse: Callable[[str], Parsed[T]],
-    is_empty: Callable[[T], bool],
-    accept: Tuple[int, ...] = (0,),
-) -> Optional[T]:
-    """Like read_optional(), but an empty result with a message on standard error means unknown rather than absent."""
-    found = evidence.read_optional(item, parse, accept=accept)
-    output = evidence.output(item)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if found is not None and is_empty(found) and complaint and _UNREADABLE.search(complaint):
-        evidence.note_missing(f"{item}: {complaint}")
-        return None
-    return found
+    return entries

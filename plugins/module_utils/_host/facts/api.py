@@ -5,15 +5,29 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
+from typing import (
+    Dict,
+    Literal,
+    NamedTuple,
+    Optional,
+    Pattern,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
-from ..parsers import http_response, logs, midolman_conf, rest_application, rest_system_state, web_xml
-from ..parsers._sections import placed, sections
-from . import _log, _shared
-from ._context import Evidence, Missing, first_line
-from ._daemons import commands, silence, takes_connections
-from ._rest import Answers
+from ..parsers import http_response, logs, rest_application, rest_system_state, web_xml
+from . import _daemons, _log, _shared
+from ._context import (
+    Evidence,
+    file_sections,
+    first_line,
+    with_detail,
+)
+from ._rest import DETAILS, LISTS, OK, UNAUTHORIZED, Response, Responses
+
+ServerKind = Literal["tomcat", "cluster"]
+Culprit = Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"]
 
 
 class Config(TypedDict):
@@ -36,7 +50,7 @@ class Login(TypedDict):
     http_status: Annotated[int | None, "HTTP status of the login request."]
     accepted: Annotated[bool | None, "The login succeeded."]
     blamed: Annotated[
-        Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"] | None,
+        Culprit | None,
         "Why the login failed: identity_service (Keystone is unreachable), silence (no response), credentials, own_credentials (Keystone "
         "rejects the API's own), role (not an admin), token or other; null on success.",
     ]
@@ -46,7 +60,7 @@ class Api(TypedDict):
     """The REST API on this host."""
 
     running: Annotated[bool | None, "Tomcat or the MidoNet cluster is running."]
-    kind: Annotated[Literal["tomcat", "cluster"] | None, "tomcat (up to 2015.06) or cluster (5.x)."]
+    kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
     answers: Annotated[bool | None, "It responds to HTTP requests."]
     http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
     http_json: Annotated[bool | None, "The response is JSON."]
@@ -66,170 +80,288 @@ class Api(TypedDict):
     application: Annotated[rest_application.Application | None, "The root of the API; null if not requested."]
 
 
-ITEMS: Tuple[str, ...] = ("api.http", "api.config", "api.log", "topology.rest", "topology.rest_details")
-GROUPS: Tuple[str, ...] = ("api",)
+class _Server(NamedTuple):
+    """The program that serves the API."""
 
+    kind: Optional[ServerKind]
+    running: Optional[bool]
+
+
+class _Probe(NamedTuple):
+    """The outcome of the anonymous request to the API's root."""
+
+    answers: Optional[bool]
+    no_answer: Optional[_daemons.NoAnswer] = None
+    response: Optional[http_response.Response] = None
+
+
+_HTTP = "api.http"
 _CONFIG = "api.config"
+_LOG = "api.log"
+
+COMMANDS = (_HTTP, _CONFIG, _LOG, LISTS, DETAILS)
+GROUPS = ("api",)
+
 _ZOOKEEPER_PORT = 2181
-_PORTS = (8181, 8080)
-_OK, _UNAUTHORIZED, _NOT_FOUND = 200, 401, 404
-_OF_PROXIES = (502, 503, 504)
-_NO_DATABASE = ("Can not access topology information", "Resource read timeout")
+_DEFAULT_PORTS = (8181, 8080)
+_NOT_FOUND = 404
+_SERVER_ERROR = 500
+_PROXY_ERRORS = (502, 503, 504)
+_DATABASE_ERRORS = ("Can not access topology information", "Resource read timeout")
+_ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
-_CLUSTER = re.compile(r"\borg\.midonet\.cluster\.ClusterNode\b|\bClusterNode\b")
-_TOMCAT = re.compile(r"\borg\.apache\.catalina\.startup\.Bootstrap\b|[/-]catalina\b|\bcatalina\.home\b")
+_COMMAND_LINES: Dict[ServerKind, Pattern[str]] = {
+    "cluster": re.compile(r"\borg\.midonet\.cluster\.ClusterNode\b|\bClusterNode\b"),
+    "tomcat": re.compile(r"\borg\.apache\.catalina\.startup\.Bootstrap\b|[/-]catalina\b|\bcatalina\.home\b"),
+}
+# The API's login errors, by culprit. The first match wins.
+_LOGIN_ERRORS: Dict[Culprit, Tuple[str, ...]] = {
+    "identity_service": ("Connection to Keystone failed", "Could not connect to Keystone"),
+    # Keystone returns 404 for an unknown token; the wording varies by release.
+    "token": ("code=404", "Authentication error", "Token not found", "token has expired"),
+    "credentials": ("Invalid Keystone credentials", "login creds not found", "Authorization header is not valid"),
+}
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    kind, running = _process(commands(evidence))
-    if "agent.processes" in evidence.cut:
-        running = running or None  # the rest of the list may have it
+def build(evidence: Evidence) -> Api:
+    """The server's process, configuration and log, and how it answers requests with and without a login."""
+    server = _server_process(evidence)
     config = _config(evidence)
-    quiet = silence(evidence, "api.http")
-    answering = False if quiet is not None else None
-    if quiet == "refused":
-        answering = takes_connections(evidence, "api.http", running, _port(config), _PORTS)
-    response = None
-    if quiet is None:
-        response = evidence.read_optional("api.http", http_response.parse, accept=(0, 1), empty_is_known=False)
-    status = response["status"] if response else None
-    if kind is None and response:
-        kind = _kind_of_server(response["server"])
-    answers = Answers(evidence)
-    # A response proves that a server is running under some name, unless it is a proxy's error page.
-    by_proxy = status in _OF_PROXIES and response is not None and response["body"] != "json"
-    running = running or (True if response is not None and running is False and not by_proxy else running)
-    log = _log.read(evidence, "api.log") if _log.asked(evidence, "api.log") else None
-    # A server that starts without ZooKeeper opens its port late (5.x) or at once (before), and waits.
-    waits = quiet is not None and running is True and _waits_for_zookeeper(log)
-    data = {
-        "running": running,
-        "kind": kind,
-        "answers": False if waits else answering if response is None else True,
-        "http_status": status,
-        "http_json": _is_json(response, evidence.ended_early("api.http")),
-        "open": None if status not in (_OK, _UNAUTHORIZED) else status == _OK,
-        "reads_database": _reads_database(answers, _said(evidence)),
-        "login": answers.login(),
-        "system_state": answers.one("/system_state", rest_system_state.parse),
-        "application": answers.one("/", rest_application.parse),
-        "config": config,
-        "log": _log.summary(log, (".event.log",), _log.cut(evidence, "api.log")) if log is not None else None,
-    }
-    data["trouble"] = "is waiting for ZooKeeper" if waits else _trouble(data, quiet, log, _said(evidence))
-    if all(value is None for value in data.values()):
-        raise Missing("; ".join(evidence.gaps) or "nothing was collected about the API")
-    return data
+    probe = _probe(evidence, server, config)
+    if probe.response is not None:
+        server = _server_that_responded(server, probe.response)
+    status = probe.response["status"] if probe.response else None
+    responses = Responses(evidence)
+    log = _log.read(evidence, _LOG) if evidence.was_collected(_LOG) else None
+
+    api = Api(
+        running=server.running,
+        kind=server.kind,
+        answers=probe.answers,
+        http_status=status,
+        http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
+        open=status == OK if status in (OK, UNAUTHORIZED) else None,
+        reads_database=_reads_database(evidence, responses),
+        login=_login(evidence, responses),
+        system_state=responses.read_object("/system_state", rest_system_state.parse),
+        application=responses.read_object("/", rest_application.parse),
+        config=config,
+        log=None if log is None else _log.summarise(log, _log.lacks_end(evidence, _LOG), skip_event_logs=True),
+        trouble=None,
+    )
+    if probe.no_answer is None:
+        api["trouble"] = _trouble_with_response(api, evidence.stdout(_HTTP), log)
+    elif server.running and _waits_for_zookeeper(log):
+        # A server that starts without ZooKeeper opens its port late (5.x) or at once (before), and waits.
+        api["answers"] = False
+        api["trouble"] = "is waiting for ZooKeeper"
+    else:
+        api["trouble"] = _trouble_without_response(probe)
+    evidence.require_any(api, "nothing was collected about the API")
+    return api
 
 
-def _port(config: Optional[Dict[str, Any]]) -> Optional[int]:
-    """The API port that midonet-cli uses."""
-    found = re.search(r":([0-9]{1,5})(?:/|$)", (config or {}).get("client_api_url") or "")
-    return int(found.group(1)) if found else None
+# The server
 
 
-def _said(evidence: Evidence) -> str:
-    output = evidence.output("api.http")
-    return (output.stdout or "") if output is not None else ""
+def _server_process(evidence: Evidence) -> _Server:
+    processes = _daemons.read_processes(evidence)
+    if processes is None:
+        return _Server(kind=None, running=None)
+    for kind, command_line in _COMMAND_LINES.items():
+        if any(command_line.search(process["command"]) for process in processes):
+            return _Server(kind, running=True)
+    if _daemons.PROCESSES in evidence.truncated:
+        return _Server(kind=None, running=None)  # the rest of the list may have it
+    return _Server(kind=None, running=False)
 
 
-def _reads_database(answers: Answers, said: str) -> Optional[bool]:
-    """Whether the API can read NSDB; None if unknown."""
-    return False if any(words in said for words in _NO_DATABASE) else answers.reads_database()
+def _server_that_responded(process: _Server, response: http_response.Response) -> _Server:
+    """Complete what the processes show. A response proves that a server runs under some name, unless it is a proxy's error page."""
+    kind = process.kind or _kind_from_header(response["server"])
+    is_from_proxy = response["status"] in _PROXY_ERRORS and response["body"] != "json"
+    if process.running is False and not is_from_proxy:
+        return _Server(kind, running=True)
+    return _Server(kind, process.running)
 
 
-_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
+def _kind_from_header(server_header: Optional[str]) -> Optional[ServerKind]:
+    name = (server_header or "").lower()
+    if "jetty" in name:
+        return "cluster"
+    if "coyote" in name or "tomcat" in name:
+        return "tomcat"
+    return None
 
 
-def _trouble(data: Dict[str, Any], quiet: Optional[str], log: Optional[logs.Log], said: str) -> Optional[str]:
-    """The API's problem, worded to end a sentence about it. None if it is healthy or unknown."""
-    status = data["http_status"]
-    if quiet is not None:
-        return None if data["answers"] is None else "does not answer" if quiet == "refused" else "accepts requests but does not answer them"
-    if status == _NOT_FOUND:
-        why = _why_not_started(log)
-        return f"has not started, although its server is running{f': {why}' if why else ''}"
-    if data["reads_database"] is False:
-        return "answers, but cannot read the network state database"
-    if status == _OK and data["http_json"] is False:
-        return "answers without JSON"
-    if status in (None, _OK, _UNAUTHORIZED):
+def _config(evidence: Evidence) -> Optional[Config]:
+    """Settings from the server's and client's configuration files; None if none was collected."""
+    if not evidence.was_collected(_CONFIG):
         return None
-    message = _MESSAGE.search(said)
-    return f"answers with HTTP status {status}{f': {message.group(1)}' if message else ''}"
+    # The exit code only reflects the last file.
+    files = file_sections(evidence.text_optional(_CONFIG, accept=(0, 1)) or "")
+    if not files:
+        return None
+    server_settings: Dict[str, str] = {}
+    client_settings: Dict[str, str] = {}
+    log_level = None
+    for file in files:
+        if file.name.endswith("web.xml"):
+            server_settings = evidence.parse_section(_CONFIG, file, web_xml.parse) or {}
+        elif file.name.endswith(".xml"):
+            logback = evidence.parse_section(_CONFIG, file, _shared.parse_logback_xml)
+            if logback:
+                log_level = logback["root_level"]
+        else:
+            client_settings = evidence.parse_section(_CONFIG, file, _shared.parse_midolman_conf) or {}
+    provider_class = server_settings.get("auth-auth_provider")
+    return Config(
+        files=[file.name for file in files],
+        auth_provider=provider_class.rsplit(".", 1)[-1] if provider_class else None,
+        zookeeper_servers=_daemons.server_list(server_settings.get("zookeeper-zookeeper_hosts"), _ZOOKEEPER_PORT),
+        root_key=server_settings.get("zookeeper-midolman_root_key"),
+        log_level=log_level,
+        client_api_url=client_settings.get("cli.api_url"),
+    )
+
+
+# The anonymous request
+
+
+def _probe(evidence: Evidence, server: _Server, config: Optional[Config]) -> _Probe:
+    no_answer = _daemons.why_unanswered(evidence, _HTTP)
+    if no_answer is None:
+        response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
+        return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
+    if no_answer == "refused" and not _daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
+        return _Probe(answers=None, no_answer=no_answer)
+    return _Probe(answers=False, no_answer=no_answer)
+
+
+def _client_port(config: Optional[Config]) -> Optional[int]:
+    """The API port that midonet-cli uses."""
+    if config is None or not config["client_api_url"]:
+        return None
+    port = re.search(r":([0-9]{1,5})(?:/|$)", config["client_api_url"])
+    return int(port[1]) if port else None
+
+
+def _is_json(response: Optional[http_response.Response], truncated: bool) -> Optional[bool]:
+    """Whether the body is JSON; None if it is missing or too short to tell."""
+    if response is None or response["body"] is None:
+        return None
+    if response["body"] == "json":
+        return True
+    return None if truncated else False
+
+
+# Requests with a login
+
+
+def _login(evidence: Evidence, responses: Responses) -> Optional[Login]:
+    """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
+    login = responses.get("login")
+    if login is None:
+        return None
+    if login.status is None and _timed_out(evidence, login.command_id):
+        return Login(http_status=None, accepted=False, blamed="silence")
+    if login.status != OK:
+        accepted = None if login.status is None else False
+        return Login(http_status=login.status, accepted=accepted, blamed=_culprit(login))
+    # The login only counts if its token works.
+    hosts = responses.get("/hosts")
+    if hosts is not None and hosts.status == UNAUTHORIZED:
+        return Login(http_status=UNAUTHORIZED, accepted=False, blamed=_culprit_after_login(hosts))
+    return Login(http_status=OK, accepted=True, blamed=None)
+
+
+def _culprit(refusal: Response) -> Culprit:
+    body = refusal.body.text
+    for culprit, errors in _LOGIN_ERRORS.items():
+        if any(error in body for error in errors):
+            return culprit
+    return "other"
+
+
+def _culprit_after_login(refusal: Response) -> Culprit:
+    """Why the API refuses a token that it has just issued."""
+    culprit = _culprit(refusal)
+    if culprit == "credentials":
+        # The client's credentials worked. The API then uses its own account to validate the token.
+        return "own_credentials"
+    if '"message":"' not in refusal.body.text:
+        # 5.x returns no message to users without the admin role.
+        return "role"
+    return culprit
+
+
+def _timed_out(evidence: Evidence, command_id: str) -> bool:
+    """Whether the API accepted the request but never answered. curl reports that; the bash fallback prints nothing."""
+    errors = evidence.stderr(command_id)
+    if errors.strip():
+        return "(28) Operation timed out" in errors
+    # The response may be in the truncated part.
+    return not evidence.ended_early(command_id)
+
+
+def _reads_database(evidence: Evidence, responses: Responses) -> Optional[bool]:
+    """Whether the API can read NSDB; None if unknown."""
+    anonymous_response = evidence.stdout(_HTTP)
+    if any(error in anonymous_response for error in _DATABASE_ERRORS):
+        return False
+    login = responses.get("login")
+    hosts = responses.get("/hosts")
+    if login is None or hosts is None or login.status != OK:
+        return None
+    if hosts.status is None or hosts.status >= _SERVER_ERROR:
+        return False
+    return True if hosts.status == OK else None
+
+
+# The API's problem, worded to end a sentence about it
+
+
+def _trouble_without_response(probe: _Probe) -> Optional[str]:
+    if probe.answers is None:
+        return None
+    if probe.no_answer == "refused":
+        return "does not answer"
+    return "accepts requests but does not answer them"
+
+
+def _trouble_with_response(api: Api, response_text: str, log: Optional[logs.Log]) -> Optional[str]:
+    """None if the API is healthy or its state is unknown."""
+    status = api["http_status"]
+    if status == _NOT_FOUND:
+        return with_detail("has not started, although its server is running", _why_not_started(log))
+    if api["reads_database"] is False:
+        return "answers, but cannot read the network state database"
+    if status == OK and api["http_json"] is False:
+        return "answers without JSON"
+    if status in (None, OK, UNAUTHORIZED):
+        return None
+    message = _ERROR_MESSAGE.search(response_text)
+    return with_detail(f"answers with HTTP status {status}", message[1] if message else None)
 
 
 def _waits_for_zookeeper(log: Optional[logs.Log]) -> bool:
-    now = log["now_s"] if log is not None else None
-    if log is None or now is None:
+    if log is None or log["now_s"] is None:
         return False
-    times = [one["time_s"] for one in log["records"] if one["signature"] == "zookeeper_unreachable" and one["time_s"] is not None]
-    return bool(times) and now - max(times) < _RECENT_S
+    times = [record["time_s"] for record in log["records"] if record["signature"] == "zookeeper_unreachable"]
+    return any(time is not None and log["now_s"] - time < _RECENT_S for time in times)
 
 
 def _why_not_started(log: Optional[logs.Log]) -> Optional[str]:
     """Tomcat's reason for failing to start the web application."""
-    found = [one for one in (log["records"] if log is not None else ()) if one["signature"] == "application_not_started" and one["stack"]]
-    if not found:
+    if log is None:
         return None
-    # Guice numbers its errors.
-    stack = found[-1]["stack"]
-    return first_line(next((line[3:] for line in stack if line.startswith("1) ")), stack[0]))
-
-
-def _is_json(response: Optional[Dict[str, Any]], cut: bool) -> Optional[bool]:
-    """Whether the body is JSON; None if it is missing or too short to tell."""
-    if response is None or response["body"] is None or (cut and response["body"] != "json"):
+    stacks = [record["stack"] for record in log["records"] if record["signature"] == "application_not_started" and record["stack"]]
+    if not stacks:
         return None
-    return bool(response["body"] == "json")
-
-
-def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """Settings from the server's and client's configuration files; None if none was collected."""
-    if not _log.asked(evidence, _CONFIG):
-        return None
-    try:
-        # The exit code only reflects the last file.
-        parts = [part for part in sections(evidence.text(_CONFIG, accept=(0, 1)), is_name=lambda name: name.startswith("/")) if part.name]
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return None
-    parameters: Dict[str, str] = {}
-    client: Dict[str, str] = {}
-    level: Optional[str] = None
-    for part in parts:
-        if part.name.endswith("web.xml"):
-            parameters = evidence.try_take(_CONFIG, placed(web_xml.parse(part.text), part)) or {}
-        elif part.name.endswith(".xml"):
-            logback = evidence.try_take(_CONFIG, placed(_shared.parse_logback_xml(part.text), part))
-            level = logback["root_level"] if logback else level
-        else:
-            client = evidence.try_take(_CONFIG, placed(_shared.parse_midolman_conf(part.text), part)) or {}
-    if not parts:
-        return None
-    provider, servers = parameters.get("auth-auth_provider"), parameters.get("zookeeper-zookeeper_hosts")
-    return {
-        "files": [part.name for part in parts],
-        "auth_provider": provider.rsplit(".", 1)[-1] if provider else None,
-        "zookeeper_servers": None if servers is None else midolman_conf.servers(servers, _ZOOKEEPER_PORT),
-        "root_key": parameters.get("zookeeper-midolman_root_key"),
-        "log_level": level,
-        "client_api_url": client.get("cli.api_url"),
-    }
-
-
-def _process(found: Optional[List[str]]) -> Tuple[Optional[str], Optional[bool]]:
-    """(cluster or tomcat, whether it runs)."""
-    if found is None:
-        return None, None
-    for kind, pattern in (("cluster", _CLUSTER), ("tomcat", _TOMCAT)):
-        if any(pattern.search(command) for command in found):
-            return kind, True
-    return None, False
-
-
-def _kind_of_server(server: Optional[str]) -> Optional[str]:
-    name = (server or "").lower()
-    return "cluster" if "jetty" in name else "tomcat" if "coyote" in name or "tomcat" in name else None
+    last_stack = stacks[-1]
+    for line in last_stack:
+        # Guice numbers its errors.
+        if line.startswith("1) "):
+            return first_line(line[len("1) ") :])
+    return first_line(last_stack[0])

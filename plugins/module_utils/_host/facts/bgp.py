@@ -5,7 +5,18 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, List, Literal, Mapping, Optional, Sequence, Tuple, TypedDict, TypeVar
+from typing import (
+    Any,
+    Dict,
+    List,
+    Literal,
+    Mapping,
+    Optional,
+    Tuple,
+    TypedDict,
+    TypeVar,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import (
@@ -13,6 +24,7 @@ from ..parsers import (
     ip_link,
     ip_neigh,
     ip_netns,
+    shell_variables,
     vtysh,
     vtysh_config,
     vtysh_neighbors,
@@ -21,11 +33,19 @@ from ..parsers import (
     vtysh_routes,
     vtysh_version,
 )
-from ..parsers._parsed import EMPTY, Parsed
+from ..parsers._parsed import EMPTY, OK, PARTIAL
 from ..parsers._sections import Section, placed, sections
-from . import _log, _shared
-from ._context import Evidence, Missing
+from . import _log
+from ._context import (
+    Evidence,
+    Missing,
+    Parser,
+    convert_each,
+    file_sections,
+    sections_by_name,
+)
 
+Software = Literal["quagga", "frr"]
 SessionState = Literal[
     "idle",
     "idle_admin",
@@ -135,7 +155,7 @@ class ZebraRoute(TypedDict):
 class Zebra(TypedDict):
     """The routing daemons and all their routes; null if not requested."""
 
-    software: Annotated[Literal["quagga", "frr"] | None, "The routing software."]
+    software: Annotated[Software | None, "The routing software."]
     version: Annotated[str | None, "Its release."]
     complete: Annotated[bool | None, "All routes were seen."]
     routes: Annotated[list[ZebraRoute] | None, "One route per network and source."]
@@ -203,7 +223,7 @@ class Files(TypedDict):
 class Bgp(TypedDict):
     """The BGP routers that the agent runs on this gateway."""
 
-    software: Annotated[Literal["quagga", "frr"] | None, "The routing software in use."]
+    software: Annotated[Software | None, "The routing software in use."]
     routers: Annotated[list[Router], "One per network namespace."]
     namespaces: Annotated[list[str] | None, "All network namespaces of the host, sorted; null when they were not listed."]
     log: Annotated[_log.Log | None, "Summary of the daemons' recent logs; null if they were not read."]
@@ -212,297 +232,431 @@ class Bgp(TypedDict):
 
 T = TypeVar("T")
 
-_LISTED = "bgp.namespaces"
-ITEMS: Tuple[str, ...] = (
-    _LISTED,
-    "bgp.links",
-    "bgp.addresses",
-    "bgp.neighbours",
-    "bgp.summary",
-    "bgp.config",
-    "bgp.sessions",
-    "bgp.routes",
-    "bgp.paths",
-    "bgp.zebra",
-    "bgp.log",
-    "bgp.files",
-)
-# Commands with one section per namespace.
-_OF_NAMESPACES = ITEMS[1:10]
+_NAMESPACES = "bgp.namespaces"
+_LINKS = "bgp.links"
+_ADDRESSES = "bgp.addresses"
+_NEIGHBOURS = "bgp.neighbours"
+_SUMMARY = "bgp.summary"
+_CONFIG = "bgp.config"
+_SESSIONS = "bgp.sessions"
+_ROUTES = "bgp.routes"
 _PATHS = "bgp.paths"
 _ZEBRA = "bgp.zebra"
-_ZEBRA_LINES = 1000
+_LOG = "bgp.log"
+_FILES = "bgp.files"
+
+# The commands that print one section per namespace. VRFs lack those of ip, because other subsystems cover the host's own namespace.
+_IP_COMMANDS = (_LINKS, _ADDRESSES, _NEIGHBOURS)
 # Optional or newer commands, whose absence is not a gap.
-_LATER = ("bgp.sessions", "bgp.routes", _PATHS, _ZEBRA)
-GROUPS: Tuple[str, ...] = ("gateway",)
+_OPTIONAL_COMMANDS = (_SESSIONS, _ROUTES, _PATHS, _ZEBRA)
+_NAMESPACE_COMMANDS = (*_IP_COMMANDS, _SUMMARY, _CONFIG, *_OPTIONAL_COMMANDS)
 
-_NAMESPACE = re.compile(r"mbgp\S*|bgp-\S*|vrf:\S*")
-_VRF = "vrf:"
-# Other subsystems cover the host's own namespace.
-_NOT_OF_VRFS = ("bgp.links", "bgp.addresses", "bgp.neighbours")
+COMMANDS = (_NAMESPACES, *_NAMESPACE_COMMANDS, _LOG, _FILES)
+GROUPS = ("gateway",)
+
+_NAMESPACE_HEADER = re.compile(r"mbgp\S*|bgp-\S*|vrf:\S*")
+_VRF_PREFIX = "vrf:"
 _NO_ROUTER = re.compile(r"(?:% |Default )?(?:BGP instance not found|No BGP process is configured)")
-_PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
-_SESSION = (
-    "address",
-    "state",
-    "hold_time_s",
-    "keepalive_s",
-    "configured_hold_time_s",
-    "configured_keepalive_s",
-    "connect_retry_s",
-    "accepted_prefixes",
-    "in_queue",
-    "out_queue",
-    "notifications_sent",
-    "notifications_received",
-    "connections_established",
-    "connections_dropped",
-    "last_reset_s",
-    "last_reset_reason",
-    "local_as",
-    "password",
-)
-_PATH = ("network", "next_hop", "valid", "best", "multipath", "internal", "metric", "local_preference", "as_path", "origin")
-_PEER = ("address", "family", "remote_as", "state", "policy_blocked", "prefixes_received", "prefixes_sent", "uptime_s")
+_BGPD_PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
+# The command truncates zebra's routes at this many lines.
+_MOST_ZEBRA_LINES = 1000
+
+# A command's sections by namespace; None if the command was not obtained.
+_Sections = Optional[Dict[str, Section]]
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    processes = _parts(evidence, _LISTED)
-    if processes is None:
-        raise Missing("; ".join(evidence.gaps))
-    if processes and _said(evidence, _LISTED):
-        evidence.note_missing(f"{_LISTED}:{_said(evidence, _LISTED)}")
-    asked = [item for item in _OF_NAMESPACES if item not in _LATER or _was_asked(evidence, item)]
-    others = {item: _parts(evidence, item) if processes else {} for item in asked}
-    routers = [_router(evidence, name, part, others) for name, part in sorted(processes.items())]
-    _tell_apart(evidence, routers)
-    software = [router.pop("software") for router in routers]
-    return {
-        "software": next((name for name in software if name), None),
-        "routers": routers,
-        "namespaces": _namespaces(evidence),
-        "log": _log.build(evidence, "bgp.log") if processes and _log.asked(evidence, "bgp.log") else None,
-        "files": _files(evidence),
-    }
+class _Namespace:
+    """What the commands printed for one namespace or VRF."""
 
+    def __init__(self, evidence: Evidence, name: str, sections_by_command: Mapping[str, _Sections]) -> None:
+        self.evidence = evidence
+        self.name = name
+        self._sections_by_command = sections_by_command
 
-def _namespaces(evidence: Evidence) -> Optional[List[str]]:
-    """All of the host's network namespaces, not only MidoNet's. None in older records."""
-    output = evidence.output(_LISTED)
-    text = output.stdout or "" if output is not None else ""
-    listed = next((part.text for part in sections(text, is_name=_is_namespace) if not part.name), "")
-    parsed = ip_netns.parse(listed)
-    if parsed.state == "partial":
-        evidence.note_missing(f"{_LISTED}: the list of namespaces was only partly understood")
-    return sorted(one["name"] for one in parsed.data) if parsed.state in ("ok", "partial") else None
+    def section(self, command_id: str) -> Optional[Section]:
+        by_namespace = self._sections_by_command.get(command_id) or {}
+        return by_namespace.get(self.name)
 
+    def reports_no_router(self, command_id: str) -> bool:
+        section = self.section(command_id)
+        return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
 
-def _files(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    """The routing daemons' start-up configuration, which only modules collect."""
-    if not _log.asked(evidence, "bgp.files"):
-        return None
-    parts = {part.name: part for part in _parts_of(evidence, "bgp.files").values() if part.name}
-    variables: Dict[str, str] = {}
-    for name, part in parts.items():
-        if name.endswith(("/daemons", "/debian.conf")):
-            found = evidence.try_take("bgp.files", placed(_shared.parse_shell_variables(part.text), part))
-            variables = {**variables, **(found or {})}
-    texts = [part.text for name, part in parts.items() if name.endswith(("/bgpd.conf", "/zebra.conf"))]
-    return {
-        "files": sorted(parts),
-        "daemons": sorted(name for name, value in variables.items() if value in ("yes", "1") and "_" not in name),
-        "vtysh_enable": {"yes": True, "no": False}.get(variables.get("vtysh_enable", "")),
-        "default_password": any("REDACTED(default)" in text for text in texts) if texts else None,
-    }
-
-
-def _parts_of(evidence: Evidence, item: str) -> Dict[str, Section]:
-    try:
-        return {part.name: part for part in sections(evidence.text(item, accept=(0, 1)), is_name=lambda name: name.startswith("/"))}
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return {}
-
-
-def _is_namespace(name: str) -> bool:
-    return _NAMESPACE.fullmatch(name) is not None
-
-
-def _was_asked(evidence: Evidence, item: str) -> bool:
-    if evidence.output(item, _round(item)) is not None:
-        return True
-    evidence.items.remove(item)
-    return False
-
-
-def _round(item: str) -> int:
-    """The round in which a command runs. Paths can only be requested once the prefix is known."""
-    return 2 if item == _PATHS else 1
-
-
-def _parts(evidence: Evidence, item: str) -> Optional[Dict[str, Section]]:
-    """The item's sections by namespace; None when it was not obtained."""
-    try:
-        # The code is the last namespace's; the other ones may have answered.
-        accept = None if item in ("bgp.summary", "bgp.config", *_LATER) else (0,)
-        text = evidence.text(item, _round(item), accept)
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return None
-    return {part.name: part for part in sections(text, is_name=_is_namespace) if part.name}
-
-
-def _router(evidence: Evidence, name: str, processes: Section, others: Dict[str, Optional[Dict[str, Section]]]) -> Dict[str, Any]:
-    def read(item: str, parse: Callable[[str], Parsed[T]], empty_is_known: bool = False) -> Optional[T]:
-        parts = others.get(item)
-        part = (parts or {}).get(name)
-        if part is None:
-            if parts is not None and item not in _LATER and not (name.startswith(_VRF) and item in _NOT_OF_VRFS):
-                evidence.note_missing(f"{item}: no output for {name}")
+    def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> Optional[T]:
+        """Parse this namespace's section of a command. None if there is nothing, which is a gap where something was due."""
+        section = self.section(command_id)
+        if section is None:
+            if self._expects_section(command_id):
+                self.evidence.note_gap(f"{command_id}: no output for {self.name}")
             return None
-        if _NO_ROUTER.match(part.text.strip()):
+        if self.reports_no_router(command_id):
             return None
-        parsed = placed(parse(part.text), part)
-        if parsed.state == EMPTY and item in _LATER:
-            return None
+        parsed = placed(parse(section.text), section)
         if parsed.state == EMPTY and not empty_is_known:
-            evidence.note_missing(f"{item}: no output for {name}" + _said(evidence, item))
+            if command_id not in _OPTIONAL_COMMANDS:
+                self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_in_brackets(self.evidence, command_id)}")
             return None
-        return evidence.try_take(item, parsed)
+        return self.evidence.take_optional(command_id, parsed)
 
-    lines = [line.strip() for line in processes.text.split("\n") if line.strip()]
-    pids = [int(process.group(1)) for process in map(_PROCESS.fullmatch, lines) if process]
-    # An unparsable line may have been the daemon's.
-    unsure = bool(_said(evidence, _LISTED)) or not all(line.split(" ", 1)[0].isdigit() for line in lines)
-    if unsure and not _said(evidence, _LISTED):
-        evidence.note_missing(f"{_LISTED}: a line of {name} is not a process")
-    links = read("bgp.links", ip_link.parse)
-    addresses = read("bgp.addresses", ip_addr.parse)
-    neighbours = read("bgp.neighbours", ip_neigh.parse, empty_is_known=True)
-    summary = read("bgp.summary", vtysh.parse_summary)
-    config = read("bgp.config", vtysh_config.parse_running_config)
-    sessions = read("bgp.sessions", vtysh_neighbors.parse)
-    routes = read("bgp.routes", vtysh_rib_summary.parse)
-    paths = read(_PATHS, vtysh_rib.parse_part)
-    zebra = _zebra(evidence, (others.get(_ZEBRA) or {}).get(name))
-    summarised, detailed = ((others.get(item) or {}).get(name) for item in ("bgp.summary", "bgp.sessions"))
-    has_router = True if summary else False if summarised and _NO_ROUTER.match(summarised.text.strip()) else None
-    states = None if neighbours is None else {one["address"]: (one["state"] or "").lower() or None for one in neighbours}
-    return {
-        "namespace": name,
-        "daemon_pids": pids if pids or not unsure else None,
-        "links": None if links is None else [_link(link, addresses) for link in links],
-        "addresses": None if addresses is None else [_cidr(one) for one in addresses],
-        "router_id": summary["router_id"] if summary else None,
-        "local_as": summary["local_as"] if summary else None,
-        "peers": [_peer(peer, states) for peer in summary["peers"]] if summary else [] if has_router is False else None,
-        "sessions": None if sessions is None else [_named(one, _SESSION) for one in sessions],
-        "filters_out": "Outbound path policy configured" in detailed.text if detailed and sessions is not None else None,
-        "routes": _routes(routes),
-        "paths": None if paths is None else [_named(one, _PATH) for one in paths["routes"]],
-        "zebra": zebra,
-        "configured": _configured(config, name),
-        "has_router": has_router,
-        "software": (summary and summary["software"]) or (config and config["software"]) or None,
-    }
+    def _expects_section(self, command_id: str) -> bool:
+        if command_id in _OPTIONAL_COMMANDS or self._sections_by_command.get(command_id) is None:
+            return False
+        return not (_is_vrf(self.name) and command_id in _IP_COMMANDS)
 
 
-def _zebra(evidence: Evidence, part: Optional[Section]) -> Optional[Dict[str, Any]]:
-    """The daemon version and routes of one namespace; None if not collected."""
-    if part is None:
+def build(evidence: Evidence) -> Bgp:
+    """One router for each namespace or VRF whose processes were listed."""
+    process_lists = _read_sections(evidence, _NAMESPACES)
+    if process_lists is None:
+        raise Missing(evidence.describe_gaps())
+    error = _error_in_brackets(evidence, _NAMESPACES)
+    if process_lists and error:
+        evidence.note_gap(f"{_NAMESPACES}:{error}")
+    command_ids = [command_id for command_id in _NAMESPACE_COMMANDS if _was_due(evidence, command_id)]
+    sections_by_command = {}
+    if process_lists:
+        sections_by_command = {command_id: _read_sections(evidence, command_id) for command_id in command_ids}
+
+    routers = []
+    software = None
+    for name, process_list in sorted(process_lists.items()):
+        router, router_software = _read_router(_Namespace(evidence, name, sections_by_command), process_list)
+        routers.append(router)
+        software = software or router_software
+    _discard_borrowed_answers(evidence, routers)
+    return Bgp(
+        software=software,
+        routers=routers,
+        namespaces=_all_namespaces(evidence),
+        log=_log.build(evidence, _LOG) if routers else None,
+        files=_files(evidence),
+    )
+
+
+# The commands' output
+
+
+def _is_namespace(header: str) -> bool:
+    return _NAMESPACE_HEADER.fullmatch(header) is not None
+
+
+def _is_vrf(namespace: str) -> bool:
+    return namespace.startswith(_VRF_PREFIX)
+
+
+def _round_of(command_id: str) -> int:
+    """The round in which a command runs. Paths can only be requested once the prefix is known."""
+    return 2 if command_id == _PATHS else 1
+
+
+def _was_due(evidence: Evidence, command_id: str) -> bool:
+    """Whether the command is required, or is optional and was run."""
+    return command_id not in _OPTIONAL_COMMANDS or evidence.was_collected(command_id, _round_of(command_id))
+
+
+def _read_sections(evidence: Evidence, command_id: str) -> _Sections:
+    # The exit code of vtysh is the last namespace's; the other ones may have answered.
+    accept = (0,) if command_id in (_NAMESPACES, *_IP_COMMANDS) else None
+    text = evidence.text_optional(command_id, _round_of(command_id), accept)
+    if text is None:
         return None
-    inner = {one.name: one for one in sections(part.text, is_name=lambda name: name.startswith("routes of "))}
-    told = {name: Section(name, part.first_line + one.first_line - 1, one.text) for name, one in inner.items()}
-    shown, table = told.get(""), next((one for name, one in told.items() if name), None)
-    version = evidence.try_take(_ZEBRA, placed(vtysh_version.parse(shown.text), shown)) if shown and shown.text.strip() else None
-    routes = evidence.try_take(_ZEBRA, placed(vtysh_routes.parse(table.text), table)) if table and table.text.strip() else None
+    return {section.name: section for section in sections(text, is_name=_is_namespace) if section.name}
+
+
+def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
+    """The first line of the command's standard error, to append to a message; empty if there is none."""
+    error = evidence.stderr(command_id).strip().split("\n", 1)[0][:160]
+    return f" ({error})" if error else ""
+
+
+# The host
+
+
+def _all_namespaces(evidence: Evidence) -> Optional[List[str]]:
+    """All of the host's network namespaces, not only MidoNet's. None in older records."""
+    listing = sections_by_name(evidence.stdout(_NAMESPACES), is_name=_is_namespace).get("")
+    parsed = ip_netns.parse(listing.text if listing else "")
+    if parsed.state == PARTIAL:
+        evidence.note_gap(f"{_NAMESPACES}: the list of namespaces was only partly understood")
+    elif parsed.state != OK:
+        return None
+    return sorted(namespace["name"] for namespace in parsed.data)
+
+
+def _files(evidence: Evidence) -> Optional[Files]:
+    """The routing daemons' start-up configuration, which only modules collect."""
+    if not evidence.was_collected(_FILES):
+        return None
+    text = evidence.text_optional(_FILES, accept=(0, 1)) or ""
+    files = {file.name: file for file in file_sections(text)}
+    variables: Dict[str, str] = {}
+    daemon_configs = []
+    for path, file in files.items():
+        if path.endswith(("/daemons", "/debian.conf")):
+            file_variables = evidence.parse_section(_FILES, file, shell_variables.parse)
+            variables.update(file_variables or {})
+        elif path.endswith(("/bgpd.conf", "/zebra.conf")):
+            daemon_configs.append(file.text)
+    has_default_password = any("REDACTED(default)" in config for config in daemon_configs)
+    return Files(
+        files=sorted(files),
+        daemons=sorted(name for name, value in variables.items() if value in ("yes", "1") and "_" not in name),
+        vtysh_enable={"yes": True, "no": False}.get(variables.get("vtysh_enable", "")),
+        default_password=has_default_password if daemon_configs else None,
+    )
+
+
+# One router
+
+
+def _read_router(namespace: _Namespace, process_list: Section) -> Tuple[Router, Optional[Software]]:
+    """The router in a namespace, and the software that it runs."""
+    daemon_pids = _daemon_pids(namespace.evidence, process_list)
+    links = namespace.read(_LINKS, ip_link.parse)
+    addresses = namespace.read(_ADDRESSES, ip_addr.parse)
+    neighbours = namespace.read(_NEIGHBOURS, ip_neigh.parse, empty_is_known=True)
+    summary = namespace.read(_SUMMARY, vtysh.parse_summary)
+    config = namespace.read(_CONFIG, vtysh_config.parse_running_config)
+    sessions = namespace.read(_SESSIONS, vtysh_neighbors.parse)
+    routes = namespace.read(_ROUTES, vtysh_rib_summary.parse)
+    paths = namespace.read(_PATHS, vtysh_rib.parse_part)
+    router = Router(
+        namespace=namespace.name,
+        daemon_pids=daemon_pids,
+        links=convert_each(lambda link: _link(link, addresses), links),
+        addresses=convert_each(_cidr, addresses),
+        router_id=None,
+        local_as=None,
+        peers=None,
+        sessions=convert_each(_session, sessions),
+        filters_out=None if sessions is None else _has_outbound_filter(namespace),
+        routes=None if routes is None else _routes(routes),
+        paths=None if paths is None else [_path(path) for path in paths["routes"]],
+        zebra=_zebra(namespace.evidence, namespace.section(_ZEBRA)),
+        configured=None if config is None else _configured(config, namespace.name),
+        has_router=None,
+    )
+    if summary:
+        router["has_router"] = True
+        router["router_id"] = summary["router_id"]
+        router["local_as"] = summary["local_as"]
+        router["peers"] = [_peer(peer, neighbours) for peer in summary["peers"]]
+    elif namespace.reports_no_router(_SUMMARY):
+        router["has_router"] = False
+        router["peers"] = []
+    return router, _software(summary, config)
+
+
+def _software(*answers: Optional[Mapping[str, Any]]) -> Optional[Software]:
+    """The software that the first of the daemon's answers reveals."""
+    return next((answer["software"] for answer in answers if answer and answer["software"]), None)
+
+
+def _daemon_pids(evidence: Evidence, process_list: Section) -> Optional[List[int]]:
+    """The PIDs of bgpd in a namespace; None if none is listed and the list cannot be trusted."""
+    lines = [line.strip() for line in process_list.text.split("\n") if line.strip()]
+    pids = [int(bgpd[1]) for bgpd in map(_BGPD_PROCESS.fullmatch, lines) if bgpd]
+    if evidence.stderr(_NAMESPACES).strip():
+        return pids or None
+    if not all(line.split(" ", 1)[0].isdigit() for line in lines):
+        # An unparsable line may have been the daemon's.
+        evidence.note_gap(f"{_NAMESPACES}: a line of {process_list.name} is not a process")
+        return pids or None
+    return pids
+
+
+def _link(link: ip_link.Link, addresses: Optional[List[ip_addr.Address]]) -> RouterLink:
+    own_addresses = None
+    if addresses is not None:
+        own_addresses = [_cidr(address) for address in addresses if address["link"] == link["name"]]
+    return RouterLink(
+        name=link["name"],
+        admin_up=link["admin_up"],
+        carrier=link["carrier"],
+        oper_state=link["oper_state"],
+        addresses=own_addresses,
+    )
+
+
+def _cidr(address: ip_addr.Address) -> str:
+    if address["prefix_length"] is None:
+        return address["address"]
+    return f"{address['address']}/{address['prefix_length']}"
+
+
+def _peer(peer: vtysh.Peer, neighbours: Optional[List[ip_neigh.Neighbour]]) -> Peer:
+    return Peer(
+        address=peer["address"],
+        family=peer["family"],
+        remote_as=peer["remote_as"],
+        state=peer["state"],
+        policy_blocked=peer["policy_blocked"],
+        prefixes_received=peer["prefixes_received"],
+        prefixes_sent=peer["prefixes_sent"],
+        uptime_s=peer["uptime_s"],
+        neighbour_state=_neighbour_state(peer["address"], neighbours),
+    )
+
+
+def _neighbour_state(address: str, neighbours: Optional[List[ip_neigh.Neighbour]]) -> Optional[str]:
+    # Only the IPv4 neighbour table is collected.
+    if neighbours is None or ":" in address:
+        return None
+    for neighbour in reversed(neighbours):
+        if neighbour["address"] == address:
+            return neighbour["state"].lower() if neighbour["state"] else None
+    return "absent"
+
+
+def _session(neighbour: vtysh_neighbors.Neighbour) -> Session:
+    return Session(
+        address=neighbour["address"],
+        state=cast("SessionState | None", neighbour["state"]),
+        hold_time_s=neighbour["hold_time_s"],
+        keepalive_s=neighbour["keepalive_s"],
+        configured_hold_time_s=neighbour["configured_hold_time_s"],
+        configured_keepalive_s=neighbour["configured_keepalive_s"],
+        connect_retry_s=neighbour["connect_retry_s"],
+        accepted_prefixes=neighbour["accepted_prefixes"],
+        in_queue=neighbour["in_queue"],
+        out_queue=neighbour["out_queue"],
+        notifications_sent=neighbour["notifications_sent"],
+        notifications_received=neighbour["notifications_received"],
+        connections_established=neighbour["connections_established"],
+        connections_dropped=neighbour["connections_dropped"],
+        last_reset_s=neighbour["last_reset_s"],
+        last_reset_reason=neighbour["last_reset_reason"],
+        local_as=neighbour["local_as"],
+        password=neighbour["password"],
+    )
+
+
+def _has_outbound_filter(namespace: _Namespace) -> bool:
+    sessions = namespace.section(_SESSIONS)
+    return sessions is not None and "Outbound path policy configured" in sessions.text
+
+
+def _routes(table: vtysh_rib_summary.Summary) -> Routes:
+    return Routes(
+        networks=table["networks"],
+        paths=table["paths"],
+        complete=table["complete"],
+        default=[_default_route(route) for route in table["default"]],
+        own=[OwnRoute(network=route["network"], valid=route["valid"], best=route["best"]) for route in table["own"]],
+    )
+
+
+def _default_route(route: vtysh_rib.Route) -> DefaultRoute:
+    return DefaultRoute(network=route["network"], next_hop=route["next_hop"], valid=route["valid"], best=route["best"])
+
+
+def _path(route: vtysh_rib.Route) -> Path:
+    return Path(
+        network=route["network"],
+        next_hop=route["next_hop"],
+        valid=route["valid"],
+        best=route["best"],
+        multipath=route["multipath"],
+        internal=route["internal"],
+        metric=route["metric"],
+        local_preference=route["local_preference"],
+        as_path=route["as_path"],
+        origin=route["origin"],
+    )
+
+
+def _configured(config: vtysh_config.Config, namespace: str) -> Optional[Configured]:
+    """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
+    vrf = namespace[len(_VRF_PREFIX) :] if _is_vrf(namespace) else ""
+    for router in config["routers"]:
+        if (router["vrf"] or "default") == (vrf or "default"):
+            neighbours = [_configured_neighbour(neighbour) for neighbour in router["neighbours"] if neighbour["ipv4"]]
+            return Configured(local_as=router["as"], neighbours=neighbours, networks=router["networks"])
+    return None
+
+
+def _configured_neighbour(neighbour: Mapping[str, Any]) -> ConfiguredNeighbour:
+    return ConfiguredNeighbour(address=neighbour["address"], remote_as=neighbour["remote_as"], shutdown=neighbour["shutdown"])
+
+
+def _zebra(evidence: Evidence, section: Optional[Section]) -> Optional[Zebra]:
+    """The daemon version and routes of one namespace; None if not collected."""
+    if section is None:
+        return None
+    subsections = _zebra_subsections(section)
+    version_text = subsections.pop("", None)
+    route_table = next(iter(subsections.values()), None)
+    version = evidence.parse_section_if_any(_ZEBRA, version_text, vtysh_version.parse)
+    routes = evidence.parse_section_if_any(_ZEBRA, route_table, vtysh_routes.parse)
     if version is None and routes is None:
         return None
-    return {
-        "software": version["software"] if version else None,
-        "version": version["version"] if version else None,
-        # The output was truncated.
-        "complete": None if routes is None or table is None else table.text.count("\n") < _ZEBRA_LINES and _ZEBRA not in evidence.cut,
-        "routes": None if routes is None else [_zebra_route(one) for one in routes],
-    }
+    complete = None
+    if route_table is not None and routes is not None:
+        complete = route_table.text.count("\n") < _MOST_ZEBRA_LINES and _ZEBRA not in evidence.truncated
+    return Zebra(
+        software=_software(version),
+        version=version["version"] if version else None,
+        complete=complete,
+        routes=convert_each(_zebra_route, routes),
+    )
 
 
-def _zebra_route(route: vtysh_routes.Route) -> Dict[str, Any]:
-    hops = [{name: hop[name] for name in ("address", "link", "installed", "discards")} for hop in map(dict, route["next_hops"])]
-    return {**_named(route, ("network", "protocol", "selected", "distance", "metric", "up_s")), "next_hops": hops}
+def _zebra_subsections(section: Section) -> Dict[str, Section]:
+    """The version, which has no header, and the route table. Their lines are counted from the start of the command's output."""
+    lines_before = section.first_line - 1
+    subsections = sections(section.text, is_name=lambda header: header.startswith("routes of "))
+    return {inner.name: inner._replace(first_line=lines_before + inner.first_line) for inner in subsections}
 
 
-def _said(evidence: Evidence, item: str) -> str:
-    output = evidence.output(item)
-    words = (output.stderr or "").strip().split("\n", 1)[0][:160] if output is not None else ""
-    return f" ({words})" if words else ""
+def _zebra_route(route: vtysh_routes.Route) -> ZebraRoute:
+    return ZebraRoute(
+        network=route["network"],
+        protocol=route["protocol"],
+        selected=route["selected"],
+        distance=route["distance"],
+        metric=route["metric"],
+        up_s=route["up_s"],
+        next_hops=[_next_hop(hop) for hop in route["next_hops"]],
+    )
 
 
-def _link(link: Mapping[str, Any], addresses: Optional[Sequence[Mapping[str, Any]]]) -> Dict[str, Any]:
-    state = _named(link, ("name", "admin_up", "carrier", "oper_state"))
-    if addresses is None:
-        return {**state, "addresses": None}
-    return {**state, "addresses": [_cidr(address) for address in addresses if address["link"] == link["name"]]}
+def _next_hop(hop: vtysh_routes.NextHop) -> NextHop:
+    return NextHop(address=hop["address"], link=hop["link"], installed=hop["installed"], discards=hop["discards"])
 
 
-def _cidr(address: Any) -> str:
-    return f"{address['address']}/{address['prefix_length']}" if address["prefix_length"] is not None else str(address["address"])
+# Daemons that share a control socket
 
 
-def _peer(peer: Dict[str, Any], states: Optional[Dict[Any, Any]]) -> Dict[str, Any]:
-    # Only the IPv4 neighbour table is collected.
-    known = states is not None and ":" not in peer["address"]
-    return {
-        **{name: peer[name] for name in _PEER},
-        "neighbour_state": (states or {}).get(peer["address"], "absent") if known else None,
-    }
-
-
-def _named(record: Mapping[str, Any], names: Tuple[str, ...]) -> Dict[str, Any]:
-    return {name: record[name] for name in names}
-
-
-def _routes(table: Optional[vtysh_rib_summary.Summary]) -> Optional[Dict[str, Any]]:
-    if table is None:
-        return None
-    return {
-        "networks": table["networks"],
-        "paths": table["paths"],
-        "complete": table["complete"],
-        "default": [_named(one, ("network", "next_hop", "valid", "best")) for one in table["default"]],
-        "own": [_named(one, ("network", "valid", "best")) for one in table["own"]],
-    }
-
-
-def _configured(config: Optional[Dict[str, Any]], name: str) -> Optional[Dict[str, Any]]:
-    """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
-    vrf = name[len(_VRF) :] if name.startswith(_VRF) else ""
-    router = next((one for one in (config or {}).get("routers") or () if (one["vrf"] or "default") == (vrf or "default")), None)
-    if router is None:
-        return None
-    return {
-        "local_as": router["as"],
-        "neighbours": [{name: one[name] for name in ("address", "remote_as", "shutdown")} for one in router["neighbours"] if one["ipv4"]],
-        "networks": router["networks"],
-    }
-
-
-def _tell_apart(evidence: Evidence, routers: List[Dict[str, Any]]) -> None:
-    """Handle daemons that share a control socket. Namespaces share the file system, so one daemon may answer for all of them.
+def _discard_borrowed_answers(evidence: Evidence, routers: List[Router]) -> None:
+    """Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID.
 
     Its answer is assigned to the namespace with the router's address, and the others become unknown.
     """
     for router in routers:
-        if router["namespace"].startswith(_VRF):
+        if _is_vrf(router["namespace"]) or router["router_id"] is None:
             continue
-        twins = [one for one in routers if one["router_id"] is not None and one["router_id"] == router["router_id"]]
+        twins = [other for other in routers if other["router_id"] == router["router_id"]]
         if len(twins) < 2:
             continue
-        owners = [one for one in twins if any(text.split("/", 1)[0] == one["router_id"] for text in one["addresses"] or ())]
-        for one in twins:
-            if len(owners) == 1 and one is owners[0]:
-                continue
-            evidence.note_missing(f"bgp.summary: {one['namespace']} was answered by another namespace's daemon")
-            one.update(router_id=None, local_as=None, peers=None, sessions=None, routes=None, paths=None, zebra=None, configured=None)
-            one["has_router"] = None
+        owners = [twin for twin in twins if _has_router_id_as_address(twin)]
+        if len(owners) == 1:
+            twins.remove(owners[0])
+        for twin in twins:
+            evidence.note_gap(f"{_SUMMARY}: {twin['namespace']} was answered by another namespace's daemon")
+            _forget_daemon(twin)
+
+
+def _has_router_id_as_address(router: Router) -> bool:
+    return any(cidr.split("/", 1)[0] == router["router_id"] for cidr in router["addresses"] or ())
+
+
+def _forget_daemon(router: Router) -> None:
+    """Make what the daemon reported unknown."""
+    router["has_router"] = None
+    router["router_id"] = None
+    router["local_as"] = None
+    router["peers"] = None
+    router["sessions"] = None
+    router["routes"] = None
+    router["paths"] = None
+    router["zebra"] = None
+    router["configured"] = None

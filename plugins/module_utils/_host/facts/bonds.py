@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple
+from typing import List, Optional
 
 from ..annotated import Annotated
 from ..parsers import bonding
-from . import _parts
 from ._context import Evidence
+from ._kernel_files import RESOURCES, read_resources
 
 
 class Bond(bonding.Bond):
@@ -19,38 +19,52 @@ class Bond(bonding.Bond):
     standby_members: Annotated[list[str], "802.3ad: other members outside the active aggregator, such as those on a second switch."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.resources",)
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (RESOURCES,)
+GROUPS = ()
 
-_PREFIX = "bond "
-_NOBODY = "00:00:00:00:00:00"
-
-
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per bond."""
-    _parts.resources(evidence)
-    found: List[Dict[str, Any]] = []
-    for name, part in _parts.parts(evidence, "underlay.resources").items():
-        if name.startswith(_PREFIX):
-            read = _parts.read(evidence, "underlay.resources", part, bonding.parse)
-            found.extend({"name": name[len(_PREFIX) :], **bond, **_unused(bond)} for bond in read or ())
-    return found
+_SECTION_PREFIX = "bond "
+_NO_PARTNER = "00:00:00:00:00:00"
 
 
-def _unused(bond: bonding.Bond) -> Dict[str, List[str]]:
-    """The members that carry nothing, by reason. The kernel shows partners and the active aggregator to root only."""
-    up = [one for one in bond["members"] if one["up"]]
-    active = bond["aggregator"] or next((one["aggregator"] for one in up), None)
-    outside = [one for one in up if one["aggregator"] != active]
-    unbundled = [
-        one
-        for one in up
-        if (one["partner_mac"] or bond["partner_mac"]) == _NOBODY
-        or (one not in outside and one["distributing"] is False)
-        or (one in outside and one["partner_mac"] is not None and one["partner_mac"] == bond["partner_mac"])
-    ]
-    return {
-        "down_members": [one["name"] for one in bond["members"] if one["up"] is False],
-        "unbundled_members": [one["name"] for one in unbundled],
-        "standby_members": [one["name"] for one in outside if one not in unbundled],
-    }
+def build(evidence: Evidence) -> List[Bond]:
+    """The bonds in /proc/net/bonding, each of which has a section of its own."""
+    read_resources(evidence)  # raises Missing for unusable output, which must not pass for "no bonds"
+    bonds: List[Bond] = []
+    for header, section in evidence.sections(RESOURCES).items():
+        if header.startswith(_SECTION_PREFIX):
+            name = header[len(_SECTION_PREFIX) :]
+            statuses = evidence.parse_section_if_any(RESOURCES, section, bonding.parse) or []
+            bonds.extend(_bond(name, status) for status in statuses)
+    return bonds
+
+
+def _bond(name: str, status: bonding.Bond) -> Bond:
+    """The bond with the members that carry nothing, by reason. The kernel shows partners and the active aggregator to root only."""
+    up_members = [member for member in status["members"] if member["up"]]
+    active_aggregator = status["aggregator"] or next((member["aggregator"] for member in up_members), None)
+    unbundled = []
+    standby = []
+    for member in up_members:
+        in_active_aggregator = member["aggregator"] == active_aggregator
+        if _is_unbundled(member, status["partner_mac"], in_active_aggregator):
+            unbundled.append(member["name"])
+        elif not in_active_aggregator:
+            standby.append(member["name"])
+    return Bond(
+        name=name,
+        **status,
+        down_members=[member["name"] for member in status["members"] if member["up"] is False],
+        unbundled_members=unbundled,
+        standby_members=standby,
+    )
+
+
+def _is_unbundled(member: bonding.Member, bond_partner: Optional[str], in_active_aggregator: bool) -> bool:
+    """Whether the member gets no LACP answer, or its switch does not bundle it."""
+    partner = member["partner_mac"]
+    if (partner or bond_partner) == _NO_PARTNER:
+        return True
+    if in_active_aggregator:
+        return member["distributing"] is False
+    # It is on the same switch as the active aggregator, yet outside of it.
+    return partner is not None and partner == bond_partner

@@ -5,7 +5,16 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, Literal, Optional, Tuple, TypedDict
+from typing import (
+    Dict,
+    List,
+    Literal,
+    NamedTuple,
+    Optional,
+    TypedDict,
+    TypeVar,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import (
@@ -18,11 +27,10 @@ from ..parsers import (
     nodetool_tpstats,
     shell_variables,
 )
-from ..parsers._parsed import Parsed
-from ..parsers._sections import placed, sections
-from . import _log, _shared
-from ._context import Evidence, Missing
-from ._daemons import running, silence, takes_connections
+from ..parsers._parsed import blank
+from ..parsers._sections import Section
+from . import _daemons, _log
+from ._context import Evidence, Parser, sections_by_name
 
 
 class Config(TypedDict):
@@ -71,107 +79,115 @@ class Cassandra(TypedDict):
     compactions: Annotated[nodetool_compactionstats.Compactions | None, "Compactions; null if not requested."]
 
 
-ITEMS: Tuple[str, ...] = (
-    "cassandra.config",
-    "cassandra.native_handshake",
-    "cassandra.nodetool_status",
-    "cassandra.nodetool_details",
-    "cassandra.log",
-    "cassandra.compactions",
-)
-GROUPS: Tuple[str, ...] = ("cassandra",)
+class _Handshake(NamedTuple):
+    """Whether the native port answered as Cassandra does, and the protocol versions that it named."""
 
-_PROCESS = re.compile(r"\bCassandraDaemon\b")
-_PORT = 9042
-_DETAILS = "cassandra.nodetool_details"
+    answers: Optional[bool]
+    versions: Optional[List[int]] = None
+
+
+T = TypeVar("T")
+
+_CONFIG = "cassandra.config"
 _HANDSHAKE = "cassandra.native_handshake"
-_CONFIG = ("cluster_name", "seeds", "listen_address", "rpc_address", "native_transport_port", "start_native_transport")
+_STATUS = "cassandra.nodetool_status"
+_DETAILS = "cassandra.nodetool_details"
+_LOG = "cassandra.log"
+_COMPACTIONS = "cassandra.compactions"
+
+COMMANDS = (_CONFIG, _HANDSHAKE, _STATUS, _DETAILS, _LOG, _COMPACTIONS)
+GROUPS = ("cassandra",)
+
+_COMMAND_LINE = re.compile(r"\bCassandraDaemon\b")
+_DEFAULT_PORT = 9042
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    runs = running(evidence, _PROCESS)
-    config, environment = _config(evidence)
-    answers, versions = _native(evidence, runs, None if config is None else config["native_transport_port"] or _PORT)
-    data = {
+def build(evidence: Evidence) -> Cassandra:
+    """The server's configuration, its handshake, and what nodetool reports."""
+    running = _daemons.is_running(evidence, _COMMAND_LINE)
+    config = _config(evidence)
+    handshake = _handshake(evidence, running, config)
+    ring = evidence.read_optional(_STATUS, cassandra.parse_status, empty_is_known=False)
+    details = _nodetool_sections(evidence)
+    info = _read_details(evidence, details.get("info"), nodetool_info.parse) or blank(nodetool_info.Info)
+    thread_pools = _read_details(evidence, details.get("tpstats"), nodetool_tpstats.parse)
+    cluster = _read_details(evidence, details.get("describecluster"), nodetool_describecluster.parse)
+
+    server = Cassandra(
         # Not every server is called CassandraDaemon.
-        "running": answers or runs,
-        "native_answers": answers,
-        "native_versions": versions,
-        "config": None if config is None else {**{name: config[name] for name in _CONFIG}, "max_heap_bytes": environment},
-        "ring": evidence.read_optional("cassandra.nodetool_status", cassandra.parse_status, empty_is_known=False),
-        **_details(evidence),
-        "log": _log.build(evidence, "cassandra.log") if _log.asked(evidence, "cassandra.log") else None,
-        "compactions": _compactions(evidence),
-    }
-    if all(value is None for value in data.values()):
-        raise Missing("; ".join(evidence.gaps) or "nothing was collected about Cassandra")
-    return data
+        running=handshake.answers or running,
+        native_answers=handshake.answers,
+        native_versions=handshake.versions,
+        config=config,
+        ring=cast("list[RingMember] | None", ring),
+        uptime_s=info["uptime_s"],
+        native_transport=info["native_transport"],
+        heap_used_bytes=info["heap_used_bytes"],
+        heap_max_bytes=info["heap_max_bytes"],
+        exceptions=info["exceptions"],
+        pools=thread_pools["pools"] if thread_pools else None,
+        dropped=thread_pools["dropped"] if thread_pools else None,
+        schema_versions=cluster["schema_versions"] if cluster else None,
+        log=_log.build(evidence, _LOG),
+        compactions=_compactions(evidence),
+    )
+    evidence.require_any(server, "nothing was collected about Cassandra")
+    return server
 
 
-def _config(evidence: Evidence) -> Tuple[Optional[Any], Optional[int]]:
-    """Return the settings in cassandra.yaml, and the heap size in bytes from cassandra-env.sh."""
-    try:
-        text = evidence.text("cassandra.config")
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return None, None
-    config, heap = None, None
-    for part in sections(text, is_name=lambda name: name == "environment"):
-        if not part.name:
-            config = evidence.try_take("cassandra.config", placed(cassandra_yaml.parse_config(part.text), part), empty_is_known=False)
-            continue
-        variables = _shared.parse_shell_variables(part.text).data
-        try:
-            heap = shell_variables.size_bytes(variables.get("MAX_HEAP_SIZE", ""))
-        except ValueError:
-            heap = None
-    return config, heap
-
-
-def _compactions(evidence: Evidence) -> Optional[Any]:
-    if not _log.asked(evidence, "cassandra.compactions"):
+def _config(evidence: Evidence) -> Optional[Config]:
+    """The settings in cassandra.yaml, with the heap size from cassandra-env.sh."""
+    text = evidence.text_optional(_CONFIG) or ""
+    files = sections_by_name(text, is_name=lambda name: name == "environment")
+    if "" not in files:
         return None
-    return evidence.read_optional("cassandra.compactions", nodetool_compactionstats.parse, empty_is_known=False)
+    settings = evidence.parse_section(_CONFIG, files[""], cassandra_yaml.parse_config, empty_is_known=False)
+    if settings is None:
+        return None
+    environment = shell_variables.parse(files["environment"].text).data if "environment" in files else {}
+    return Config(
+        cluster_name=settings["cluster_name"],
+        seeds=settings["seeds"],
+        listen_address=settings["listen_address"],
+        rpc_address=settings["rpc_address"],
+        native_transport_port=settings["native_transport_port"],
+        start_native_transport=settings["start_native_transport"],
+        max_heap_bytes=_daemons.max_heap_bytes(environment),
+    )
 
 
-def _details(evidence: Evidence) -> Dict[str, Any]:
-    """Node information, thread pools and schema versions; all None if not collected."""
-    parts = {}
-    output = evidence.output(_DETAILS)
-    if output is None:
-        evidence.items.remove(_DETAILS)
-    else:
-        parts = {
-            part.name: part for part in sections(output.stdout or "", is_name=lambda name: name in ("info", "tpstats", "describecluster"))
-        }
-
-    def read(name: str, parse: Callable[[str], Parsed[Any]]) -> Any:
-        if name not in parts:
-            return None
-        return evidence.try_take(_DETAILS, placed(parse(parts[name].text), parts[name]), empty_is_known=False)
-
-    info = read("info", nodetool_info.parse)
-    pools = read("tpstats", nodetool_tpstats.parse)
-    cluster = read("describecluster", nodetool_describecluster.parse)
-    return {
-        "uptime_s": info["uptime_s"] if info else None,
-        "native_transport": info["native_transport"] if info else None,
-        "heap_used_bytes": info["heap_used_bytes"] if info else None,
-        "heap_max_bytes": info["heap_max_bytes"] if info else None,
-        "exceptions": info["exceptions"] if info else None,
-        "pools": pools["pools"] if pools else None,
-        "dropped": pools["dropped"] if pools else None,
-        "schema_versions": cluster["schema_versions"] if cluster else None,
-    }
-
-
-def _native(evidence: Evidence, runs: Optional[bool], port: Optional[int]) -> Tuple[Optional[bool], Optional[Any]]:
-    """(whether the native port answered as Cassandra does, protocol versions it names)."""
-    quiet = silence(evidence, _HANDSHAKE)
-    if quiet == "refused":
-        return takes_connections(evidence, _HANDSHAKE, runs, port, (_PORT,)), None
-    if quiet is not None:
-        return False, None
+def _handshake(evidence: Evidence, running: Optional[bool], config: Optional[Config]) -> _Handshake:
+    no_answer = _daemons.why_unanswered(evidence, _HANDSHAKE)
+    if no_answer == "refused" and not _daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)):
+        return _Handshake(answers=None)
+    if no_answer is not None:
+        return _Handshake(answers=False)
     frame = evidence.read_optional(_HANDSHAKE, cql.parse_frame, accept=(0, 1), empty_is_known=False)
-    return (None, None) if frame is None else (frame["answers"], frame["native_versions"])
+    if frame is None:
+        return _Handshake(answers=None)
+    return _Handshake(frame["answers"], frame["native_versions"])
+
+
+def _native_port(config: Optional[Config]) -> Optional[int]:
+    if config is None:
+        return None
+    return config["native_transport_port"] or _DEFAULT_PORT
+
+
+def _nodetool_sections(evidence: Evidence) -> Dict[str, Section]:
+    """The output of each nodetool subcommand; empty if they were not run."""
+    if not evidence.was_collected(_DETAILS):
+        return {}
+    return sections_by_name(evidence.stdout(_DETAILS), is_name=lambda name: name in ("info", "tpstats", "describecluster"))
+
+
+def _read_details(evidence: Evidence, section: Optional[Section], parse: Parser[T]) -> Optional[T]:
+    if section is None:
+        return None
+    return evidence.parse_section(_DETAILS, section, parse, empty_is_known=False)
+
+
+def _compactions(evidence: Evidence) -> Optional[nodetool_compactionstats.Compactions]:
+    if not evidence.was_collected(_COMPACTIONS):
+        return None
+    return evidence.read_optional(_COMPACTIONS, nodetool_compactionstats.parse, empty_is_known=False)

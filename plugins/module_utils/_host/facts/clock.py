@@ -5,20 +5,37 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Literal, Mapping, Optional, Tuple, TypedDict
+from typing import (
+    Any,
+    Dict,
+    List,
+    Literal,
+    Mapping,
+    NamedTuple,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
-from ..parsers import chronyc, chronyc_sources, date, ntpq
-from ..parsers._parsed import TOOL_ERROR, Parsed
-from ..parsers._sections import Section, placed, sections
-from . import _shared
-from ._context import Evidence, Missing, instant
+from ..parsers import chronyc, chronyc_sources, date, ntpq, timedatectl
+from ..parsers._parsed import TOOL_ERROR, Parsed, blank
+from ..parsers._sections import Section
+from ._context import (
+    Evidence,
+    Missing,
+    convert_each,
+    epoch_seconds,
+    sections_by_name,
+)
+
+Daemon = Literal["chrony", "ntpd", "openntpd", "timesyncd"]
+SourceState = Literal["selected", "candidate", "rejected", "falseticker", "unreachable"]
 
 
 class Source(TypedDict):
     name: Annotated[str, "The source's address or name."]
     state: Annotated[
-        Literal["selected", "candidate", "rejected", "falseticker", "unreachable"],
+        SourceState,
         "selected, candidate, rejected (not good enough), falseticker, or unreachable.",
     ]
     stratum: Annotated[int | None, "Hops from a reference clock (count); 16 means unsynchronised."]
@@ -34,7 +51,7 @@ class Clock(TypedDict):
     timezone: Annotated[str | None, "The time zone's abbreviation: JST, UTC, +09, …"]
     epoch_s: Annotated[int | None, "The host's time, in seconds since 1970-01-01 UTC."]
     daemon: Annotated[
-        Literal["chrony", "ntpd", "openntpd", "timesyncd"] | None,
+        Daemon | None,
         "The time daemon that answered; null if none did or it could not be identified.",
     ]
     synced: Annotated[
@@ -54,18 +71,31 @@ class Clock(TypedDict):
     skew_error_s: Annotated[float | None, "Margin of error of skew_s (half the round trip), in seconds."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.clock", "underlay.time_daemon")
-GROUPS: Tuple[str, ...] = ()
+class _SyncStatus(NamedTuple):
+    """The fields of Clock that come from the time daemon."""
 
-_ITEM = "underlay.time_daemon"
-_SECONDS_CUT_OFF = 2.0  # both times are whole seconds, and the shell counts in steps
-_SELECTED = "*o"
+    daemon: Optional[Daemon] = None
+    synced: Optional[bool] = None
+    source: Optional[str] = None
+    stratum: Optional[int] = None
+    offset_s: Optional[float] = None
+    sources: Optional[List[Source]] = None
+
+
+_DATE = "underlay.clock"
+_TIME_DAEMON = "underlay.time_daemon"
+
+COMMANDS = (_DATE, _TIME_DAEMON)
+GROUPS = ()
+
+_ROUNDING_S = 2.0  # both times are whole seconds, and the shell counts in steps
 # ntpd's local clock driver.
 _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
-_OPENNTPD = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
-_TALLIES = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
-_STATES = {
+_OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
+_SELECTED_TALLIES = "*o"
+_STATE_OF_TALLY: Dict[str, SourceState] = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
+_STATE_OF_CHRONY_SOURCE: Dict[str, SourceState] = {
     "selected": "selected",
     "combined": "candidate",
     "not_combined": "rejected",
@@ -75,117 +105,34 @@ _STATES = {
 }
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    clock = evidence.read_optional("underlay.clock", date.parse, empty_is_known=False)
+def build(evidence: Evidence) -> Clock:
+    """Combine `date`, the time daemon and the controller's own measurement. Any one of them is enough."""
+    reading = evidence.read_optional(_DATE, date.parse, empty_is_known=False)
     try:
-        discipline = _discipline(evidence)
+        status = _sync_status(evidence)
     except Missing as missing:
-        evidence.note_missing(str(missing))
-        discipline = _nothing(None)
+        evidence.note_gap(str(missing))
+        status = _SyncStatus()
     measured: Mapping[str, Any] = evidence.host.get("clock") or {}
-    if clock is None and discipline["synced"] is None and measured.get("skew_s") is None:
-        raise Missing("; ".join(evidence.gaps) or "no command reported the time")
-    return {
-        "utc_offset_s": clock["utc_offset_s"] if clock else None,
-        "timezone": clock["timezone"] if clock else None,
-        "epoch_s": clock["epoch_s"] if clock else None,
-        **discipline,
-        **_disagreement(discipline["synced"], discipline["sources"]),
-        "skew_s": _skew(evidence, measured.get("skew_s"), clock),
-        "skew_error_s": measured.get("skew_error_s"),
-    }
-
-
-def _skew(evidence: Evidence, skew: Optional[float], clock: Optional[Mapping[str, Any]]) -> Optional[float]:
-    """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
-
-    The collector counts from the time at which it started, and `date` ran at some point during its command.
-    """
-    output = evidence.output("underlay.clock")
-    if skew is None or output is None or clock is None or clock["epoch_s"] is None:
-        return skew
-    expected = instant(output.started)
-    if expected is None:
-        return skew
-    late: float = clock["epoch_s"] - expected
-    allowed = _SECONDS_CUT_OFF + (output.duration_ms or 0) / 1000
-    return skew if -_SECONDS_CUT_OFF <= late <= allowed else round(skew + late, 3)
-
-
-def _nothing(synced: Optional[bool]) -> Dict[str, Any]:
-    return {"daemon": None, "synced": synced, "source": None, "stratum": None, "offset_s": None, "sources": None}
-
-
-def _discipline(evidence: Evidence) -> Dict[str, Any]:
-    """The status of the first time daemon that answers. A host may have the clients of all three installed."""
-    # The exit code comes from the last "command -v", so it only shows which tool is missing.
-    parts = {part.name: part for part in sections(evidence.text(_ITEM, accept=None))}
-    refused = False
-    for name, read in (("chronyc", _chrony), ("ntpq", _ntpd)):
-        part = parts.get(name)
-        if part is None or not part.text.strip():
-            continue
-        found, error = read(evidence, part, parts)
-        if found is not None:
-            return found
-        refused = refused or error
-    openntpd = _OPENNTPD.search(parts["ntpctl"].text) if "ntpctl" in parts else None
-    if openntpd is not None:
-        stratum = openntpd.group(1)
-        return {**_nothing(stratum is not None), "daemon": "openntpd", "stratum": int(stratum) if stratum else None}
-    output = evidence.output(_ITEM)
-    # ntpq prints errors on stderr.
-    refused = refused or "ntpq: read: Connection refused" in ((output.stderr or "") if output is not None else "")
-    status = parts.get("timedatectl")
-    if status is not None and status.text.strip():
-        systemd = evidence.try_take(_ITEM, placed(_shared.parse_timedatectl(status.text), status))
-        silent = parts["running"].text.split() if "running" in parts else []
-        if systemd is not None and systemd["synchronized"] is False and silent:
-            # systemd looks at a flag of the kernel, which not every daemon sets.
-            raise Missing(f"{_ITEM}: {silent[0]} is running, but its sync status is unknown")
-        if systemd is not None and systemd["synchronized"] is not None:
-            alone = not any(parts[name].text.strip() for name in ("chronyc", "ntpq") if name in parts)
-            runs = systemd["timesyncd_active"] or (systemd["timesyncd_active"] is None and systemd["ntp_enabled"] and alone)
-            return {**_nothing(systemd["synchronized"]), "daemon": "timesyncd" if runs and not refused else None}
-    if refused:
-        # A client is installed but its daemon is not running, so nothing disciplines the clock.
-        return _nothing(False)
-    raise Missing(f"{_ITEM}: no time daemon answered")
-
-
-def _chrony(evidence: Evidence, part: Section, parts: Mapping[str, Section]) -> Tuple[Optional[Dict[str, Any]], bool]:
-    """Return the facts or None, and whether chronyc reports that the daemon is not running."""
-    parsed = placed(chronyc.parse_tracking(part.text), part)
-    tracking = evidence.try_take(_ITEM, parsed)
-    if tracking is None:
-        return None, _refused(parsed)
-    stratum = tracking["stratum"]
-    return {
-        "daemon": "chrony",
-        "synced": tracking["synced"],
-        "source": tracking["source"],
-        "stratum": stratum if tracking["synced"] else None,
-        "offset_s": tracking["offset_s"] if tracking["synced"] else None,
-        "sources": _sources_of_chrony(evidence, parts.get("chronyc_sources")),
-    }, False
-
-
-def _ntpd(evidence: Evidence, part: Section, _parts: Mapping[str, Section]) -> Tuple[Optional[Dict[str, Any]], bool]:
-    parsed = placed(ntpq.parse(part.text), part)
-    peers = evidence.try_take(_ITEM, parsed)
-    if peers is None:
-        return None, _refused(parsed)
-    selected = next((peer for peer in peers if peer["tally"] in _SELECTED and not is_own_clock(peer["remote"])), None)
-    stratum = selected["stratum"] if selected else None
-    return {
-        "daemon": "ntpd",
-        "synced": selected is not None,
-        "source": selected["remote"] if selected else None,
-        "stratum": None if stratum is None else stratum + 1,
-        "offset_s": selected["offset_s"] if selected else None,
-        "sources": [_source(peer["remote"], _TALLIES.get(peer["tally"], "rejected"), peer) for peer in peers],
-    }, False
+    if reading is None and status.synced is None and measured.get("skew_s") is None:
+        raise Missing(evidence.describe_gaps() or "no command reported the time")
+    reading = reading or blank(date.Clock)
+    disagreeing = _disagreeing_sources(status)
+    return Clock(
+        utc_offset_s=reading["utc_offset_s"],
+        timezone=reading["timezone"],
+        epoch_s=reading["epoch_s"],
+        daemon=status.daemon,
+        synced=status.synced,
+        source=status.source,
+        stratum=status.stratum,
+        offset_s=status.offset_s,
+        sources=status.sources,
+        disagreeing=None if status.sources is None else [source["name"] for source in disagreeing],
+        disagree_s=_spread_s(disagreeing),
+        skew_s=_skew_s(evidence, measured.get("skew_s"), reading["epoch_s"]),
+        skew_error_s=measured.get("skew_error_s"),
+    )
 
 
 def is_own_clock(source: str) -> bool:
@@ -193,38 +140,138 @@ def is_own_clock(source: str) -> bool:
     return _OWN_CLOCK.match(source) is not None
 
 
-def _refused(parsed: Parsed[Any]) -> bool:
-    said = parsed.error or ""
-    return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in said or "Connection refused" in said)
+def _skew_s(evidence: Evidence, measured_s: Optional[float], host_time_s: Optional[int]) -> Optional[float]:
+    """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
+
+    The collector counts from the time at which it started, and `date` ran at some point during its command.
+    """
+    output = evidence.output(_DATE)
+    if measured_s is None or output is None or host_time_s is None:
+        return measured_s
+    started_s = epoch_seconds(output.started)
+    if started_s is None:
+        return measured_s
+    jump_s = host_time_s - started_s
+    duration_s = (output.duration_ms or 0) / 1000
+    if -_ROUNDING_S <= jump_s <= _ROUNDING_S + duration_s:
+        return measured_s
+    return round(measured_s + jump_s, 3)
 
 
-def _sources_of_chrony(evidence: Evidence, part: Optional[Section]) -> Optional[List[Dict[str, Any]]]:
-    if part is None or not part.text.strip():
+def _sync_status(evidence: Evidence) -> _SyncStatus:
+    """The status of the first time daemon that answers. A host may have the clients of all of them installed."""
+    # The exit code comes from the last "command -v", so it only shows which tool is missing.
+    text = evidence.text(_TIME_DAEMON, accept=None)
+    answers = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
+    # ntpq prints errors on stderr.
+    daemon_is_down = "ntpq: read: Connection refused" in evidence.stderr(_TIME_DAEMON)
+
+    if "chronyc" in answers:
+        tracking = evidence.parse_section(_TIME_DAEMON, answers["chronyc"], chronyc.parse_tracking)
+        if tracking is not None:
+            return _chrony_status(evidence, tracking, answers.get("chronyc_sources"))
+        daemon_is_down |= _is_refusal(chronyc.parse_tracking(answers["chronyc"].text))
+
+    if "ntpq" in answers:
+        peers = evidence.parse_section(_TIME_DAEMON, answers["ntpq"], ntpq.parse)
+        if peers is not None:
+            return _ntpd_status(peers)
+        daemon_is_down |= _is_refusal(ntpq.parse(answers["ntpq"].text))
+
+    status = _openntpd_status(answers.get("ntpctl")) or _systemd_status(evidence, answers, daemon_is_down)
+    if status is not None:
+        return status
+    if daemon_is_down:
+        # A client is installed but its daemon is not running, so nothing disciplines the clock.
+        return _SyncStatus(synced=False)
+    raise Missing(f"{_TIME_DAEMON}: no time daemon answered")
+
+
+def _is_refusal(parsed: Parsed[Any]) -> bool:
+    """Whether a client reports that its daemon is not running."""
+    error = parsed.error or ""
+    return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in error or "Connection refused" in error)
+
+
+def _chrony_status(evidence: Evidence, tracking: chronyc.Tracking, source_list: Optional[Section]) -> _SyncStatus:
+    synced = tracking["synced"]
+    sources = evidence.parse_section_if_any(_TIME_DAEMON, source_list, chronyc_sources.parse)
+    return _SyncStatus(
+        daemon="chrony",
+        synced=synced,
+        source=tracking["source"],
+        stratum=tracking["stratum"] if synced else None,
+        offset_s=tracking["offset_s"] if synced else None,
+        sources=convert_each(_chrony_source, sources),
+    )
+
+
+def _ntpd_status(peers: List[ntpq.Peer]) -> _SyncStatus:
+    sources = [_ntpd_source(peer) for peer in peers]
+    for peer in peers:
+        if peer["tally"] in _SELECTED_TALLIES and not is_own_clock(peer["remote"]):
+            stratum = None if peer["stratum"] is None else peer["stratum"] + 1
+            return _SyncStatus("ntpd", synced=True, source=peer["remote"], stratum=stratum, offset_s=peer["offset_s"], sources=sources)
+    return _SyncStatus("ntpd", synced=False, sources=sources)
+
+
+def _openntpd_status(answer: Optional[Section]) -> Optional[_SyncStatus]:
+    status = _OPENNTPD_STATUS.search(answer.text) if answer else None
+    if status is None:
         return None
-    found = evidence.try_take(_ITEM, placed(chronyc_sources.parse(part.text), part))
-    return None if found is None else [_source(source["name"], _STATES[source["state"]], source) for source in found]
+    stratum = status[1]
+    if stratum is None:
+        return _SyncStatus("openntpd", synced=False)
+    return _SyncStatus("openntpd", synced=True, stratum=int(stratum))
 
 
-def _disagreement(synced: Optional[bool], sources: Optional[List[Dict[str, Any]]]) -> Dict[str, Any]:
-    """The conflicting sources and their spread, if the conflict stops the daemon from selecting one."""
-    if sources is None:
-        return {"disagreeing": None, "disagree_s": None}
-    apart = [source for source in sources if source["state"] == "falseticker"] if synced is False else []
-    offsets = [source["offset_s"] for source in apart if source["offset_s"] is not None]
-    return {
-        "disagreeing": [source["name"] for source in apart],
-        "disagree_s": round(max(offsets) - min(offsets), 6) if len(offsets) > 1 else None,
-    }
+def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> Optional[_SyncStatus]:
+    """What timedatectl reports, whichever daemon sets the clock. Raises Missing if it cannot be trusted."""
+    systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), timedatectl.parse)
+    if systemd is None or systemd["synchronized"] is None:
+        return None
+    if not systemd["synchronized"] and "running" in answers:
+        # systemd looks at a flag of the kernel, which not every daemon sets.
+        daemon = answers["running"].text.split()[0]
+        raise Missing(f"{_TIME_DAEMON}: {daemon} is running, but its sync status is unknown")
+    timesyncd_runs = systemd["timesyncd_active"]
+    if timesyncd_runs is None:
+        has_other_client = "chronyc" in answers or "ntpq" in answers
+        timesyncd_runs = systemd["ntp_enabled"] and not has_other_client
+    if timesyncd_runs and not other_daemon_is_down:
+        return _SyncStatus("timesyncd", synced=systemd["synchronized"])
+    return _SyncStatus(synced=systemd["synchronized"])
 
 
-def _source(name: str, state: str, told: Mapping[str, Any]) -> Dict[str, Any]:
-    """Convert a chrony or ntpd source to the common format."""
-    reach = told["reach"]
-    return {
-        "name": name,
-        "state": "unreachable" if reach == 0 else state,
-        "stratum": told["stratum"],
-        "reach": None if reach is None else reach & 0xFF,
-        "answered": None if reach is None else bin(reach & 0xFF).count("1"),
-        "offset_s": told["offset_s"],
-    }
+def _chrony_source(source: chronyc_sources.Source) -> Source:
+    return _source(source["name"], _STATE_OF_CHRONY_SOURCE[source["state"]], source["stratum"], source["reach"], source["offset_s"])
+
+
+def _ntpd_source(peer: ntpq.Peer) -> Source:
+    return _source(peer["remote"], _STATE_OF_TALLY.get(peer["tally"], "rejected"), peer["stratum"], peer["reach"], peer["offset_s"])
+
+
+def _source(name: str, state: SourceState, stratum: Optional[int], reach: Optional[int], offset_s: Optional[float]) -> Source:
+    last_eight_polls = None if reach is None else reach & 0xFF
+    return Source(
+        name=name,
+        state="unreachable" if reach == 0 else state,
+        stratum=stratum,
+        reach=last_eight_polls,
+        answered=None if last_eight_polls is None else bin(last_eight_polls).count("1"),
+        offset_s=offset_s,
+    )
+
+
+def _disagreeing_sources(status: _SyncStatus) -> List[Source]:
+    """The conflicting sources, if the conflict stops the daemon from selecting one."""
+    if status.sources is None or status.synced is not False:
+        return []
+    return [source for source in status.sources if source["state"] == "falseticker"]
+
+
+def _spread_s(sources: List[Source]) -> Optional[float]:
+    offsets = [source["offset_s"] for source in sources if source["offset_s"] is not None]
+    if len(offsets) < 2:
+        return None
+    return round(max(offsets) - min(offsets), 6)

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Tuple, TypedDict
+from typing import (
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import conntrack
-from . import _parts
-from ._context import Evidence, NotApplicable
+from ._context import Evidence, NotApplicable, share
+from ._kernel_files import RESOURCES, read_resources
 
 
 class Conntrack(TypedDict):
@@ -20,18 +22,17 @@ class Conntrack(TypedDict):
     used_ratio: Annotated[float | None, "The share of the table in use (0 to 1)."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.resources",)
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (RESOURCES,)
+GROUPS = ()
 
 _DIRECTORY = "/proc/sys/net/netfilter/"
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    files = _parts.resources(evidence)
+def build(evidence: Evidence) -> Conntrack:
+    """The table's size and limit, from the netfilter sysctls."""
+    files = read_resources(evidence)
     text = "".join(f"{path}:{value}" for path, value in files.items() if path.startswith(_DIRECTORY))
     if not text:
         raise NotApplicable("the host tracks no connections")
-    table = evidence.take("underlay.resources", conntrack.parse(text), empty_is_known=False)
-    count, limit = table["count"], table["limit"]
-    return {"count": count, "limit": limit, "used_ratio": round(count / limit, 6) if count is not None and limit else None}
+    table = evidence.take(RESOURCES, conntrack.parse(text), empty_is_known=False)
+    return Conntrack(count=table["count"], limit=table["limit"], used_ratio=share(table["count"], table["limit"]))

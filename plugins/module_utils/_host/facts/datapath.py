@@ -6,14 +6,31 @@ from __future__ import annotations
 
 import re
 from functools import partial
-from typing import Any, Dict, List, Mapping, Optional, Pattern, Tuple, TypedDict
+from typing import (
+    List,
+    Mapping,
+    NamedTuple,
+    Optional,
+    Pattern,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import brctl, mm_dpctl, ovs_vsctl
 from ..parsers._parsed import Parsed
 from ..parsers._sections import Section
-from . import _log, _parts, links
-from ._context import Evidence, Missing, delta
+from . import links
+from ._context import (
+    FINISHED,
+    Evidence,
+    Missing,
+    Parser,
+    convert_each,
+    counter_deltas,
+    sections_by_name,
+    share,
+)
 
 
 class LinuxBridge(TypedDict):
@@ -86,81 +103,54 @@ class Datapath(TypedDict):
     delta: Growth | None
 
 
-ITEMS: Tuple[str, ...] = ("overlay.datapath", "overlay.open_vswitch")
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+class _OtherSwitches(NamedTuple):
+    open_vswitch: Optional[OpenVswitch] = None
+    linux_bridges: Optional[List[LinuxBridge]] = None
+
+
+_DATAPATH = "overlay.datapath"
+_OPEN_VSWITCH = "overlay.open_vswitch"
+
+COMMANDS = (_DATAPATH, _OPEN_VSWITCH)
+GROUPS = ("compute", "gateway")
 
 # mm-dpctl's errors for a missing datapath: its own up to 2015.06, the kernel's in 5.x.
-_OPEN_VSWITCH = "overlay.open_vswitch"
 _NO_DATAPATH = re.compile(r"Could not find datapath|No such device|No such datapath|Could not find any installed datapath")
 # The collector did not start mm-dpctl, or mm-dpctl found no such netlink family.
 _NO_MODULE = re.compile(r"openvswitch kernel module is not loaded|mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
-_GROWING = ("hits", "lost", "misses")
+# mm-dpctl's name for each counter of Port.
+_PORT_COUNTERS = {
+    "rx_packets": "rxPackets",
+    "tx_packets": "txPackets",
+    "rx_bytes": "rxBytes",
+    "tx_bytes": "txBytes",
+    "rx_errors": "rxErrors",
+    "tx_errors": "txErrors",
+    "rx_dropped": "rxDropped",
+    "tx_dropped": "txDropped",
+}
+_NO_COUNTERS: Mapping[str, Optional[int]] = dict.fromkeys(_PORT_COUNTERS)
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    parse = partial(_parse, tap_counters="tap counters" not in evidence.host.get("skip", ()))
-    if _is_absent(evidence):
+def build(evidence: Evidence) -> Datapath:
+    """The datapath of the first sample that has one, with its growth until the second."""
+    parse = partial(_parse, tap_counters=evidence.wants_tap_counters)
+    if _is_absent(evidence, round_number=1):
         # A starting agent recreates the datapath, so it may only exist in the second sample.
-        first = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", parse)
-        second = None
-        if _says(evidence, _NO_MODULE):
-            evidence.note_missing("overlay.datapath: the openvswitch kernel module is not loaded")
-        if first is None or _is_empty(first):
-            absent: Dict[str, Any] = dict.fromkeys(("name", "index", "flows", "hits", "lost", "misses", "ports", "delta"))
-            return {**absent, "exists": False, **_other_switches(evidence)}
-    else:
-        first = evidence.read("overlay.datapath", parse, empty_is_known=False)
-        if _is_empty(first):
-            raise Missing("overlay.datapath was truncated before any usable output")
-        second = None if _is_absent(evidence, 2) else evidence.read_second_sample("overlay.datapath", parse)
+        recreated = _second_sample(evidence, parse)
+        if _reports(evidence, _NO_MODULE, round_number=1):
+            evidence.note_gap(f"{_DATAPATH}: the openvswitch kernel module is not loaded")
+        if recreated is None or _is_empty(recreated):
+            return _absent_datapath(evidence)
+        return _datapath(evidence, recreated, second=None)
+
+    first = evidence.read(_DATAPATH, parse, empty_is_known=False)
+    if _is_empty(first):
+        raise Missing(f"{_DATAPATH} was truncated before any usable output")
+    second = _second_sample(evidence, parse)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
-    seconds = evidence.seconds_between("overlay.datapath")
-    return {
-        "exists": True,
-        "name": first["name"],
-        "index": first["index"],
-        **first["stats"],
-        "ports": _ports(first["ports"], second["ports"] if second else [], seconds),
-        "delta": _grown(first["stats"], second["stats"] if second else None, seconds),
-        **_other_switches(evidence),
-    }
-
-
-def _other_switches(evidence: Evidence) -> Dict[str, Any]:
-    """Open vSwitch and Linux bridges. None, without a gap, if the tools were not run or are not installed."""
-    nothing: Dict[str, Any] = {"open_vswitch": None, "linux_bridges": None}
-    if not _log.asked(evidence, _OPEN_VSWITCH):
-        return nothing
-    try:
-        parts = _parts.parts(evidence, _OPEN_VSWITCH)
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return nothing
-    bridges = _parts.read(evidence, _OPEN_VSWITCH, parts.get("linux_bridges"), brctl.parse)
-    return {
-        "open_vswitch": _open_vswitch(evidence, parts),
-        "linux_bridges": None if bridges is None else [{"name": one["name"], "ports": one["ports"]} for one in bridges],
-    }
-
-
-def _open_vswitch(evidence: Evidence, parts: Dict[str, Section]) -> Optional[Dict[str, Any]]:
-    if "bridges" not in parts:
-        return None
-    shown = _parts.read(evidence, _OPEN_VSWITCH, parts["bridges"], ovs_vsctl.parse)
-    if shown is None:
-        return {"version": None, "bridges": None}
-    return {"version": shown["version"], "bridges": [_bridge(bridge) for bridge in shown["bridges"]]}
-
-
-def _bridge(one: ovs_vsctl.Bridge) -> Dict[str, Any]:
-    interfaces = [interface for port in one["ports"] for interface in port["interfaces"]]
-    return {
-        "name": one["name"],
-        "ports": [port["name"] for port in one["ports"]],
-        "errors": [{"interface": interface["name"], "error": interface["error"]} for interface in interfaces if interface["error"]],
-    }
+    return _datapath(evidence, first, second)
 
 
 def _parse(text: str, tap_counters: bool) -> Parsed[mm_dpctl.Datapath]:
@@ -168,53 +158,152 @@ def _parse(text: str, tap_counters: bool) -> Parsed[mm_dpctl.Datapath]:
     return mm_dpctl.parse_show(text.partition("### tunnels\n")[0], tap_counters)
 
 
-def _is_absent(evidence: Evidence, number: int = 1) -> bool:
-    return _says(evidence, _NO_DATAPATH, number) or _says(evidence, _NO_MODULE, number)
+def _second_sample(evidence: Evidence, parse: Parser[mm_dpctl.Datapath]) -> Optional[mm_dpctl.Datapath]:
+    if _is_absent(evidence, round_number=2):
+        return None
+    return evidence.read_second_sample(_DATAPATH, parse)
 
 
-def _says(evidence: Evidence, pattern: Pattern[str], number: int = 1) -> bool:
-    output = evidence.output("overlay.datapath", number)
-    if output is None or output.state not in ("ok", "failed"):
+def _is_absent(evidence: Evidence, round_number: int) -> bool:
+    return _reports(evidence, _NO_DATAPATH, round_number) or _reports(evidence, _NO_MODULE, round_number)
+
+
+def _reports(evidence: Evidence, error: Pattern[str], round_number: int) -> bool:
+    """Whether mm-dpctl ran to its end and printed the error on either stream."""
+    output = evidence.output(_DATAPATH, round_number)
+    if output is None or output.state not in FINISHED:
         return False
     text = (output.stdout or "") + (output.stderr or "")
     # Much faster than the pattern on the long output of a healthy host.
     may_match = "No such" in text or "Could not" in text or "not loaded" in text
-    return may_match and pattern.search(text) is not None
+    return may_match and error.search(text) is not None
 
 
-def _is_empty(shown: Mapping[str, Any]) -> bool:
-    return shown["name"] is None and shown["index"] is None and not shown["ports"]
+def _is_empty(sample: mm_dpctl.Datapath) -> bool:
+    return sample["name"] is None and sample["index"] is None and not sample["ports"]
 
 
-def _grown(first: Mapping[str, Any], second: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Dict[str, Any]]:
-    grown = delta(first, second, seconds, _GROWING)
-    if grown is not None:
-        lost, misses = grown["lost"], grown["misses"]
-        # Lost packets are also counted as misses.
-        known = lost is not None and misses is not None
-        grown["lost_ratio"] = round(lost / misses, 6) if known and misses else 0.0 if known and not lost else None
-    return grown
+def _absent_datapath(evidence: Evidence) -> Datapath:
+    other_switches = _other_switches(evidence)
+    return Datapath(
+        exists=False,
+        name=None,
+        index=None,
+        flows=None,
+        hits=None,
+        lost=None,
+        misses=None,
+        ports=None,
+        delta=None,
+        open_vswitch=other_switches.open_vswitch,
+        linux_bridges=other_switches.linux_bridges,
+    )
 
 
-def _ports(first: List[Dict[str, Any]], second: List[Dict[str, Any]], seconds: Optional[float]) -> List[Dict[str, Any]]:
-    later = {(port["no"], port["name"], port["type"]): _counters(port) for port in second if port["stats"]}
+def _datapath(evidence: Evidence, first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath]) -> Datapath:
+    seconds = evidence.seconds_between(_DATAPATH)
+    stats = first["stats"]
+    later_ports = second["ports"] if second else []
+    other_switches = _other_switches(evidence)
+    return Datapath(
+        exists=True,
+        name=first["name"],
+        index=first["index"],
+        flows=stats["flows"],
+        hits=stats["hits"],
+        lost=stats["lost"],
+        misses=stats["misses"],
+        ports=_ports(first["ports"], later_ports, seconds),
+        delta=_growth(first, second, seconds),
+        open_vswitch=other_switches.open_vswitch,
+        linux_bridges=other_switches.linux_bridges,
+    )
+
+
+def _growth(first: mm_dpctl.Datapath, second: Optional[mm_dpctl.Datapath], seconds: Optional[float]) -> Optional[Growth]:
+    if second is None or seconds is None:
+        return None
+    deltas = counter_deltas(first["stats"], second["stats"], ("hits", "lost", "misses"))
+    if deltas is None:
+        return None
+    lost = deltas["lost"]
+    misses = deltas["misses"]
+    # Lost packets are also counted as misses.
+    lost_ratio = 0.0 if lost == misses == 0 else share(lost, misses)
+    return Growth(seconds=seconds, hits=deltas["hits"], lost=lost, misses=misses, lost_ratio=lost_ratio)
+
+
+def _ports(first: List[mm_dpctl.Port], second: List[mm_dpctl.Port], seconds: Optional[float]) -> List[Port]:
+    later_counters = {_port_identity(port): _counters(port) for port in second if port["stats"]}
     ports = []
     for port in first:
         counters = _counters(port)
-        after = later.get((port["no"], port["name"], port["type"]))
-        # A port without counters has no delta.
-        grown = links.growth(counters, after, seconds) if port["stats"] is not None else None
-        ports.append({"number": port["no"], "name": port["name"], "kind": port["type"].lower(), **counters, "delta": grown})
+        delta = None
+        if port["stats"] is not None:
+            delta = links.growth(counters, later_counters.get(_port_identity(port)), seconds)
+        ports.append(_port(port, counters, delta))
     return ports
 
 
-_NAMES = {name: re.sub(r"([A-Z])", lambda found: "_" + found.group(1).lower(), name) for name in mm_dpctl.COUNTERS}
-_NO_COUNTERS = dict.fromkeys(_NAMES.values())
+def _port_identity(port: mm_dpctl.Port) -> Tuple[int, str, str]:
+    return port["no"], port["name"], port["type"]
 
 
-def _counters(port: Mapping[str, Any]) -> Dict[str, Any]:
-    """rxPackets as rx_packets; None where the tool printed none, or one above 2^63, which Java prints negative."""
+def _counters(port: mm_dpctl.Port) -> Mapping[str, Optional[int]]:
+    """The port's counters under our names; None where the tool printed none, or one above 2^63, which Java prints negative."""
     stats = port["stats"]
     if not stats:
         return _NO_COUNTERS
-    return {ours: None if (count := stats.get(theirs)) and count < 0 else count for theirs, ours in _NAMES.items()}
+    counters = {}
+    for field, printed_name in _PORT_COUNTERS.items():
+        count = stats.get(printed_name)
+        counters[field] = None if count is None or count < 0 else count
+    return counters
+
+
+def _port(port: mm_dpctl.Port, counters: Mapping[str, Optional[int]], delta: Optional[links.Growth]) -> Port:
+    return Port(
+        number=port["no"],
+        name=port["name"],
+        kind=port["type"].lower(),
+        rx_packets=counters["rx_packets"],
+        tx_packets=counters["tx_packets"],
+        rx_bytes=counters["rx_bytes"],
+        tx_bytes=counters["tx_bytes"],
+        rx_errors=counters["rx_errors"],
+        tx_errors=counters["tx_errors"],
+        rx_dropped=counters["rx_dropped"],
+        tx_dropped=counters["tx_dropped"],
+        delta=delta,
+    )
+
+
+def _other_switches(evidence: Evidence) -> _OtherSwitches:
+    """Open vSwitch and Linux bridges. None, without a gap, if the tools were not run or are not installed."""
+    if not evidence.was_collected(_OPEN_VSWITCH):
+        return _OtherSwitches()
+    listings = sections_by_name(evidence.text_optional(_OPEN_VSWITCH, accept=None) or "")
+    linux_bridges = evidence.parse_section_if_any(_OPEN_VSWITCH, listings.get("linux_bridges"), brctl.parse)
+    return _OtherSwitches(_open_vswitch(evidence, listings.get("bridges")), convert_each(_linux_bridge, linux_bridges))
+
+
+def _linux_bridge(bridge: brctl.Bridge) -> LinuxBridge:
+    return LinuxBridge(name=bridge["name"], ports=bridge["ports"])
+
+
+def _open_vswitch(evidence: Evidence, listing: Optional[Section]) -> Optional[OpenVswitch]:
+    if listing is None:
+        return None
+    switch = evidence.parse_section_if_any(_OPEN_VSWITCH, listing, ovs_vsctl.parse)
+    if switch is None:
+        return OpenVswitch(version=None, bridges=None)
+    return OpenVswitch(version=switch["version"], bridges=[_open_vswitch_bridge(bridge) for bridge in switch["bridges"]])
+
+
+def _open_vswitch_bridge(bridge: ovs_vsctl.Bridge) -> OpenVswitchBridge:
+    interfaces = [interface for port in bridge["ports"] for interface in port["interfaces"]]
+    return OpenVswitchBridge(
+        name=bridge["name"],
+        ports=[port["name"] for port in bridge["ports"]],
+        errors=[InterfaceError(interface=interface["name"], error=interface["error"]) for interface in interfaces if interface["error"]],
+    )

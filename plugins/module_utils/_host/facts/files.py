@@ -6,17 +6,27 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
+from typing import (
+    List,
+    Literal,
+    NamedTuple,
+    Optional,
+    Set,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import file_status
 from ._context import Evidence, first_line
 
+Kind = Literal["config", "identity", "log", "heap_dump"]
+
 
 class File(TypedDict):
     path: Annotated[str, "Its path."]
     service: Annotated[str | None, "The service: agent, api, bgp, zookeeper or cassandra."]
-    kind: Annotated[Literal["config", "identity", "log", "heap_dump"], "The file type."]
+    kind: Annotated[Kind, "The file type."]
     size_bytes: Annotated[int, "Its size, in bytes."]
     age_s: Annotated[int | None, "Time since the last modification, in seconds."]
     mode: Annotated[str, "Permissions, in octal."]
@@ -36,73 +46,85 @@ class Files(TypedDict):
     needed: Annotated[list[NeededFile], "Configuration files required by this host's services."]
 
 
-ITEMS: Tuple[str, ...] = ("agent.files",)
-GROUPS: Tuple[str, ...] = ()
+class _Requirement(NamedTuple):
+    """A file that a service needs to start correctly. Any one of its names is enough."""
 
-_ITEM = "agent.files"
+    service: str
+    names: Tuple[str, ...]
+    groups: Tuple[str, ...]
+
+
+_COMMAND = "agent.files"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ()
+
 # The locations of each service's files. The first match wins.
-_SERVICES: Tuple[Tuple[str, str], ...] = (
-    ("bgp", r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\."),
-    ("agent", r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/"),
-    ("api", r"/etc/midonet-cluster/|/etc/midonet/|/usr/share/midonet-api/|/var/log/(?:tomcat|midonet-cluster)|/root/\.midonetrc"),
-    ("zookeeper", r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/"),
-    ("cassandra", r"/etc/cassandra/|/var/(?:log|lib)/cassandra/"),
+_LOCATIONS = {
+    "bgp": r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\.",
+    "agent": r"/etc/midolman/|/etc/midonet_host_id\.|/var/log/midolman/",
+    "api": r"/etc/midonet-cluster/|/etc/midonet/|/usr/share/midonet-api/|/var/log/(?:tomcat|midonet-cluster)|/root/\.midonetrc",
+    "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/",
+    "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
+}
+_REQUIREMENTS = (
+    _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
+    _Requirement("agent", ("midolman-env.sh",), groups=("compute", "gateway")),
+    _Requirement("agent", ("logback.xml",), groups=("compute", "gateway")),
+    _Requirement("zookeeper", ("zoo.cfg",), groups=("zookeeper",)),
+    _Requirement("cassandra", ("cassandra.yaml",), groups=("cassandra",)),
+    _Requirement("api", ("web.xml", "midonet.conf"), groups=("api",)),  # the first is the legacy one
 )
-_KINDS: Tuple[Tuple[str, str], ...] = (
-    ("heap_dump", r"\.hprof$"),
-    ("log", r"^/var/log/"),
-    ("identity", r"/midonet_host_id\.|/host_uuid\."),
-    ("config", r""),
-)
-_DENIED = "Permission denied"
-# Files that a service needs to start correctly.
-_NEEDED: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
-    ("agent", "midolman.conf", ("compute", "gateway")),
-    ("agent", "midolman-env.sh", ("compute", "gateway")),
-    ("agent", "logback.xml", ("compute", "gateway")),
-    ("zookeeper", "zoo.cfg", ("zookeeper",)),
-    ("cassandra", "cassandra.yaml", ("cassandra",)),
-)
-# Either file is enough; the first is the legacy one.
-_API = ("web.xml", "midonet.conf")
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    found = evidence.read(_ITEM, file_status.parse, accept=(0, 1), empty_is_known=False)
-    output = evidence.output(_ITEM)
-    complaints = [line.strip() for line in (output.stderr or "").splitlines() if line.strip()] if output is not None else []
-    for complaint in complaints:
-        evidence.note_missing(f"{_ITEM}: {first_line(complaint)}")
-    files = [_file(one, found["now_s"]) for one in found["files"]]
-    # A file that is missing from a truncated list may still exist.
-    unsure = any(_DENIED in one for one in complaints) or _ITEM in evidence.cut
-    return {"found": files, "needed": _needed(files, evidence.groups, unsure)}
+def build(evidence: Evidence) -> Files:
+    """The files that were found, and whether those that the host's groups need are among them."""
+    listing = evidence.read(_COMMAND, file_status.parse, accept=(0, 1), empty_is_known=False)
+    errors = evidence.stderr(_COMMAND)
+    for line in errors.splitlines():
+        if line.strip():
+            evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
+    files = [_file(status, listing["now_s"]) for status in listing["files"]]
+    # A file may still exist in an unreadable directory, or in the truncated part of the list.
+    list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
+    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete))
 
 
-def _file(one: file_status.File, now: Optional[int]) -> Dict[str, Any]:
-    return {
-        "path": one["path"],
-        "service": _first(_SERVICES, one["path"]),
-        "kind": _first(_KINDS, one["path"]),
-        "size_bytes": one["bytes"],
-        "age_s": None if now is None else now - one["modified_s"],
-        "mode": one["mode"],
-        "owner": one["owner"],
-    }
+def _file(status: file_status.File, now: Optional[int]) -> File:
+    return File(
+        path=status["path"],
+        service=_service(status["path"]),
+        kind=_kind(status["path"]),
+        size_bytes=status["bytes"],
+        age_s=None if now is None else now - status["modified_s"],
+        mode=status["mode"],
+        owner=status["owner"],
+    )
 
 
 @lru_cache(maxsize=256)
-def _first(table: Tuple[Tuple[str, str], ...], path: str) -> Optional[str]:
-    return next((name for name, pattern in table if re.search(pattern, path)), None)
+def _service(path: str) -> Optional[str]:
+    return next((service for service, locations in _LOCATIONS.items() if re.search(locations, path)), None)
 
 
-def _needed(files: List[Dict[str, Any]], groups: Tuple[str, ...], unsure: bool) -> List[Dict[str, Any]]:
-    """The files that these groups require, and whether each exists. That is unknown inside an unreadable directory."""
-    absent = None if unsure else False
-    names = {(one["service"], one["path"].rsplit("/", 1)[-1]) for one in files if one["kind"] == "config"}
-    wanted = [(service, name) for service, name, of in _NEEDED if set(of) & set(groups)]
-    told = [{"service": service, "name": name, "exists": (service, name) in names or absent} for service, name in wanted]
-    if "api" in groups:
-        told.append({"service": "api", "name": " or ".join(_API), "exists": any(("api", name) in names for name in _API) or absent})
-    return told
+def _kind(path: str) -> Kind:
+    if path.endswith(".hprof"):
+        return "heap_dump"
+    if path.startswith("/var/log/"):
+        return "log"
+    if "/midonet_host_id." in path or "/host_uuid." in path:
+        return "identity"
+    return "config"
+
+
+def _needed_files(files: List[File], groups: Set[str], list_is_complete: bool) -> List[NeededFile]:
+    """The files that these groups require, and whether each exists."""
+    config_files = {(file["service"], file["path"].rsplit("/", 1)[-1]) for file in files if file["kind"] == "config"}
+    needed = []
+    for requirement in _REQUIREMENTS:
+        if groups.isdisjoint(requirement.groups):
+            continue
+        is_listed = any((requirement.service, name) in config_files for name in requirement.names)
+        exists = is_listed if is_listed or list_is_complete else None
+        needed.append(NeededFile(service=requirement.service, name=" or ".join(requirement.names), exists=exists))
+    return needed

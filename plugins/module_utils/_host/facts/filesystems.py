@@ -4,12 +4,16 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    List,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import df
-from ..parsers._sections import placed, sections
-from ._context import Evidence, Missing
+from ..parsers._sections import placed
+from ._context import Evidence, Missing, sections_by_name
 
 
 class Filesystem(TypedDict):
@@ -21,37 +25,39 @@ class Filesystem(TypedDict):
     inodes_used_ratio: Annotated[float | None, "The share of inodes in use (0 to 1); null if inodes are unlimited."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.filesystems",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.filesystems"
 
-_ITEM = "underlay.filesystems"
+COMMANDS = (_COMMAND,)
+GROUPS = ()
+
 _KIBIBYTE = 1024  # the requested unit, used if the heading has none
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per mount point."""
-    parts = {part.name: part for part in sections(evidence.text(_ITEM))}
-    if "" not in parts:
-        raise Missing(f"{_ITEM} printed no disk usage table")
-    space = evidence.take(_ITEM, placed(df.parse(parts[""].text), parts[""]), empty_is_known=False)
-    inodes: List[df.FileSystem] = []
-    if "inodes" in parts:
-        inodes = evidence.try_take(_ITEM, placed(df.parse(parts["inodes"].text), parts["inodes"]), empty_is_known=False) or []
-    inodes_by_mount = {entry["mount"]: entry for entry in inodes}
-    return [_filesystem(entry, inodes_by_mount.get(entry["mount"])) for entry in space]
+def build(evidence: Evidence) -> List[Filesystem]:
+    """Join df's table of space with its table of inodes, by mount point."""
+    tables = sections_by_name(evidence.text(_COMMAND))
+    space_table = tables.get("")
+    if space_table is None:
+        raise Missing(f"{_COMMAND} printed no disk usage table")
+    space_rows = evidence.take(_COMMAND, placed(df.parse(space_table.text), space_table), empty_is_known=False)
+    inode_rows: List[df.FileSystem] = []
+    if "inodes" in tables:
+        inode_rows = evidence.parse_section(_COMMAND, tables["inodes"], df.parse, empty_is_known=False) or []
+    inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
+    return [_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
 
 
-def _filesystem(entry: df.FileSystem, inodes: Optional[df.FileSystem]) -> Dict[str, Any]:
-    unit = entry["block_bytes"] or _KIBIBYTE
-    return {
-        "device": entry["device"],
-        "mount": entry["mount"],
-        "size_bytes": _times(entry["total"], unit),
-        "available_bytes": _times(entry["available"], unit),
-        "used_ratio": entry["used_ratio"],
-        "inodes_used_ratio": inodes["used_ratio"] if inodes else None,
-    }
+def _filesystem(space: df.FileSystem, inodes: Optional[df.FileSystem]) -> Filesystem:
+    block_bytes = space["block_bytes"] or _KIBIBYTE
+    return Filesystem(
+        device=space["device"],
+        mount=space["mount"],
+        size_bytes=_in_bytes(space["total"], block_bytes),
+        available_bytes=_in_bytes(space["available"], block_bytes),
+        used_ratio=space["used_ratio"],
+        inodes_used_ratio=inodes["used_ratio"] if inodes else None,
+    )
 
 
-def _times(count: Optional[int], unit: int) -> Optional[int]:
-    return None if count is None else count * unit
+def _in_bytes(blocks: Optional[int], block_bytes: int) -> Optional[int]:
+    return None if blocks is None else blocks * block_bytes

@@ -5,14 +5,16 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, Optional, Tuple, TypedDict
+from typing import (
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import firewall_cmd, iptables_list, iptables_save, nft
 from ..parsers._packet_filter import Chain, Rule
-from ..parsers._sections import Section, placed, sections
-from . import _log
-from ._context import Evidence, Missing, first_line
+from ..parsers._sections import Section, placed
+from ._context import Evidence, Missing, first_line, sections_by_name
 
 
 class Nftables(TypedDict):
@@ -35,79 +37,85 @@ class Firewall(TypedDict):
     nftables: Nftables | None
 
 
-ITEMS: Tuple[str, ...] = ("underlay.firewall", "underlay.firewalld")
-GROUPS: Tuple[str, ...] = ()
-
-_ITEM = "underlay.firewall"
+_RULES = "underlay.firewall"
 _FIREWALLD = "underlay.firewalld"
-_TABLES = ("raw", "mangle", "nat", "filter", "security")
-_BY_NFT = "(nf_tables)"
+
+COMMANDS = (_RULES, _FIREWALLD)
+GROUPS = ()
+
+_IPTABLES_TABLES = ("raw", "mangle", "nat", "filter", "security")
+# The nftables families that see IPv4 packets.
+_IPV4_FAMILIES = ("ip", "inet", "netdev")
+_IPTABLES_USES_NFT = "(nf_tables)"
 # Output of `iptables -L`, the fallback for iptables-save.
-_LISTED = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
-_NOT_LOADED = "# nf_tables is not loaded"
+_IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
+_NFT_NOT_LOADED = "# nf_tables is not loaded"
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    parts = {part.name: part for part in sections(evidence.text(_ITEM, accept=None if _has_parts(evidence) else (0,)))}
-    listed = parts.get("", Section("", 1, ""))
-    parse = iptables_list.parse if _LISTED.search(listed.text) else iptables_save.parse
-    found = evidence.take(_ITEM, placed(parse(listed.text), listed), empty_is_known=False)
-    if found["hidden"] and not found["chains"] and not found["rules"]:
-        raise Missing(f"{_ITEM}: {found['hidden']}")
-    if found["hidden"]:
-        evidence.note_missing(f"{_ITEM}: {found['hidden']}")
-    return {
-        "loaded": found["loaded"],
-        "chains": found["chains"],
-        "rules": found["rules"],
-        "nftables": _nftables(evidence, parts.get("nft"), _BY_NFT in listed.text),
-        "firewalld": _firewalld(evidence),
-    }
+def build(evidence: Evidence) -> Firewall:
+    """The rules of iptables, which are required, and those of nftables and firewalld where they exist."""
+    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES)
+    accept = None if exit_code_is_from_nft else (0,)
+    listings = sections_by_name(evidence.text(_RULES, accept=accept))
+    iptables_listing = listings.get("", Section("", 1, ""))
+    iptables = _iptables(evidence, iptables_listing)
+    return Firewall(
+        loaded=iptables["loaded"],
+        chains=iptables["chains"],
+        rules=iptables["rules"],
+        nftables=_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
+        firewalld=_firewalld(evidence),
+    )
 
 
-def _firewalld(evidence: Evidence) -> Optional[Dict[str, Any]]:
+def _iptables(evidence: Evidence, listing: Section) -> iptables_save.PacketFilter:
+    """Parse either format. Raises Missing if there are rules that iptables cannot show, and no others."""
+    parse = iptables_list.parse if _IPTABLES_LIST.search(listing.text) else iptables_save.parse
+    iptables = evidence.take(_RULES, placed(parse(listing.text), listing), empty_is_known=False)
+    if iptables["hidden"]:
+        reason = f"{_RULES}: {iptables['hidden']}"
+        if not iptables["chains"] and not iptables["rules"]:
+            raise Missing(reason)
+        evidence.note_gap(reason)
+    return iptables
+
+
+def _nftables(evidence: Evidence, listing: Optional[Section], iptables_uses_nft: bool) -> Optional[Nftables]:
+    """The IPv4 nftables rules, without those that iptables has listed in a more readable form. None if they could not be listed."""
+    if listing is not None and _NFT_NOT_LOADED in listing.text:
+        return Nftables(chains=[], rules=[])
+    ruleset = evidence.parse_section_if_any(_RULES, listing, nft.parse)
+    if ruleset is None:
+        return None
+
+    def is_wanted(chain_name: str) -> bool:
+        family, table, _name = chain_name.split(" ", 2)
+        listed_by_iptables = iptables_uses_nft and family == "ip" and table in _IPTABLES_TABLES
+        return family in _IPV4_FAMILIES and not listed_by_iptables
+
+    return Nftables(
+        chains=[chain for chain in ruleset["chains"] if is_wanted(chain["name"])],
+        rules=[rule for rule in ruleset["rules"] if is_wanted(rule["chain"])],
+    )
+
+
+def _firewalld(evidence: Evidence) -> Optional[firewall_cmd.Firewalld]:
     """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
-    if not _log.asked(evidence, _FIREWALLD):
+    if not evidence.was_collected(_FIREWALLD):
         return None
     # It exits with 252 if the daemon is stopped, and may print that on either stream.
-    output = evidence.output(_FIREWALLD)
-    said = first_line((output.stdout or "") + (output.stderr or "")) if output is not None else ""
-    if "not running" in said:
-        return {"running": False, "zones": []}
-    found = evidence.read_optional(_FIREWALLD, firewall_cmd.parse) if said else None
-    return None if found is None else {"running": found["running"], "zones": [zone for zone in map(dict, found["zones"]) if _is_used(zone)]}
+    status_line = first_line(evidence.stdout(_FIREWALLD) + evidence.stderr(_FIREWALLD))
+    if not status_line:
+        return None
+    if "not running" in status_line:
+        return firewall_cmd.Firewalld(running=False, zones=[])
+    firewalld = evidence.read_optional(_FIREWALLD, firewall_cmd.parse)
+    if firewalld is None:
+        return None
+    used_zones = [zone for zone in firewalld["zones"] if _is_used(zone)]
+    return firewall_cmd.Firewalld(running=firewalld["running"], zones=used_zones)
 
 
-def _is_used(zone: Dict[str, Any]) -> bool:
+def _is_used(zone: firewall_cmd.Zone) -> bool:
     """Whether the zone receives traffic. Most predefined zones don't."""
     return bool(zone["active"] or zone["interfaces"] or zone["sources"])
-
-
-def _has_parts(evidence: Evidence) -> bool:
-    """Whether the output includes the second section, in which case the exit code is nft's."""
-    output = evidence.output(_ITEM)
-    return output is not None and "### nft" in (output.stdout or "")
-
-
-def _nftables(evidence: Evidence, part: Optional[Section], told: bool) -> Optional[Dict[str, Any]]:
-    """The IPv4 nftables rules; None if they could not be listed.
-
-    told   iptables has already listed its tables, in a more readable form
-    """
-    if part is None or not part.text.strip():
-        return None
-    if _NOT_LOADED in part.text:
-        return {"chains": [], "rules": []}
-    found = evidence.try_take(_ITEM, placed(nft.parse(part.text), part))
-    if found is None:
-        return None
-
-    def wanted(chain: str) -> bool:
-        family, table, _name = chain.split(" ", 2)
-        return family in ("ip", "inet", "netdev") and not (told and family == "ip" and table in _TABLES)
-
-    return {
-        "chains": [chain for chain in found["chains"] if wanted(chain["name"])],
-        "rules": [rule for rule in found["rules"] if wanted(rule["chain"])],
-    }

@@ -4,9 +4,14 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Literal, Tuple, TypedDict
+from typing import (
+    Literal,
+    TypedDict,
+)
 
 from ..annotated import Annotated
+from ..parsers import system
+from ..parsers._parsed import blank
 from . import _shared
 from ._context import Evidence
 
@@ -39,30 +44,41 @@ class Host(TypedDict):
     uptime_s: Annotated[float | None, "Time since boot, in seconds."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.system",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.system"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ()
+
 # Roles whose commands have nothing to find on a host without an agent.
-_OF_AGENTS = ("agent.", "nsdb.", "overlay.")
+_AGENT_ROLES = ("agent.", "nsdb.", "overlay.")
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    # The command reads two files, and hosts only have one of them, so ignore the exit code.
-    found = evidence.read_optional("underlay.system", _shared.parse_system, accept=None, empty_is_known=False)
+def build(evidence: Evidence) -> Host:
+    """The host's entry in the record, and what it reports about its operating system."""
+    reported = read_system(evidence)
     without_agent = list(evidence.host.get("without_agent") or ())
-    return {
-        "name": evidence.name,
-        "groups": sorted(evidence.groups),
-        "without_agent": without_agent,
-        "uid": found["uid"] if found else None,
-        "address": evidence.host.get("address") or None,
-        "generation": evidence.generation,
-        "answer": evidence.host.get("state"),
-        "answer_reason": evidence.host.get("reason") or "",
-        "missing": [item for item in evidence.not_obtained() if not (without_agent and item.startswith(_OF_AGENTS))],
-        "hostname": found["hostname"] if found else None,
-        "os_id": found["os_id"] if found else None,
-        "os_version": found["os_version"] if found else None,
-        "kernel": found["kernel"] if found else None,
-        "uptime_s": found["uptime_s"] if found else None,
-    }
+    missing = evidence.not_obtained()
+    if without_agent:
+        missing = [command_id for command_id in missing if not command_id.startswith(_AGENT_ROLES)]
+    return Host(
+        name=evidence.name,
+        groups=sorted(evidence.groups),
+        without_agent=without_agent,
+        uid=reported["uid"],
+        address=evidence.host.get("address") or None,
+        generation=evidence.generation,
+        answer=evidence.host.get("state"),
+        answer_reason=evidence.host.get("reason") or "",
+        missing=missing,
+        hostname=reported["hostname"],
+        os_id=reported["os_id"],
+        os_version=reported["os_version"],
+        kernel=reported["kernel"],
+        uptime_s=reported["uptime_s"],
+    )
+
+
+def read_system(evidence: Evidence) -> system.System:
+    """What the host reports about itself; all None, with a gap, if it could not be read."""
+    # The command reads two files, and hosts only have one of them, so ignore the exit code.
+    return evidence.read_optional(_COMMAND, _shared.parse_system, accept=None, empty_is_known=False) or blank(system.System)

@@ -5,13 +5,18 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    Optional,
+    Set,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import modinfo, proc_modules
-from ..parsers._sections import placed, sections
+from ..parsers._sections import Section
 from . import _shared
-from ._context import Evidence, Missing
+from ._context import Evidence, Missing, sections_by_name
+from .host import read_system
 
 
 class Kernel(TypedDict):
@@ -25,43 +30,46 @@ class Kernel(TypedDict):
     nftables_in_use: Annotated[bool | None, "Something other than a module holds nf_tables, as each of its rules does."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.kernel_modules",)
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+_COMMAND = "underlay.kernel_modules"
 
-_ITEM = "underlay.kernel_modules"
-_NAMES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
-_NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
-_NO_MATCH = 1  # grep's exit code, which is the item's
+COMMANDS = (_COMMAND,)
+GROUPS = ("compute", "gateway")
+
+_OVS_MODULES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
+_MODULE_NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
+_GREP_FOUND_NOTHING = 1
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
+def build(evidence: Evidence) -> Kernel:
+    """Combine /proc/modules, modinfo and the list of built-in modules. Any one of them is enough."""
     # The exit code comes from the search for built-in modules, which usually finds none.
-    text = evidence.text(_ITEM, accept=None)
-    output = evidence.output(_ITEM)
-    stderr = (output.stderr or "") if output is not None else ""
-    parts = {part.name: part for part in sections(text)}
-    listed = parts.get("")
-    modules = evidence.try_take(_ITEM, placed(_shared.parse_proc_modules(listed.text), listed), empty_is_known=False) if listed else None
-    asked = parts.get("modinfo")
-    file: Optional[modinfo.ModuleFile] = None
-    if asked and asked.text.strip():
-        file = evidence.try_take(_ITEM, placed(_shared.parse_modinfo(asked.text), asked))
-    built_in = _built_in(parts["builtin"].text if "builtin" in parts else None, output.exit_code if output is not None else None, file)
-    no_file = file is None and bool(_NOT_FOUND.search(stderr))
-    if modules is None and file is None and built_in is None and not no_file:
-        raise Missing(f"{_ITEM} has no module information")
+    listings = sections_by_name(evidence.text(_COMMAND, accept=None))
+    modules = None
+    if "" in listings:
+        modules = evidence.parse_section(_COMMAND, listings[""], _shared.parse_proc_modules, empty_is_known=False)
+    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), _shared.parse_modinfo)
+    built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
+
+    ovs_is_known = ovs_file is not None or built_in is not None or _file_is_missing(evidence)
+    if modules is None and not ovs_is_known:
+        raise Missing(f"{_COMMAND} has no module information")
     if modules is None:
-        evidence.note_missing(f"{_ITEM} has no list of loaded modules")
-    names = None if modules is None else sorted(module["name"] for module in modules)
-    return {
-        "ovs_loaded": None if names is None else any(name in names for name in _NAMES),
-        "ovs_built_in": built_in,
-        "ovs_file": file["filename"] if file else None,
-        "ovs_matches_running": _matches(evidence, file, built_in, no_file),
-        "modules": names,
-        "nftables_in_use": None if modules is None else any(map(_holds_nftables_rules, modules)),
-    }
+        evidence.note_gap(f"{_COMMAND} has no list of loaded modules")
+        names = None
+        ovs_loaded = None
+        nftables_in_use = None
+    else:
+        names = sorted(module["name"] for module in modules)
+        ovs_loaded = any(name in names for name in _OVS_MODULES)
+        nftables_in_use = any(map(_holds_nftables_rules, modules))
+    return Kernel(
+        ovs_loaded=ovs_loaded,
+        ovs_built_in=built_in,
+        ovs_file=ovs_file["filename"] if ovs_file else None,
+        ovs_matches_running=built_in or _matches_running_kernel(evidence, ovs_file),
+        modules=names,
+        nftables_in_use=nftables_in_use,
+    )
 
 
 def _holds_nftables_rules(module: proc_modules.Module) -> bool:
@@ -71,30 +79,42 @@ def _holds_nftables_rules(module: proc_modules.Module) -> bool:
     return module["references"] is None or module["references"] > len(module["used_by"])
 
 
-def _built_in(listed: Optional[str], exit_code: Optional[int], file: Optional[modinfo.ModuleFile]) -> Optional[bool]:
-    if file is not None and file["built_in"]:
+def _is_built_in(evidence: Evidence, search_result: Optional[Section], ovs_file: Optional[modinfo.ModuleFile]) -> Optional[bool]:
+    """Whether Open vSwitch is built into the kernel, according to modinfo or to the search of modules.builtin."""
+    if ovs_file is not None and ovs_file["built_in"]:
         return True
-    if listed is None:
+    if search_result is None:
         return None
-    if "/openvswitch.ko" in listed:
+    if "/openvswitch.ko" in search_result.text:
         return True
     # The same search looks for vxlan: a hit means that the list was read.
-    return False if exit_code == _NO_MATCH or listed.strip() else None
+    list_was_read = evidence.exit_code(_COMMAND) == _GREP_FOUND_NOTHING or search_result.text.strip()
+    return False if list_was_read else None
 
 
-def _matches(evidence: Evidence, file: Optional[modinfo.ModuleFile], built_in: Optional[bool], no_file: bool) -> Optional[bool]:
+def _file_is_missing(evidence: Evidence) -> bool:
+    return _MODULE_NOT_FOUND.search(evidence.stderr(_COMMAND)) is not None
+
+
+def _matches_running_kernel(evidence: Evidence, ovs_file: Optional[modinfo.ModuleFile]) -> Optional[bool]:
     """Whether the module that would be loaded was built for the running kernel; a missing file does not match."""
-    if built_in:
-        return True
-    if file is None:
-        return False if no_file else None
-    running = evidence.read_optional("underlay.system", _shared.parse_system, accept=None, empty_is_known=False)
-    release = running["kernel"] if running else None
-    if release is None:
+    if ovs_file is None:
+        return False if _file_is_missing(evidence) else None
+    running_release = read_system(evidence)["kernel"]
+    if running_release is None:
         return None
-    told: List[bool] = []
-    if file["vermagic"]:
-        told.append(file["vermagic"].split()[0] == release)
-    if file["filename"] and file["filename"].startswith("/lib/modules/"):
-        told.append(file["filename"].split("/")[3] == release)
-    return all(told) if told else None
+    releases = _releases_of(ovs_file)
+    if not releases:
+        return None
+    return releases == {running_release}
+
+
+def _releases_of(module_file: modinfo.ModuleFile) -> Set[str]:
+    """The kernel releases that a module's version magic and its directory name."""
+    releases = set()
+    if module_file["vermagic"]:
+        releases.add(module_file["vermagic"].split()[0])
+    path = module_file["filename"] or ""
+    if path.startswith("/lib/modules/"):
+        releases.add(path.split("/")[3])
+    return releases

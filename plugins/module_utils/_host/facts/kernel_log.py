@@ -4,12 +4,18 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    Dict,
+    List,
+    Optional,
+    Tuple,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import kernel_log
-from ._context import Evidence, Missing, first_line
-from ._log import HOUR_S
+from ._context import Evidence, Missing, age_s
+from ._log import is_in_last_hour
 
 
 class Event(TypedDict):
@@ -31,37 +37,41 @@ class KernelLog(TypedDict):
     events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.kernel_log",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.kernel_log"
 
-_ITEM = "underlay.kernel_log"
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    log = evidence.read(_ITEM, kernel_log.parse, accept=None, empty_is_known=False)
-    output = evidence.output(_ITEM)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if complaint and not log["lines"]:
+def build(evidence: Evidence) -> KernelLog:
+    """The known messages in the kernel's buffer."""
+    log = evidence.read(_COMMAND, kernel_log.parse, accept=None, empty_is_known=False)
+    error = evidence.error_line(_COMMAND)
+    if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
-        raise Missing(f"{_ITEM}: {complaint}")
-    return {"events": _together(log["events"], log["now_s"])}
+        raise Missing(f"{_COMMAND}: {error}")
+    return KernelLog(events=[_event(messages, log["now_s"]) for messages in _group(log["events"])])
 
 
-def _together(events: List[kernel_log.Event], now: Optional[float]) -> List[Dict[str, Any]]:
-    """Group messages by signature and subject, ordered by last occurrence. Each group quotes its last message."""
-    counted: Dict[Tuple[str, Optional[str]], Dict[str, Any]] = {}
-    for event in events:
-        key = (event["signature"], event["subject"])
-        before = counted.pop(key, {"count": 0, "last_hour": 0})
-        last = event["epoch_s"]
-        counted[key] = {
-            "signature": event["signature"],
-            "subject": event["subject"],
-            "count": before["count"] + 1,
-            "last_hour": before["last_hour"] + (now is not None and last is not None and now - last <= HOUR_S),
-            "last_epoch_s": last,
-            "age_s": None if now is None or last is None else round(max(0.0, now - last), 3),
-            "message": event["message"],
-        }
-    return list(counted.values())
+def _group(messages: List[kernel_log.Event]) -> List[List[kernel_log.Event]]:
+    """Group messages by signature and subject, ordered by last occurrence."""
+    groups: Dict[Tuple[str, Optional[str]], List[kernel_log.Event]] = {}
+    for message in messages:
+        key = (message["signature"], message["subject"])
+        groups[key] = groups.pop(key, [])  # moves it to the end
+        groups[key].append(message)
+    return list(groups.values())
+
+
+def _event(messages: List[kernel_log.Event], now: Optional[float]) -> Event:
+    last = messages[-1]
+    age = age_s(last["epoch_s"], now)
+    return Event(
+        signature=last["signature"],
+        subject=last["subject"],
+        count=len(messages),
+        last_hour=sum(is_in_last_hour(message["epoch_s"], now) for message in messages),
+        last_epoch_s=last["epoch_s"],
+        age_s=None if age is None else max(0.0, age),
+        message=last["message"],
+    )

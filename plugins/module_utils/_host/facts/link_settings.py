@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple, TypedDict
+from typing import (
+    List,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import ethtool
@@ -30,27 +33,43 @@ class LinkSettings(TypedDict):
     offloads: Annotated[list[str], "Checksum, segmentation and tunnel offloads that are on."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.link_settings",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.link_settings"
 
-_KEPT = ("name", "speed_mbps", "duplex", "auto_negotiation", "link_detected", "driver", "driver_version", "firmware", "bus")
+COMMANDS = (_COMMAND,)
+GROUPS = ()
+
 _OFFLOADS = (
-    "rx-checksumming", "tx-checksumming", "tcp-segmentation-offload", "generic-segmentation-offload", "generic-receive-offload",
-    "tx-gre-segmentation", "tx-udp_tnl-segmentation", "tx-udp_tnl-csum-segmentation",
-)  # fmt: skip
-_LRO = "large-receive-offload"
+    "rx-checksumming",
+    "tx-checksumming",
+    "tcp-segmentation-offload",
+    "generic-segmentation-offload",
+    "generic-receive-offload",
+    "tx-gre-segmentation",
+    "tx-udp_tnl-segmentation",
+    "tx-udp_tnl-csum-segmentation",
+)
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per physical interface. An empty list where there is none (containers, some clouds)."""
-    found = evidence.read("underlay.link_settings", _shared.parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
-    return [_settings(device) for device in found if device["name"] is not None]
+def build(evidence: Evidence) -> List[LinkSettings]:
+    """What ethtool reports for each physical interface. An empty list where there is none (containers, some clouds)."""
+    devices = evidence.read(_COMMAND, _shared.parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
+    return [_settings(device["name"], device) for device in devices if device["name"] is not None]
 
 
-def _settings(device: ethtool.Device) -> Dict[str, Any]:
-    offload = device["features"].get(_LRO)
-    kept: Dict[str, Any] = {name: device[name] for name in _KEPT}  # type: ignore[literal-required]
-    kept["large_receive_offload"] = offload["on"] if offload else None
-    kept["large_receive_offload_fixed"] = offload["fixed"] if offload else None
-    kept["offloads"] = [name for name in _OFFLOADS if name in device["features"] and device["features"][name]["on"]]
-    return kept
+def _settings(name: str, device: ethtool.Device) -> LinkSettings:
+    features = device["features"]
+    lro = features.get("large-receive-offload")
+    return LinkSettings(
+        name=name,
+        speed_mbps=device["speed_mbps"],
+        duplex=device["duplex"],
+        auto_negotiation=device["auto_negotiation"],
+        link_detected=device["link_detected"],
+        driver=device["driver"],
+        driver_version=device["driver_version"],
+        firmware=device["firmware"],
+        bus=device["bus"],
+        large_receive_offload=lro["on"] if lro else None,
+        large_receive_offload_fixed=lro["fixed"] if lro else None,
+        offloads=[offload for offload in _OFFLOADS if offload in features and features[offload]["on"]],
+    )

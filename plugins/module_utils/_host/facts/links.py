@@ -5,11 +5,17 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict, cast
+from typing import (
+    Any,
+    List,
+    Mapping,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import ip_link
-from ._context import Evidence, delta, ratio
+from ._context import Evidence, counter_deltas
 
 
 class Growth(TypedDict):
@@ -30,43 +36,68 @@ class Link(ip_link.Link):
     delta: Growth | None
 
 
-ITEMS: Tuple[str, ...] = ("underlay.ip_link",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.ip_link"
 
-GROWING = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
+COMMANDS = (_COMMAND,)
+GROUPS = ()
+
+_COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per interface."""
-    with_taps = "tap counters" not in evidence.host.get("skip", ())
+def build(evidence: Evidence) -> List[Link]:
+    """The interfaces of the first sample, each with its growth until the second."""
+    with_taps = evidence.wants_tap_counters
     parse = partial(ip_link.parse, tap_counters=with_taps)
-    first = evidence.read("underlay.ip_link", parse, empty_is_known=False)
+    first_sample = evidence.read(_COMMAND, parse, empty_is_known=False)
+    second_sample = evidence.read_second_sample(_COMMAND, parse) or []
+    seconds = evidence.seconds_between(_COMMAND)
     # A recreated interface has a new index.
-    second = {(link["name"], link["index"]): link for link in evidence.read_second_sample("underlay.ip_link", parse) or []}
-    seconds = evidence.seconds_between("underlay.ip_link")
-    links = cast(List[Dict[str, Any]], first)
-    for link in links:
-        counted = with_taps or not link["name"].startswith("tap")
-        link["delta"] = growth(link, second.get((link["name"], link["index"])), seconds) if counted else None
+    later_links = {(link["name"], link["index"]): link for link in second_sample}
+    links = []
+    for link in first_sample:
+        delta = None
+        if with_taps or not link["name"].startswith("tap"):
+            delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
+        links.append(Link(**link, delta=delta))
     return links
 
 
-def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Dict[str, Any]]:
-    """delta() of an interface's or a datapath port's counters, with the shares of bad and of dropped packets in both directions."""
-    grown = delta(before, after, seconds, GROWING)
-    if grown is None:
+def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Growth]:
+    """The growth of an interface's or a datapath port's counters; None without a second sample or after a reset."""
+    if after is None or seconds is None:
         return None
-    if after and after.get("rx_missed") and before.get("rx_missed") is not None:
+    deltas = counter_deltas(before, after, _COUNTERS)
+    if deltas is None:
+        return None
+    rx_dropped = deltas["rx_dropped"]
+    if after.get("rx_missed") and before.get("rx_missed") is not None:
         # /proc/net/dev adds the two up as well.
-        grown["rx_dropped"] = _sum(grown["rx_dropped"], max(0, after["rx_missed"] - before["rx_missed"]))
-    packets = _sum(grown["rx_packets"], grown["tx_packets"])
-    if packets is not None and grown["rx_errors"] == grown["tx_errors"] == grown["rx_dropped"] == grown["tx_dropped"] == 0:
-        grown["error_ratio"] = grown["drop_ratio"] = 0.0
-    else:
-        grown["error_ratio"] = ratio(_sum(grown["rx_errors"], grown["tx_errors"]), packets)
-        grown["drop_ratio"] = ratio(_sum(grown["rx_dropped"], grown["tx_dropped"]), packets)
-    return grown
+        rx_missed = max(0, after["rx_missed"] - before["rx_missed"])
+        rx_dropped = _add(rx_dropped, rx_missed)
+    packets = _add(deltas["rx_packets"], deltas["tx_packets"])
+    errors = _add(deltas["rx_errors"], deltas["tx_errors"])
+    drops = _add(rx_dropped, deltas["tx_dropped"])
+    return Growth(
+        seconds=seconds,
+        rx_packets=deltas["rx_packets"],
+        rx_errors=deltas["rx_errors"],
+        rx_dropped=rx_dropped,
+        tx_packets=deltas["tx_packets"],
+        tx_errors=deltas["tx_errors"],
+        tx_dropped=deltas["tx_dropped"],
+        error_ratio=_bad_share(errors, packets),
+        drop_ratio=_bad_share(drops, packets),
+    )
 
 
-def _sum(one: Optional[int], other: Optional[int]) -> Optional[int]:
-    return None if one is None or other is None else one + other
+def _add(first: Optional[int], second: Optional[int]) -> Optional[int]:
+    if first is None or second is None:
+        return None
+    return first + second
+
+
+def _bad_share(bad: Optional[int], good: Optional[int]) -> Optional[float]:
+    """The fraction of all packets that is bad (0 to 1); 0 without any packets, and None if a number is unknown."""
+    if bad is None or good is None:
+        return None
+    return round(bad / (bad + good), 6) if bad else 0.0

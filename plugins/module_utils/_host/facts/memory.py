@@ -4,13 +4,19 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    List,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import meminfo, proc_status
-from . import _daemons, _parts, _shared
-from ._context import Evidence, Missing
-from .processes import program
+from . import _shared
+from ._context import Evidence, Missing, share
+from ._daemons import PROCESSES, hides_processes
+from ._kernel_files import RESOURCES, read_resources
+from .processes import identify_program
 
 
 class Swapped(TypedDict):
@@ -34,47 +40,59 @@ class Memory(TypedDict):
     swapped: Annotated[list[Swapped] | None, "Processes with swapped memory, the largest first; null if not requested."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.resources", "agent.processes")
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (RESOURCES, PROCESSES)
+GROUPS = ()
 
 _SERVICES = ("agent", "cluster", "tomcat", "zookeeper", "cassandra")
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    text = _parts.resources(evidence).get("/proc/meminfo")
+def build(evidence: Evidence) -> Memory:
+    """The totals of /proc/meminfo, and the processes that are swapped out."""
+    text = read_resources(evidence).get("/proc/meminfo")
     if text is None:
-        raise Missing("underlay.resources does not include /proc/meminfo")
-    memory = evidence.take("underlay.resources", meminfo.parse(text), empty_is_known=False)
-    total, available = memory["total_bytes"], memory["available_bytes"]
-    if available is None and memory["free_bytes"] is not None and memory["cached_bytes"] is not None:
-        available = memory["free_bytes"] + memory["cached_bytes"] + (memory["buffers_bytes"] or 0)
-    swapped = _swapped(evidence)
-    return {
-        "total_bytes": total,
-        "available_bytes": available,
-        "available_ratio": round(available / total, 6) if total and available is not None else None,
-        "swap_total_bytes": memory["swap_total_bytes"],
-        "swap_free_bytes": memory["swap_free_bytes"],
-        "services_swapped_bytes": None if swapped is None else sum(one["bytes"] for one in swapped if one["program"] in _SERVICES),
-        "swapped": swapped,
-    }
+        raise Missing(f"{RESOURCES} does not include /proc/meminfo")
+    memory = evidence.take(RESOURCES, meminfo.parse(text), empty_is_known=False)
+    available = _available_bytes(memory)
+    swapped = _swapped_processes(evidence)
+    return Memory(
+        total_bytes=memory["total_bytes"],
+        available_bytes=available,
+        available_ratio=share(available, memory["total_bytes"]),
+        swap_total_bytes=memory["swap_total_bytes"],
+        swap_free_bytes=memory["swap_free_bytes"],
+        services_swapped_bytes=None if swapped is None else _bytes_of_services(swapped),
+        swapped=swapped,
+    )
 
 
-def _swapped(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """Processes with swapped memory, the largest first; an empty list when there is none."""
-    part = _parts.parts(evidence, "underlay.resources").get("swapped")
-    if part is None:
+def _available_bytes(memory: meminfo.Memory) -> Optional[int]:
+    """MemAvailable, or an estimate of it before Linux 3.14."""
+    if memory["available_bytes"] is not None:
+        return memory["available_bytes"]
+    if memory["free_bytes"] is None or memory["cached_bytes"] is None:
         return None
-    found = _parts.read(evidence, "underlay.resources", part, proc_status.parse) or []
-    swapped = [process for process in found if process["pid"] is not None and process["swapped_bytes"]]
-    if not swapped:
-        return None if _daemons.hides(evidence, "underlay.resources") else []
-    # These files have no command lines, so take them from agent.processes.
-    output = evidence.output("agent.processes")
-    known = {process["pid"]: process["command"] for process in _shared.parse_ps(output.stdout or "").data} if output is not None else {}
-    entries = [
-        {"pid": process["pid"], "bytes": process["swapped_bytes"], "program": program(known.get(process["pid"] or 0, ""))}
-        for process in swapped
+    return memory["free_bytes"] + memory["cached_bytes"] + (memory["buffers_bytes"] or 0)
+
+
+def _bytes_of_services(swapped: List[Swapped]) -> int:
+    return sum(process["bytes"] for process in swapped if process["program"] in _SERVICES)
+
+
+def _swapped_processes(evidence: Evidence) -> Optional[List[Swapped]]:
+    """Processes with swapped memory, the largest first; an empty list when there is none."""
+    section = evidence.sections(RESOURCES).get("swapped")
+    if section is None:
+        return None
+    statuses = evidence.parse_section_if_any(RESOURCES, section, proc_status.parse) or []
+    swapped = [
+        Swapped(pid=status["pid"], bytes=status["swapped_bytes"], program=None)
+        for status in statuses
+        if status["pid"] is not None and status["swapped_bytes"]
     ]
-    return sorted(entries, key=lambda entry: (-int(entry["bytes"] or 0), int(entry["pid"] or 0)))
+    if not swapped:
+        return None if hides_processes(evidence, RESOURCES) else []
+    # The status files have no command lines, so take them from the list of processes.
+    command_lines = {process["pid"]: process["command"] for process in _shared.parse_ps(evidence.stdout(PROCESSES)).data}
+    for process in swapped:
+        process["program"] = identify_program(command_lines.get(process["pid"], ""))
+    return sorted(swapped, key=lambda process: (-process["bytes"], process["pid"]))

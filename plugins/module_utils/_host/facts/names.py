@@ -4,12 +4,19 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple, TypedDict
+from typing import (
+    List,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import getent_hosts
-from . import _parts
-from ._context import Evidence, Missing
+from ..parsers._sections import Section
+from ._context import (
+    COMMAND_NOT_FOUND,
+    Evidence,
+    Missing,
+)
 
 
 class Name(TypedDict):
@@ -19,29 +26,28 @@ class Name(TypedDict):
     addresses: Annotated[list[str], "The addresses it resolves to."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.names",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.names"
 
-_ITEM = "underlay.names"
-_NOT_FOUND = 127
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per name."""
+def build(evidence: Evidence) -> List[Name]:
+    """One lookup per section; the first is that of the host's own name."""
     # The exit code reflects the last name. 2 means that it does not resolve, which is a valid result.
-    parts = _parts.parts(evidence, _ITEM)
-    output = evidence.output(_ITEM)
-    if not parts or (output is not None and output.exit_code == _NOT_FOUND):
-        raise Missing(f"{_ITEM}: getent did not answer")
-    found = []
-    cut = output is not None and output.truncated
-    for place, (name, part) in enumerate(parts.items()):
-        if cut and place == len(parts) - 1:
-            # The output ends before the answer, possibly in the middle of the name.
-            break
-        entries = _parts.read(evidence, _ITEM, part, getent_hosts.parse) or []
-        addresses = list(dict.fromkeys(entry["address"] for entry in entries))
-        found.append({"name": name, "own": place == 0, "resolves": bool(addresses), "addresses": addresses})
-    if cut and not found:
-        raise Missing(f"{_ITEM}: cut off before the first answer")
-    return found
+    lookups = list(evidence.sections(_COMMAND).values())
+    output = evidence.output(_COMMAND)
+    if not lookups or output is None or output.exit_code == COMMAND_NOT_FOUND:
+        raise Missing(f"{_COMMAND}: getent did not answer")
+    if output.truncated:
+        # The output ends before the last answer, possibly in the middle of the name.
+        lookups.pop()
+    if not lookups:
+        raise Missing(f"{_COMMAND}: cut off before the first answer")
+    return [_name(evidence, lookup, own=index == 0) for index, lookup in enumerate(lookups)]
+
+
+def _name(evidence: Evidence, lookup: Section, own: bool) -> Name:
+    entries = evidence.parse_section_if_any(_COMMAND, lookup, getent_hosts.parse) or []
+    addresses = list(dict.fromkeys(entry["address"] for entry in entries))
+    return Name(name=lookup.name, own=own, resolves=bool(addresses), addresses=addresses)

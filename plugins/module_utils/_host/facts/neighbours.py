@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple
+from typing import List
 
 from ..parsers import ip_neigh
 from ._context import Evidence
@@ -14,10 +14,12 @@ class Neighbour(ip_neigh.Neighbour):
     """An entry of the IPv4 neighbour table."""
 
 
-ITEMS: Tuple[str, ...] = ("underlay.ip_neigh",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.ip_neigh"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per neighbour. An empty table is a valid result."""
-    return [dict(neighbour) for neighbour in evidence.read("underlay.ip_neigh", ip_neigh.parse)]
+def build(evidence: Evidence) -> List[Neighbour]:
+    """The entries as `ip neigh` lists them. An empty table is a valid result."""
+    return [Neighbour(**neighbour) for neighbour in evidence.read(_COMMAND, ip_neigh.parse)]

@@ -4,14 +4,23 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Literal, Optional, Set, Tuple, TypedDict
+from typing import (
+    Dict,
+    List,
+    Literal,
+    Mapping,
+    Optional,
+    Set,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import logs, midolman_conf, sockets
-from ..parsers._memo import memoised
 from ..parsers._sections import sections
 from . import _daemons, _log, _shared
-from ._context import Evidence, Missing, first_line
+from ._context import Evidence, age_s, is_path
+
+SessionEvent = Literal["connected", "disconnected", "expired"]
 
 
 class Session(TypedDict):
@@ -25,7 +34,7 @@ class Events(TypedDict):
 
     disconnects_last_hour: Annotated[int | None, "Sessions interrupted in the last hour (count)."]
     expirations_last_hour: Annotated[int | None, "Sessions that expired in the last hour (count). Expiry makes the agent exit."]
-    last: Annotated[Literal["connected", "disconnected", "expired"] | None, "The latest event."]
+    last: Annotated[SessionEvent | None, "The latest event."]
     last_age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
 
 
@@ -46,87 +55,125 @@ class Nsdb(TypedDict):
     events: Events | None
 
 
-ITEMS: Tuple[str, ...] = ("nsdb.sessions", "nsdb.zookeeper_connect", "nsdb.cassandra_connect", "agent.log", "api.log")
-GROUPS: Tuple[str, ...] = ("compute", "gateway", "api")
+_SESSIONS = "nsdb.sessions"
+_ZOOKEEPER_CONNECT = "nsdb.zookeeper_connect"
+_CASSANDRA_CONNECT = "nsdb.cassandra_connect"
+_LOGS = ("agent.log", "api.log")
 
-_PORT = 2181
+COMMANDS = (_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, *_LOGS)
+GROUPS = ("compute", "gateway", "api")
+
+_ZOOKEEPER_PORT = 2181
+# By the first word of the message.
+_EVENTS: Dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
+def build(evidence: Evidence) -> Nsdb:
+    """The host's open sessions, its attempts to connect, and the session events that it has logged."""
     sessions = _sessions(evidence)
-    data = {
-        "zookeeper_sessions": None if sessions is None else len(sessions),
-        "sessions": sessions,
-        "zookeeper": _daemons.attempts(evidence, "nsdb.zookeeper_connect"),
-        "cassandra": _daemons.attempts(evidence, "nsdb.cassandra_connect"),
-        **_events(evidence),
-    }
-    if all(value is None for name, value in data.items() if name != "event_log"):
-        raise Missing("; ".join(evidence.gaps) or "no data on NSDB connections was collected")
-    return data
+    zookeeper = _daemons.read_connections(evidence, _ZOOKEEPER_CONNECT)
+    cassandra = _daemons.read_connections(evidence, _CASSANDRA_CONNECT)
+    logs_by_command = _read_logs(evidence)
+    nsdb = Nsdb(
+        zookeeper_sessions=None if sessions is None else len(sessions),
+        sessions=sessions,
+        zookeeper=zookeeper,
+        cassandra=cassandra,
+        event_log=_keeps_event_log(evidence, logs_by_command),
+        events=_events(evidence, logs_by_command),
+    )
+    evidence.require_any(nsdb, "no data on NSDB connections was collected", besides="event_log")
+    return nsdb
 
 
-def _sessions(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    found = evidence.read_optional("nsdb.sessions", sockets.parse)
-    output = evidence.output("nsdb.sessions")
-    complaint = first_line(output.stderr) if output is not None else ""
-    if found is None or (not found and complaint):
+def _sessions(evidence: Evidence) -> Optional[List[Session]]:
+    connections = evidence.read_optional(_SESSIONS, sockets.parse)
+    if not connections and evidence.error_line(_SESSIONS):
         # The command always exits with 0, because having no connections is valid. Any error is about the tool.
-        if complaint:
-            evidence.note_missing(f"nsdb.sessions: {complaint}")
+        evidence.note_error_line(_SESSIONS)
         return None
-    config = evidence.output("agent.config")
-    ports = _ports((config and config.stdout) or "")
-    return [
-        {
-            "server": f"[{one['peer_address']}]:{one['peer_port']}"
-            if ":" in one["peer_address"]
-            else f"{one['peer_address']}:{one['peer_port']}",
-            "process": one["owners"][0]["name"] if one["owners"] else None,
-            "pid": one["owners"][0]["pid"] if one["owners"] else None,
-        }
-        for one in found
-        if one["peer_port"] in ports and one["state"] == "established"
-    ]
+    if connections is None:
+        return None
+    ports = _zookeeper_ports(evidence.stdout("agent.config"))
+    established = [connection for connection in connections if connection["state"] == "established"]
+    return [_session(connection) for connection in established if connection["peer_port"] in ports]
 
 
-@memoised
-def _ports(config: str) -> Set[int]:
+def _session(connection: sockets.Connection) -> Session:
+    address = connection["peer_address"]
+    if ":" in address:
+        address = f"[{address}]"
+    server = f"{address}:{connection['peer_port']}"
+    if not connection["owners"]:
+        return Session(server=server, process=None, pid=None)
+    owner = connection["owners"][0]
+    return Session(server=server, process=owner["name"], pid=owner["pid"])
+
+
+def _zookeeper_ports(config_files: str) -> Set[int]:
     """The ports of the configured servers, or the default port if the configuration is unknown."""
     ports: Set[int] = set()
-    for part in sections(config, is_name=lambda name: name.startswith("/")):
-        servers = _shared.parse_midolman_conf(part.text).data.get("zookeeper.zookeeper_hosts")
-        for server in midolman_conf.servers(servers, _PORT) if servers else ():
+    for file in sections(config_files, is_name=is_path):
+        servers = _shared.parse_midolman_conf(file.text).data.get("zookeeper.zookeeper_hosts")
+        if not servers:
+            continue
+        for server in midolman_conf.servers(servers, _ZOOKEEPER_PORT):
             port = server.rsplit(":", 1)[-1]
             if port.isdigit() and len(port) < 6:
                 ports.add(int(port))
-    return ports or {_PORT}
+    return ports or {_ZOOKEEPER_PORT}
 
 
-def _events(evidence: Evidence) -> Dict[str, Any]:
-    """Session events from the agent's and the API's event logs; None without an event log."""
-    records: List[logs.Record] = []
-    now: Optional[int] = None
-    anything = is_cut = False
-    looked: List[bool] = []
-    for item in ("agent.log", "api.log"):
-        log = _daemons.optional(evidence, item, _shared.parse_logs)
+def _read_logs(evidence: Evidence) -> Dict[str, logs.Log]:
+    """The logs of the agent and the API that could be read, by command ID."""
+    logs_by_command = {}
+    for command_id in _LOGS:
+        log = evidence.read_if_answered(command_id, logs.parse)
         if log is not None:
-            looked.append(_log.saw_all(evidence, item))
-        if log is not None and any(name.endswith(".event.log") for name in log["files"]):
-            anything, now = True, now if now is not None else log["now_s"]
-            is_cut = is_cut or _log.cut(evidence, item)
-            records += [one for one in log["records"] if (one["logger"] or "").endswith(".Nsdb")]
-    if not anything:
-        return {"event_log": False if looked and all(looked) else None, "events": None}
-    words = [(one["message"].split(" ", 1)[0], one["time_s"]) for one in records]
-    recent = [word for word, time in words if now is not None and time is not None and now - time <= _log.HOUR_S]
-    last = words[-1] if words and not is_cut else (None, None)
-    events = {
-        "disconnects_last_hour": None if now is None or is_cut else recent.count("DISCONNECT"),
-        "expirations_last_hour": None if now is None or is_cut else recent.count("CONN_EXPIRE"),
-        "last": {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}.get(last[0] or ""),
-        "last_age_s": None if now is None or last[1] is None else round(now - last[1], 3),
-    }
-    return {"event_log": True, "events": events}
+            logs_by_command[command_id] = log
+    return logs_by_command
+
+
+def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Optional[bool]:
+    if not logs_by_command:
+        return None
+    if any(map(_log.has_event_log, logs_by_command.values())):
+        return True
+    saw_every_file = all(_log.saw_every_file(evidence, command_id) for command_id in logs_by_command)
+    return False if saw_every_file else None
+
+
+def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Optional[Events]:
+    """Session events from the agent's and the API's event logs; None without an event log."""
+    event_logs = {command_id: log for command_id, log in logs_by_command.items() if _log.has_event_log(log)}
+    if not event_logs:
+        return None
+    if any(_log.lacks_end(evidence, command_id) for command_id in event_logs):
+        return Events(disconnects_last_hour=None, expirations_last_hour=None, last=None, last_age_s=None)
+    now = None
+    records: List[logs.Record] = []
+    for log in event_logs.values():
+        if now is None:
+            now = log["now_s"]
+        records += filter(_is_about_nsdb, log["records"])
+    last = records[-1] if records else None
+    return Events(
+        disconnects_last_hour=_count_last_hour(records, "disconnected", now),
+        expirations_last_hour=_count_last_hour(records, "expired", now),
+        last=_event(last) if last else None,
+        last_age_s=age_s(last["time_s"], now) if last else None,
+    )
+
+
+def _is_about_nsdb(record: logs.Record) -> bool:
+    return (record["logger"] or "").endswith(".Nsdb")
+
+
+def _event(record: logs.Record) -> Optional[SessionEvent]:
+    return _EVENTS.get(record["message"].split(" ", 1)[0])
+
+
+def _count_last_hour(records: List[logs.Record], event: SessionEvent, now: Optional[int]) -> Optional[int]:
+    if now is None:
+        return None
+    return sum(_log.is_in_last_hour(record["time_s"], now) for record in records if _event(record) == event)

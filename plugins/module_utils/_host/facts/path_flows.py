@@ -5,16 +5,27 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+from dataclasses import dataclass
+from typing import (
+    Any,
+    Dict,
+    Iterable,
+    List,
+    NamedTuple,
+    Optional,
+    Tuple,
+    TypedDict,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..flows import full_reader
 from ..parsers._sections import Section, sections
-from ._context import Evidence, Missing, NotApplicable
+from ._context import Evidence, Missing, NotApplicable, counter_deltas
 
 
-class PathFlow(TypedDict):
-    """Flows with the same endpoints, input port and outputs."""
+class Traffic(TypedDict):
+    """What a flow matches, and where it sends it."""
 
     sources: Annotated[list[str], "Source address (ARP sender) and its translation. Empty: any."]
     destinations: Annotated[list[str], "Destination address (ARP target) and its translation. Empty: any."]
@@ -29,6 +40,11 @@ class PathFlow(TypedDict):
     tunnel_to: Annotated[list[str], "Tunnel destination addresses."]
     tunnel_keys: Annotated[list[int], "Tunnel keys that the packets are sent with; a key stands for a virtual port."]
     out_ports: Annotated[list[int], "Output port numbers; empty for dropped traffic."]
+
+
+class PathFlow(Traffic):
+    """Flows with the same endpoints, input port and outputs."""
+
     packets: Annotated[int, "Packets since the flows were created (count)."]
     more: Annotated[int, "Packets between the samples (count); a lower bound."]
     mean_bytes: Annotated[int, "Mean packet size between the samples, in bytes; 0 without packets."]
@@ -74,154 +90,267 @@ class PathFlows(TypedDict):
     tunnel_keys: Annotated[list[KeyTotals], "Totals of all flows by the tunnel key that they set; empty above 20,000 flows."]
 
 
-ITEMS: Tuple[str, ...] = ("overlay.path",)
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+@dataclass
+class _FlowTotals:
+    """The flows of one dump that carry the same traffic."""
 
-_ITEM, _ROUND = "overlay.path", 2
-_PART = "flows "
-_NOBODY = "0.0.0.0"
-_ARP = 0x0806
-_COUNTERS = ("received", "sent", "refused", "dropped_in", "dropped_out", "filtered")
-_Key = Tuple[Any, ...]
+    traffic: Traffic
+    packets: int = 0
+    bytes: int = 0
+    last_used_ms: int = 0
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    if evidence.output(_ITEM, _ROUND) is None:
+class _Dump(NamedTuple):
+    """One sample of the flows: its time, and its totals by the values of their traffic."""
+
+    at_ms: int
+    totals: Dict[Tuple[str, ...], _FlowTotals]
+
+
+# A flow as full_reader returns it, and one of its keys, such as {"key": "IPv4", "src": …, "dst": …}.
+_Flow = Dict[str, Any]
+_FlowKey = Dict[str, Any]
+
+_COMMAND = "overlay.path"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ("compute", "gateway")
+
+# Followed by the time of the dump, in hundredths of a second.
+_DUMP_HEADER = "flows "
+_COUNTERS_HEADER = re.compile(r"counters ([0-9]{1,12}(?:\.[0-9]+)?)")
+_FLOW_COUNT = re.compile(r"[0-9]+ flow")
+_COUNTER_NAMES = ("received", "sent", "refused", "dropped_in", "dropped_out", "filtered")
+_COUNTER_LINE = re.compile(rf"(?m)^(\S+) ({'|'.join(_COUNTER_NAMES)}) ([0-9]{{1,20}})$")
+_PORT_TOTAL_LINE = re.compile(r"(?m)^([0-9]{1,10}) (received|sent) ([0-9]{1,20})$")
+_KEY_TOTAL_LINE = re.compile(r"(?m)^([0-9]{1,20}) tunnel ([0-9]{1,20})$")
+_WILDCARD_MASK = "0.0.0.0"
+_ETHER_TYPE_ARP = 0x0806
+
+
+def build(evidence: Evidence) -> PathFlows:
+    """The interface counters, which are read before and after two dumps of the flows, and the flows if they can be read."""
+    output = evidence.output(_COMMAND, round_number=2)
+    if output is None:
         raise NotApplicable("the flows between the VMs were not requested")
-    parts, output = list(sections(evidence.text(_ITEM, _ROUND))), evidence.output(_ITEM, _ROUND)
-    if output is not None and (output.truncated or output.state != "ok"):
-        raise Missing(f"{_ITEM}: the list of flows is incomplete")
-    readings, dumps = ([part for part in parts if part.name.startswith(name)] for name in ("counters", _PART))
-    window = [float(found[1]) for part in readings if (found := re.match(r"counters ([0-9]{1,12}(?:\.[0-9]+)?)", part.name))]
-    sampled = {
-        "seconds": round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
-        "window": window,
-        "counters": _counters([part.text for part in readings]),
-        "flows": None,
-        "unread": "",
-        "ports": [],
-        "tunnel_keys": [],
-    }
+    all_sections = sections(evidence.text(_COMMAND, round_number=2))
+    if output.truncated or output.state != "ok":
+        raise Missing(f"{_COMMAND}: the list of flows is incomplete")
+    path_flows = _counters_only([section for section in all_sections if section.name.startswith("counters")])
+
+    dumps = [section for section in all_sections if section.name.startswith(_DUMP_HEADER)]
+    if not dumps:
+        return path_flows
     try:
-        totals = "".join(part.text for part in parts if part.name == "ports")
-        return {**sampled, **_flows(dumps), "ports": _ports(totals), "tunnel_keys": _tunnel_keys(totals)} if dumps else sampled
-    except Missing as error:
-        return {**sampled, "unread": str(error)}
+        first, second = _read_dumps(dumps)
+    except Missing as missing:
+        path_flows["unread"] = str(missing)
+        return path_flows
+    totals = "".join(section.text for section in all_sections if section.name == "ports")
+    path_flows["seconds"] = round((second.at_ms - first.at_ms) / 1000, 3)
+    path_flows["flows"] = _flows(first, second)
+    path_flows["ports"] = _port_totals(totals)
+    path_flows["tunnel_keys"] = _key_totals(totals)
+    return path_flows
 
 
-def _flows(dumps: List[Section]) -> Dict[str, Any]:
-    """The fields `seconds` and `flows`. Raises Missing."""
-    # A failed dump does not even have a flow count.
-    if len(dumps) != 2 or not all(part.text.strip() for part in dumps):
-        raise Missing(f"{_ITEM}: the flows could not be read twice")
-    if not all(re.match(r"[0-9]+ flow", part.text.strip()) and part.name[len(_PART) :].isdecimal() for part in dumps):
-        raise Missing(f"{_ITEM}: mm-dpctl printed no list of flows")
-    before, after = (_summed(part) for part in dumps)
-    begin, end = (10 * int(part.name[len(_PART) :]) for part in dumps)
-    return {
-        "seconds": round((end - begin) / 1000, 3),
-        "flows": [_grown(before.get(key), flow, begin) for key, flow in sorted(after.items(), key=str)],
-    }
+# Counters and totals
 
 
-def _ports(text: str) -> List[Dict[str, int]]:
-    ports: Dict[int, Dict[str, int]] = {}
-    for number, name, packets in re.findall(r"(?m)^([0-9]{1,10}) (received|sent) ([0-9]{1,20})$", text):
-        ports.setdefault(int(number), {"number": int(number), "received": 0, "sent": 0})[name] = int(packets)
+def _counters_only(readings: List[Section]) -> PathFlows:
+    headers = [_COUNTERS_HEADER.match(reading.name) for reading in readings]
+    window = [float(header[1]) for header in headers if header]
+    return PathFlows(
+        seconds=round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
+        window=window,
+        counters=_counter_growth(*readings) if len(readings) == 2 else [],
+        flows=None,
+        unread="",
+        ports=[],
+        tunnel_keys=[],
+    )
+
+
+def _counter_growth(first: Section, second: Section) -> List[Counters]:
+    """Leaves out interfaces that appeared, vanished or were reset between the readings."""
+    before = _counters_by_link(first.text)
+    after = _counters_by_link(second.text)
+    counters = []
+    for link in sorted(before.keys() & after.keys()):
+        deltas = counter_deltas(before[link], after[link], _COUNTER_NAMES)
+        if deltas is not None:
+            counters.append(cast(Counters, {"link": link, **deltas}))
+    return counters
+
+
+def _counters_by_link(reading: str) -> Dict[str, Dict[str, int]]:
+    """Lines with the same interface and counter are added up."""
+    links: Dict[str, Dict[str, int]] = {}
+    for link, name, count in _COUNTER_LINE.findall(reading):
+        counters = links.setdefault(link, dict.fromkeys(_COUNTER_NAMES, 0))
+        counters[name] += int(count)
+    return links
+
+
+def _port_totals(text: str) -> List[PortTotals]:
+    ports: Dict[int, PortTotals] = {}
+    for number, direction, packets in _PORT_TOTAL_LINE.findall(text):
+        port = ports.setdefault(int(number), PortTotals(number=int(number), received=0, sent=0))
+        if direction == "received":
+            port["received"] = int(packets)
+        else:
+            port["sent"] = int(packets)
     return [ports[number] for number in sorted(ports)]
 
 
-def _tunnel_keys(text: str) -> List[KeyTotals]:
-    rows = re.findall(r"(?m)^([0-9]{1,20}) tunnel ([0-9]{1,20})$", text)
-    return [KeyTotals(key=int(key), sent=int(packets)) for key, packets in sorted(rows)]
+def _key_totals(text: str) -> List[KeyTotals]:
+    return [KeyTotals(key=int(key), sent=int(packets)) for key, packets in sorted(_KEY_TOTAL_LINE.findall(text))]
 
 
-def _counters(readings: List[str]) -> List[Dict[str, Any]]:
-    """Leaves out interfaces that appeared, vanished or were reset between the readings."""
-    if len(readings) != 2:
-        return []
-    before, after = (re.findall(rf"(?m)^(\S+) ({'|'.join(_COUNTERS)}) ([0-9]{{1,20}})$", text) for text in readings)
-    grown = {link: dict.fromkeys(_COUNTERS, 0) for link in sorted({row[0] for row in before} & {row[0] for row in after})}
-    for sign, rows in ((-1, before), (1, after)):
-        for link, name, count in rows:
-            if link in grown:
-                grown[link][name] += sign * int(count)
-    return [{"link": link, **counts} for link, counts in grown.items() if min(counts.values()) >= 0]
+# The two dumps
 
 
-def _summed(part: Section) -> Dict[_Key, Dict[str, Any]]:
-    """One sample's flows, merging any that differ only in TCP or UDP ports."""
-    found: Dict[_Key, Dict[str, Any]] = {}
-    for flow in full_reader.flows(part.text.partition("\n")[2]):  # type: ignore[no-untyped-call]
+def _read_dumps(dumps: List[Section]) -> List[_Dump]:
+    """Both dumps. Raises Missing unless there are two and every flow is understood."""
+    # A failed dump does not even have a flow count.
+    if len(dumps) != 2 or not all(dump.text.strip() for dump in dumps):
+        raise Missing(f"{_COMMAND}: the flows could not be read twice")
+    if not all(map(_is_flow_list, dumps)):
+        raise Missing(f"{_COMMAND}: mm-dpctl printed no list of flows")
+    return [_read_dump(dump) for dump in dumps]
+
+
+def _is_flow_list(dump: Section) -> bool:
+    has_time = dump.name[len(_DUMP_HEADER) :].isdecimal()
+    return has_time and _FLOW_COUNT.match(dump.text.strip()) is not None
+
+
+def _read_dump(dump: Section) -> _Dump:
+    """Add up the flows that carry the same traffic."""
+    _count_line, _newline, flow_lines = dump.text.partition("\n")
+    totals_by_traffic: Dict[Tuple[str, ...], _FlowTotals] = {}
+    for flow in full_reader.flows(flow_lines):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
-            raise Missing(f"{_ITEM}: a flow was not understood")
-        row = _row(flow)
-        key = tuple(str(value) for value in row.values())
-        known = found.setdefault(key, {**row, "packets": 0, "bytes": 0, "used_ms": 0})
-        for name in ("packets", "bytes"):
-            known[name] += max(0, flow[name] or 0)
-        known["used_ms"] = max(known["used_ms"], flow["last_used_ms"] or 0)
-    return found
+            raise Missing(f"{_COMMAND}: a flow was not understood")
+        traffic = traffic_of(flow)
+        totals = totals_by_traffic.setdefault(tuple(map(str, traffic.values())), _FlowTotals(traffic))
+        totals.packets += max(0, flow["packets"] or 0)
+        totals.bytes += max(0, flow["bytes"] or 0)
+        totals.last_used_ms = max(totals.last_used_ms, flow["last_used_ms"] or 0)
+    centiseconds = int(dump.name[len(_DUMP_HEADER) :])
+    return _Dump(at_ms=10 * centiseconds, totals=totals_by_traffic)
 
 
-def _row(flow: Dict[str, Any]) -> Dict[str, Any]:
-    keys, masks = _keys(flow["keys"] or []), _keys(flow["mask"] or [one for one in flow["masks_per_key"] or [] if one])
-    match = flow["match"] or {}
-    arp = match.get("EtherType", keys.get("EtherType", {}).get("type")) == _ARP
-    layer = "ARP" if arp else "IPv4"
-    inner, mask = keys.get(layer, {}), masks.get(layer)
-    source, destination = ("sip", "tip") if arp else ("src", "dst")
-    changed = [action["key"] for action in flow["actions"] if action["action"] == "SetKey"]
-    row = {
-        "sources": _addresses(match.get("NetworkSrc", inner.get(source)), mask, source, changed),
-        "destinations": _addresses(match.get("NetworkDst", inner.get(destination)), mask, destination, changed),
-        "from_mac": match.get("EthSrc", keys.get("Ethernet", {}).get("src")),
-        "to_mac": match.get("EthDst", keys.get("Ethernet", {}).get("dst")),
-        "protocol": match.get("NetworkProto", inner.get("proto")),
-        "from_port": _port(match.get("SrcPort"), keys, masks, "src"),
-        "to_port": _port(match.get("DstPort"), keys, masks, "dst"),
-        "arp": arp,
-        "in_port": match.get("InputPortNumber", keys.get("InPort", {}).get("port")),
-        "tunnel_from": match.get("TunnelSrc", keys.get("Tunnel", {}).get("ipv4_src")),
-        "tunnel_to": sorted({str(one["ipv4_dst"]) for one in changed if one["key"] == "Tunnel"}),
-        "tunnel_keys": sorted({key["tun_id"] for key in changed if key["key"] == "Tunnel"}),
-        "out_ports": sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"}),
-    }
-    # The agent only matches on the tunnel key. The other fields come from the first packet.
-    if row["tunnel_from"] and masks and all((mask or {}).get(side, _NOBODY) == _NOBODY for side in (source, destination)):
-        row.update(sources=[], destinations=[], from_mac=None, to_mac=None, protocol=None, from_port=None, to_port=None, arp=False)
-    return row
+def _flows(first: _Dump, second: _Dump) -> List[PathFlow]:
+    return [_path_flow(first.totals.get(key), second.totals[key], first.at_ms) for key in sorted(second.totals, key=str)]
 
 
-def _keys(keys: List[Dict[str, Any]]) -> Dict[str, Dict[str, Any]]:
-    """A flow's keys by name, including the keys inside a VLAN tag."""
-    found: Dict[str, Dict[str, Any]] = {}
-    for key in keys:
-        found.update(_keys(key["keys"]) if key["key"] == "Encap" else {key["key"]: key})
-    return found
-
-
-def _port(matched: Optional[int], keys: Dict[str, Dict[str, Any]], masks: Dict[str, Dict[str, Any]], side: str) -> Optional[int]:
-    """A TCP, UDP or SCTP port, unless it is wildcarded."""
-    name = next((one for one in ("TCP", "UDP", "SCTP") if one in keys or one in masks), None)
-    if name is None or (name in masks and not masks[name][side]):
-        return None
-    port: Optional[int] = keys.get(name, {}).get(side) if matched is None else matched
-    return port
-
-
-def _addresses(address: Optional[str], mask: Optional[Dict[str, Any]], field: str, changed: List[Dict[str, Any]]) -> List[str]:
-    """The address before and after rewriting; empty if it is wildcarded."""
-    if address is None or (mask is not None and mask.get(field) == _NOBODY):
-        return []
-    return sorted({address, *(str(one[field]) for one in changed if one["key"] == "IPv4")})
-
-
-def _grown(before: Optional[Dict[str, Any]], flow: Dict[str, Any], begin_ms: int) -> Dict[str, Any]:
+def _path_flow(before: Optional[_FlowTotals], after: _FlowTotals, first_dump_ms: int) -> PathFlow:
     """Add the growth since the first sample. A recreated flow restarts at zero, and the packet that creates a flow is not counted."""
-    old = before if before and before["packets"] <= flow["packets"] else {"packets": 0, "bytes": 0}
-    more, size = (flow[name] - old[name] for name in ("packets", "bytes"))
-    active = bool(more) or before is None or flow["used_ms"] > begin_ms
-    kept = {name: value for name, value in flow.items() if name not in ("used_ms", "bytes")}
-    return {**kept, "more": more, "mean_bytes": size // more if more else 0, "active": active}
+    new_packets = after.packets
+    new_bytes = after.bytes
+    if before is not None and before.packets <= after.packets:
+        new_packets -= before.packets
+        new_bytes -= before.bytes
+    return PathFlow(
+        **after.traffic,
+        packets=after.packets,
+        more=new_packets,
+        mean_bytes=new_bytes // new_packets if new_packets else 0,
+        active=new_packets > 0 or before is None or after.last_used_ms > first_dump_ms,
+    )
+
+
+# One flow
+
+
+def traffic_of(flow: _Flow) -> Traffic:
+    """What a flow matches and where it sends it. The flow's match takes precedence over its keys."""
+    match = flow["match"] or {}
+    keys = _keys_by_name(flow["keys"] or [])
+    masks = _masks_by_name(flow)
+    rewrites = [action["key"] for action in flow["actions"] if action["action"] == "SetKey"]
+    tunnels = [key for key in rewrites if key["key"] == "Tunnel"]
+
+    def matched(match_field: str, key_name: str, key_field: str) -> Any:
+        return match.get(match_field, keys.get(key_name, {}).get(key_field))
+
+    is_arp = matched("EtherType", "EtherType", "type") == _ETHER_TYPE_ARP
+    layer, source, destination = ("ARP", "sip", "tip") if is_arp else ("IPv4", "src", "dst")
+    address_mask = masks.get(layer, {})
+    traffic = Traffic(
+        sources=_addresses(matched("NetworkSrc", layer, source), source, address_mask, rewrites),
+        destinations=_addresses(matched("NetworkDst", layer, destination), destination, address_mask, rewrites),
+        from_mac=matched("EthSrc", "Ethernet", "src"),
+        to_mac=matched("EthDst", "Ethernet", "dst"),
+        protocol=matched("NetworkProto", layer, "proto"),
+        from_port=_transport_port(match.get("SrcPort"), "src", keys, masks),
+        to_port=_transport_port(match.get("DstPort"), "dst", keys, masks),
+        arp=is_arp,
+        in_port=matched("InputPortNumber", "InPort", "port"),
+        tunnel_from=matched("TunnelSrc", "Tunnel", "ipv4_src"),
+        tunnel_to=sorted({str(tunnel["ipv4_dst"]) for tunnel in tunnels}),
+        tunnel_keys=sorted({tunnel["tun_id"] for tunnel in tunnels}),
+        out_ports=_output_ports(flow),
+    )
+    ignores_addresses = all(address_mask.get(field, _WILDCARD_MASK) == _WILDCARD_MASK for field in (source, destination))
+    if traffic["tunnel_from"] and masks and ignores_addresses:
+        # The agent only matches on the tunnel key. The other fields come from the first packet.
+        return _without_packet_fields(traffic)
+    return traffic
+
+
+def _without_packet_fields(traffic: Traffic) -> Traffic:
+    return {
+        **traffic,
+        "sources": [],
+        "destinations": [],
+        "from_mac": None,
+        "to_mac": None,
+        "protocol": None,
+        "from_port": None,
+        "to_port": None,
+        "arp": False,
+    }
+
+
+def _keys_by_name(keys: Iterable[_FlowKey]) -> Dict[str, _FlowKey]:
+    """Includes the keys inside a VLAN tag."""
+    by_name: Dict[str, _FlowKey] = {}
+    for key in keys:
+        if key["key"] == "Encap":
+            by_name.update(_keys_by_name(key["keys"]))
+        else:
+            by_name[key["key"]] = key
+    return by_name
+
+
+def _masks_by_name(flow: _Flow) -> Dict[str, _FlowKey]:
+    """A flow has its masks either in a list of their own or beside each key."""
+    if flow["mask"]:
+        return _keys_by_name(flow["mask"])
+    return _keys_by_name(mask for mask in flow["masks_per_key"] or [] if mask)
+
+
+def _addresses(address: Optional[str], field: str, mask: _FlowKey, rewrites: List[_FlowKey]) -> List[str]:
+    """The address before and after rewriting; empty if it is wildcarded."""
+    if address is None or mask.get(field) == _WILDCARD_MASK:
+        return []
+    translations = {str(key[field]) for key in rewrites if key["key"] == "IPv4"}
+    return sorted({address, *translations})
+
+
+def _transport_port(matched: Optional[int], field: str, keys: Dict[str, _FlowKey], masks: Dict[str, _FlowKey]) -> Optional[int]:
+    """A TCP, UDP or SCTP port, unless it is wildcarded."""
+    protocol = next((name for name in ("TCP", "UDP", "SCTP") if name in keys or name in masks), None)
+    if protocol is None:
+        return None
+    if protocol in masks and not masks[protocol][field]:
+        return None
+    if matched is not None:
+        return matched
+    return keys.get(protocol, {}).get(field)
+
+
+def _output_ports(flow: _Flow) -> List[int]:
+    return sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"})

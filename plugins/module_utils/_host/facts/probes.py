@@ -5,13 +5,27 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Callable, Dict, Iterable, List, Literal, Optional, Sequence, Tuple, TypedDict, TypeVar
+from typing import (
+    List,
+    Literal,
+    Tuple,
+    TypedDict,
+    TypeVar,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import arping, ping, tracepath
-from ..parsers._parsed import Parsed
-from ..parsers._sections import placed, sections
-from ._context import Evidence, Missing
+from ..parsers._sections import sections
+from ._context import (
+    Evidence,
+    Missing,
+    Parser,
+    convert_each,
+    sum_of_known,
+)
+
+PingError = Literal["frag_needed", "message_too_long", "unreachable", "failed"]
 
 
 class Ping(TypedDict):
@@ -21,7 +35,7 @@ class Ping(TypedDict):
     loss_ratio: Annotated[float | None, "Share of packets without a reply (0 to 1)."]
     rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
     error: Annotated[
-        Literal["frag_needed", "message_too_long", "unreachable", "failed"] | None,
+        PingError | None,
         "frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
         "no route or no answer to ARP; failed: ping could not run; null: none was reported.",
     ]
@@ -34,7 +48,7 @@ class FullSizePing(TypedDict):
     received: Annotated[int | None, "Replies (count)."]
     loss_ratio: Annotated[float | None, "Share of packets without a reply (0 to 1)."]
     error: Annotated[
-        Literal["frag_needed", "message_too_long", "unreachable", "failed"] | None,
+        PingError | None,
         "frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
         "no route or no answer to ARP; failed: ping could not run; null: none was reported.",
     ]
@@ -74,73 +88,94 @@ class Probes(TypedDict):
 
 T = TypeVar("T")
 
-ITEMS: Tuple[str, ...] = ("underlay.ping", "underlay.ping_full_size")
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+_SMALL = "underlay.ping"
+_FULL_SIZE = "underlay.ping_full_size"
 
-_ROUND = 2
-# The trailer that the collector appends to a program's output.
-_CODE = re.compile(r"^rc=[0-9]{1,3}\n?\Z", re.MULTILINE)
-_SMALL = ("peer", "sent", "received", "loss_ratio", "rtt_avg_ms", "error")
+COMMANDS = (_SMALL, _FULL_SIZE)
+GROUPS = ("compute", "gateway")
+
 PING_HEADERS = 28  # bytes of an IPv4 echo request that are not payload
-_FULL = ("peer", "payload_bytes", "sent", "received", "loss_ratio", "error", "path_mtu")
+# The trailer that the collector appends to a program's output.
+_EXIT_CODE_LINE = re.compile(r"^rc=[0-9]{1,3}\n?\Z", re.MULTILINE)
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    small = _read(evidence, "underlay.ping", _SMALL)
-    full = _read(evidence, "underlay.ping_full_size", _FULL)
-    if small is None and full is None:
-        raise Missing("; ".join(evidence.gaps))
-    asked = _others(evidence, "underlay.ping", "arping", arping.parse) if small is not None else None
-    ways = _others(evidence, "underlay.ping_full_size", "tracepath", tracepath.parse) if full is not None else None
-    return {
-        "ping": small,
-        "ping_full_size": full,
-        "arping": None if asked is None else [_arping(one, peer) for peer, one in asked],
-        "paths": None if ways is None else [_path(one, peer) for peer, one in ways],
-    }
+def build(evidence: Evidence) -> Probes:
+    """Pings of both sizes, and the probes that follow up on the peers that did not answer them."""
+    small = evidence.read_optional(_SMALL, ping.parse, round_number=2, accept=None)
+    full_size = evidence.read_optional(_FULL_SIZE, ping.parse, round_number=2, accept=None)
+    if small is None and full_size is None:
+        raise Missing(evidence.describe_gaps())
+    return Probes(
+        ping=convert_each(_small_ping, small),
+        ping_full_size=convert_each(_full_size_ping, full_size),
+        arping=None if small is None else _arpings(evidence),
+        paths=None if full_size is None else _paths(evidence),
+    )
 
 
-def _others(evidence: Evidence, item: str, program: str, parse: Callable[[str], Parsed[T]]) -> List[Tuple[str, T]]:
-    """(peer, data) from a follow-up probe of the peers that did not answer."""
-    output = evidence.output(item, _ROUND)
-    found = []
-    for part in sections(output.stdout) if output is not None and program in (output.stdout or "") else ():
-        peer, _blank, said = part.name.partition(" ")
-        if said == program:
-            data = evidence.try_take(item, placed(parse(_CODE.sub("", part.text)), part))
-            if data is not None:
-                found.append((peer, data))
-    return found
+def _small_ping(probe: ping.Ping) -> Ping:
+    return Ping(
+        peer=probe["peer"],
+        sent=probe["sent"],
+        received=probe["received"],
+        loss_ratio=probe["loss_ratio"],
+        rtt_avg_ms=probe["rtt_avg_ms"],
+        error=cast("PingError | None", probe["error"]),
+    )
 
 
-def _arping(probes: List[arping.Probe], peer: str) -> Dict[str, Any]:
-    return {
-        "peer": peer,
-        "link": next((one["link"] for one in probes if one["link"]), None),
-        "sent": _total(one["sent"] for one in probes),
-        "received": _total(one["received"] for one in probes),
-        "macs": sorted({reply["mac"] for one in probes for reply in one["replies"]}),
-    }
+def _full_size_ping(probe: ping.Ping) -> FullSizePing:
+    return FullSizePing(
+        peer=probe["peer"],
+        payload_bytes=probe["payload_bytes"],
+        sent=probe["sent"],
+        received=probe["received"],
+        loss_ratio=probe["loss_ratio"],
+        error=cast("PingError | None", probe["error"]),
+        path_mtu=probe["path_mtu"],
+    )
 
 
-def _total(counts: Iterable[Optional[int]]) -> Optional[int]:
-    known = [count for count in counts if count is not None]
-    return sum(known) if known else None
+def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser[T]) -> List[Tuple[str, T]]:
+    """(peer, data) for each section "PEER PROGRAM" of a ping command."""
+    text = evidence.stdout(command_id, round_number=2)
+    if program not in text:
+        return []
+    results = []
+    for section in sections(text):
+        peer, _space, section_program = section.name.partition(" ")
+        if section_program != program:
+            continue
+        without_trailer = section._replace(text=_EXIT_CODE_LINE.sub("", section.text))
+        result = evidence.parse_section(command_id, without_trailer, parse)
+        if result is not None:
+            results.append((peer, result))
+    return results
 
 
-def _path(path: tracepath.Path, peer: str) -> Dict[str, Any]:
-    return {
-        "peer": peer,
-        "path_mtu_bytes": path["path_mtu"],
-        "reached": path["reached"],
-        "hops": [hop["address"] for hop in path["hops"]],
-        "error": next((hop["error"] for hop in reversed(path["hops"]) if hop["error"]), None),
-    }
+def _arpings(evidence: Evidence) -> List[Arping]:
+    return [_arping(peer, probes) for peer, probes in _follow_ups(evidence, _SMALL, "arping", arping.parse)]
 
 
-def _read(evidence: Evidence, item: str, names: Sequence[str]) -> Optional[List[Dict[str, Any]]]:
-    found = evidence.read_optional(item, ping.parse, _ROUND, accept=None)
-    if found is None:
-        return None
-    return [{name: probe[name] for name in names} for probe in found]  # type: ignore[literal-required]
+def _arping(peer: str, probes: List[arping.Probe]) -> Arping:
+    return Arping(
+        peer=peer,
+        link=next((probe["link"] for probe in probes if probe["link"]), None),
+        sent=sum_of_known(probe["sent"] for probe in probes),
+        received=sum_of_known(probe["received"] for probe in probes),
+        macs=sorted({reply["mac"] for probe in probes for reply in probe["replies"]}),
+    )
+
+
+def _paths(evidence: Evidence) -> List[Path]:
+    return [_path(peer, trace) for peer, trace in _follow_ups(evidence, _FULL_SIZE, "tracepath", tracepath.parse)]
+
+
+def _path(peer: str, trace: tracepath.Path) -> Path:
+    return Path(
+        peer=peer,
+        path_mtu_bytes=trace["path_mtu"],
+        reached=trace["reached"],
+        hops=[hop["address"] for hop in trace["hops"]],
+        error=next((hop["error"] for hop in reversed(trace["hops"]) if hop["error"]), None),
+    )

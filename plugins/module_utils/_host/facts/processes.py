@@ -5,7 +5,12 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Optional, Pattern, Tuple, TypedDict
+from typing import (
+    List,
+    Optional,
+    Pattern,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers._memo import memoised
@@ -23,54 +28,60 @@ class Process(TypedDict):
     age_s: Annotated[int | None, "How long it has been running, in seconds."]
 
 
-ITEMS: Tuple[str, ...] = (_daemons.PROCESSES,)
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (_daemons.PROCESSES,)
+GROUPS = ()
+
+
+def _main_class(name: str) -> Pattern[str]:
+    """A pattern that finds a Java class of any package in a command line."""
+    return re.compile(rf"(?:^|\s)(?:[a-z0-9_]{{1,40}}\.)+{name}(?:\s|$)")
+
 
 # The first match wins. Programs are identified only by executable name or Java main class.
-_CLASSES: Tuple[Tuple[str, Pattern[str]], ...] = tuple(
-    (name, re.compile(rf"(?:^|\s)(?:[a-z0-9_]{{1,40}}\.)+{re.escape(word)}(?:\s|$)"))
-    for name, word in (
-        ("agent", "Midolman"),
-        ("agent_minions", "AgentServicesNode"),
-        ("cluster", "ClusterNode"),
-        ("tomcat", "Bootstrap"),
-        ("zookeeper", "QuorumPeerMain"),
-        ("zookeeper", "ZooKeeperServerMain"),
-        ("cassandra", "CassandraDaemon"),
-    )
+_EXECUTABLES = (
+    ("watchdog", re.compile(r"wdog")),
+    ("bgpd", re.compile(r"bgpd")),
+    ("ovs_vswitchd", re.compile(r"ovs-vswitchd")),
+    ("neutron_ovs_agent", re.compile(r"neutron-openvswitch-agent")),
+    ("qemu", re.compile(r"qemu(?:-system-\S+|-kvm)?|kvm")),
 )
-_FILES: Tuple[Tuple[str, Pattern[str]], ...] = tuple(
-    (name, re.compile(pattern))
-    for name, pattern in (
-        ("watchdog", r"wdog"),
-        ("bgpd", r"bgpd"),
-        ("ovs_vswitchd", r"ovs-vswitchd"),
-        ("neutron_ovs_agent", r"neutron-openvswitch-agent"),
-        ("qemu", r"qemu(?:-system-\S+|-kvm)?|kvm"),
-    )
+_MAIN_CLASSES = (
+    ("agent", _main_class("Midolman")),
+    ("agent_minions", _main_class("AgentServicesNode")),
+    ("cluster", _main_class("ClusterNode")),
+    ("tomcat", _main_class("Bootstrap")),
+    ("zookeeper", _main_class("QuorumPeerMain")),
+    ("zookeeper", _main_class("ZooKeeperServerMain")),
+    ("cassandra", _main_class("CassandraDaemon")),
 )
-_INTERPRETERS = re.compile(r"(?:python[0-9.]*|sh|bash|dash|env)")
+_JAVA_LAUNCHERS = ("java", "jsvc")
+_INTERPRETER = re.compile(r"python[0-9.]*|sh|bash|dash|env")
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per process."""
-    found = _daemons.processes(evidence)
-    if found is None:
-        raise Missing("; ".join(evidence.gaps))
-    named = ((program(one["command"]), one) for one in found)
-    return [{"program": name, "pid": one["pid"], "parent_pid": one["parent_pid"], "age_s": one["age_s"]} for name, one in named if name]
+def build(evidence: Evidence) -> List[Process]:
+    """The processes of the programs that we know."""
+    listing = _daemons.read_processes(evidence)
+    if listing is None:
+        raise Missing(evidence.describe_gaps())
+    processes = []
+    for process in listing:
+        program = identify_program(process["command"])
+        if program:
+            processes.append(Process(program=program, pid=process["pid"], parent_pid=process["parent_pid"], age_s=process["age_s"]))
+    return processes
 
 
 @memoised
-def program(command: str) -> Optional[str]:
-    """Identify the program from its command line."""
-    words = command.split(None, 3)[:3]
-    files = [word.rsplit("/", 1)[-1] for word in words]
-    # A script runs as its interpreter's first argument; qemu's guests may be called anything.
-    first = files[1:2] if files and _INTERPRETERS.fullmatch(files[0]) else files[:1]
-    for name, pattern in _FILES:
-        if any(pattern.fullmatch(file) for file in first):
-            return name
-    if files[:1] and files[0] not in ("java", "jsvc"):
+def identify_program(command_line: str) -> Optional[str]:
+    """The kind of program that has this command line; None if it is of no interest."""
+    # Later arguments prove nothing: qemu's guests may be called anything.
+    file_names = [word.rsplit("/", 1)[-1] for word in command_line.split(None, 2)[:2]]
+    if not file_names:
         return None
-    return next((name for name, pattern in _CLASSES if pattern.search(command)), None)
+    executable = file_names[0]
+    if executable in _JAVA_LAUNCHERS:
+        return next((program for program, pattern in _MAIN_CLASSES if pattern.search(command_line)), None)
+    if _INTERPRETER.fullmatch(executable):
+        # A script runs as its interpreter's first argument.
+        executable = file_names[-1]
+    return next((program for program, pattern in _EXECUTABLES if pattern.fullmatch(executable)), None)

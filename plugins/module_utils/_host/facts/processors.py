@@ -4,12 +4,18 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Optional, Tuple, TypedDict
+from typing import (
+    Any,
+    Dict,
+    Mapping,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import proc_stat
-from . import _parts
-from ._context import Evidence, Missing
+from ._context import Evidence, Missing, share
+from ._kernel_files import ACTIVITY, read_activity, read_second_activity
 
 
 class Growth(TypedDict):
@@ -38,50 +44,70 @@ class Processors(TypedDict):
     delta: Growth | None
 
 
-ITEMS: Tuple[str, ...] = ("underlay.activity",)
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (ACTIVITY,)
+GROUPS = ()
 
 # Guests are counted in user and nice already.
-_TIMES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal")
-_SHOWN = ("user", "system", "idle", "iowait", "softirq", "steal")
+_CPU_MODES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal")
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    first = _stat(evidence, _parts.activity(evidence))
+def build(evidence: Evidence) -> Processors:
+    """/proc/stat at the first sample, and its growth until the second."""
+    first = _read_stat(evidence, read_activity(evidence))
     if first is None:
-        raise Missing("underlay.activity does not include /proc/stat")
-    read_second_sample = _parts.activity_again(evidence)
-    second = _stat(evidence, read_second_sample) if read_second_sample is not None else None
-    return {
-        "count": first["processors"],
-        "boot_epoch_s": first["boot_epoch_s"],
-        "running": first["running"],
-        "blocked": first["blocked"],
-        "delta": _delta(first, second, evidence.seconds_between("underlay.activity")) if second else None,
-    }
+        raise Missing(f"{ACTIVITY} does not include /proc/stat")
+    second = _read_stat(evidence, read_second_activity(evidence) or {})
+    return Processors(
+        count=first["processors"],
+        boot_epoch_s=first["boot_epoch_s"],
+        running=first["running"],
+        blocked=first["blocked"],
+        delta=_growth(first, second, evidence.seconds_between(ACTIVITY)),
+    )
 
 
-def _stat(evidence: Evidence, files: Dict[str, str]) -> Optional[proc_stat.Stat]:
+def _read_stat(evidence: Evidence, files: Dict[str, str]) -> Optional[proc_stat.Stat]:
     text = files.get("/proc/stat")
-    return None if text is None else evidence.take("underlay.activity", proc_stat.parse(text), empty_is_known=False)
-
-
-def _delta(first: proc_stat.Stat, second: proc_stat.Stat, seconds: Optional[float]) -> Optional[Dict[str, Any]]:
-    """CPU time shares. None if the counters stood still or went backwards (some kernels let idle and iowait drop by a tick)."""
-    before, after = first["ticks"], second["ticks"]
-    grown: Dict[str, Optional[int]] = {}
-    for name in _TIMES:
-        old, new = before[name], after[name]  # type: ignore[literal-required]
-        grown[name] = None if old is None or new is None else max(0, new - old)
-    total = sum(value for value in grown.values() if value is not None)
-    if seconds is None or not total or (after["user"] or 0) < (before["user"] or 0):
+    if text is None:
         return None
-    shares: Dict[str, Any] = {"seconds": seconds}
-    for name in _SHOWN:
-        value = grown[name]
-        shares[f"{name}_ratio"] = None if value is None else round(value / total, 6)
-    each = [new - old for old, new in zip(first["softirq_ticks"], second["softirq_ticks"])]
-    comparable = each and first["processors"] == second["processors"]
-    shares["busiest_softirq_ratio"] = round(min(1.0, max(0, *each) * len(each) / total), 6) if comparable else None
-    return shares
+    return evidence.take(ACTIVITY, proc_stat.parse(text), empty_is_known=False)
+
+
+def _growth(first: proc_stat.Stat, second: Optional[proc_stat.Stat], seconds: Optional[float]) -> Optional[Growth]:
+    """CPU time shares. None without a second sample, or if the counters stood still or went backwards."""
+    if second is None or seconds is None:
+        return None
+    ticks = _ticks_between(first["ticks"], second["ticks"])
+    total = sum(ticks.values())
+    went_backwards = (second["ticks"]["user"] or 0) < (first["ticks"]["user"] or 0)
+    if not total or went_backwards:
+        return None
+    return Growth(
+        seconds=seconds,
+        user_ratio=share(ticks.get("user"), total),
+        system_ratio=share(ticks.get("system"), total),
+        idle_ratio=share(ticks.get("idle"), total),
+        iowait_ratio=share(ticks.get("iowait"), total),
+        softirq_ratio=share(ticks.get("softirq"), total),
+        steal_ratio=share(ticks.get("steal"), total),
+        busiest_softirq_ratio=_busiest_softirq_ratio(first, second, total),
+    )
+
+
+def _ticks_between(before: Mapping[str, Any], after: Mapping[str, Any]) -> Dict[str, int]:
+    """The ticks spent in each mode that both samples have."""
+    ticks = {}
+    for mode in _CPU_MODES:
+        if before[mode] is not None and after[mode] is not None:
+            # Some kernels let idle and iowait drop by a tick.
+            ticks[mode] = max(0, after[mode] - before[mode])
+    return ticks
+
+
+def _busiest_softirq_ratio(first: proc_stat.Stat, second: proc_stat.Stat, total_ticks: int) -> Optional[float]:
+    """The largest share that a single processor spent in soft interrupts; None if the number of processors changed."""
+    ticks_by_processor = [new - old for old, new in zip(first["softirq_ticks"], second["softirq_ticks"])]
+    if not ticks_by_processor or first["processors"] != second["processors"]:
+        return None
+    busiest = max(0, *ticks_by_processor)
+    return round(min(1.0, busiest * len(ticks_by_processor) / total_ticks), 6)

@@ -4,45 +4,54 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple
+from typing import List, Optional
 
 from ..annotated import Annotated
 from ..parsers import ip_route, ip_rule
 from ..parsers._sections import Section
-from . import _parts, _shared, routes
 from ._context import Evidence, Missing
+from .routes import Route, usable_routes
 
 
 class RoutingRule(ip_rule.Rule):
     usual: Annotated[bool, "It is one of the three default rules."]
-    routes: Annotated[list[routes.Route] | None, "Routes in its table; null for the default tables or if not reported."]
+    routes: Annotated[list[Route] | None, "Routes in its table; null for the default tables or if not reported."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.ip_route",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.ip_route"
 
-_ITEM = "underlay.ip_route"
-_USUAL = ((0, "local"), (32766, "main"), (32767, "default"))
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
-
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per rule."""
-    parts = _parts.parts(evidence, _ITEM)
-    found = _parts.read(evidence, _ITEM, parts.get("rules"), _shared.parse_ip_rule)
-    if found is None:
-        raise Missing(f"{_ITEM} does not list the rules")
-    return [{**rule, "usual": _is_usual(rule), "routes": _routes(evidence, parts.get(f"table {rule['table']}"))} for rule in found]
+# Priority and table.
+_DEFAULT_RULES = ((0, "local"), (32766, "main"), (32767, "default"))
+_SELECTORS = ("inverted", "source", "destination", "in_link", "out_link", "mark", "other")
 
 
-def _routes(evidence: Evidence, part: Optional[Section]) -> Optional[List[Dict[str, Any]]]:
-    """The routes of a table; none when it is empty."""
-    if part is None:
+def build(evidence: Evidence) -> List[RoutingRule]:
+    """The rules, each with the routes of the table that it looks up."""
+    listings = evidence.sections(_COMMAND)
+    rules = evidence.parse_section_if_any(_COMMAND, listings.get("rules"), ip_rule.parse)
+    if rules is None:
+        raise Missing(f"{_COMMAND} does not list the rules")
+    routing_rules = []
+    for rule in rules:
+        table = listings.get(f"table {rule['table']}")
+        routing_rules.append(RoutingRule(**rule, usual=_is_default(rule), routes=_routes(evidence, table)))
+    return routing_rules
+
+
+def _routes(evidence: Evidence, table: Optional[Section]) -> Optional[List[Route]]:
+    """The routes of a table; None if it was not listed or not understood."""
+    if table is None:
         return None
-    found = _parts.read(evidence, _ITEM, part, ip_route.parse)
-    return routes.usable(found) if found is not None else None if part.text.strip() else []
+    if not table.text.strip():
+        return []
+    routes = evidence.parse_section(_COMMAND, table, ip_route.parse)
+    return None if routes is None else usable_routes(routes)
 
 
-def _is_usual(rule: ip_rule.Rule) -> bool:
+def _is_default(rule: ip_rule.Rule) -> bool:
     """Whether this is one of the three default rules."""
-    matches = any(map(rule.get, ("inverted", "source", "destination", "in_link", "out_link", "mark", "other")))
-    return not matches and rule["action"] == "lookup" and (rule["priority"], rule["table"]) in _USUAL
+    matches_all_packets = not any(map(rule.get, _SELECTORS))
+    return matches_all_packets and rule["action"] == "lookup" and (rule["priority"], rule["table"]) in _DEFAULT_RULES

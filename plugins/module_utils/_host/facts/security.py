@@ -4,18 +4,30 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
+from operator import itemgetter
+from typing import (
+    Any,
+    Dict,
+    List,
+    Literal,
+    Optional,
+    Tuple,
+    TypedDict,
+    cast,
+)
 
 from ..annotated import Annotated
-from ..parsers import _logtime, access_denials, apparmor
-from . import _parts, _shared
-from ._context import Evidence, Missing, first_line
+from ..parsers import _logtime, access_denials, apparmor, selinux
+from ..parsers._sections import Section
+from ._context import Evidence, Missing, age_s
+
+SelinuxMode = Literal["enforcing", "permissive", "disabled"]
 
 
 class Selinux(TypedDict):
     """SELinux status; null if unavailable."""
 
-    mode: Annotated[Literal["enforcing", "permissive", "disabled"] | None, "The enforcement mode."]
+    mode: Annotated[SelinuxMode | None, "The enforcement mode."]
 
 
 class Apparmor(TypedDict):
@@ -47,70 +59,83 @@ class Security(TypedDict):
     denials: Annotated[list[Denial], "Denials in the logs that were read, most frequent first."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.security", "underlay.kernel_log")
-GROUPS: Tuple[str, ...] = ()
+_STATUS = "underlay.security"
+_KERNEL_LOG = "underlay.kernel_log"
 
-_ITEM = "underlay.security"
-_LOG = "underlay.kernel_log"
+COMMANDS = (_STATUS, _KERNEL_LOG)
+GROUPS = ()
 
-
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    parts = _parts.parts(evidence, _ITEM)
-    status = _parts.read(evidence, _ITEM, parts.get("selinux"), _shared.parse_selinux)
-    profiles = _parts.read(evidence, _ITEM, parts.get("apparmor"), _shared.parse_apparmor)
-    if status is None and profiles is None:
-        raise Missing(f"{_ITEM} mentions neither SELinux nor AppArmor")
-    _note_complaints(evidence)
-    clock = _logtime.now((parts[""].text if "" in parts else "").split("\n", 1)[0])
-    audited = _parts.read(evidence, _ITEM, parts.get("audit"), access_denials.parse) or []
-    return {
-        "selinux": {"mode": status["mode"]} if status else None,
-        "apparmor": _apparmor(profiles) if profiles else None,
-        "denials": _together([*audited, *_logged(evidence)], clock.epoch_s if clock else None),
-    }
+# Denials that agree in these fields are occurrences of the same one.
+_identity = itemgetter("system", "enforced", "command", "action", "subject", "object", "object_class")
 
 
-def _note_complaints(evidence: Evidence) -> None:
-    """Note unreadable logs, because they may contain denials."""
-    for item in ITEMS:
-        output = evidence.output(item)
-        complaint = first_line(output.stderr) if output is not None else ""
-        if complaint:
-            evidence.note_missing(f"{item}: {complaint}")
+def build(evidence: Evidence) -> Security:
+    """The status of both systems, with the denials from the audit log and the kernel log."""
+    listings = evidence.sections(_STATUS)
+    selinux_status = evidence.parse_section_if_any(_STATUS, listings.get("selinux"), selinux.parse)
+    apparmor_status = evidence.parse_section_if_any(_STATUS, listings.get("apparmor"), apparmor.parse)
+    if selinux_status is None and apparmor_status is None:
+        raise Missing(f"{_STATUS} mentions neither SELinux nor AppArmor")
+    # An unreadable log may contain denials.
+    evidence.note_error_line(_STATUS)
+    evidence.note_error_line(_KERNEL_LOG)
+    audited = evidence.parse_section_if_any(_STATUS, listings.get("audit"), access_denials.parse) or []
+    occurrences = audited + _denials_in_kernel_log(evidence)
+    return Security(
+        selinux=Selinux(mode=cast("SelinuxMode | None", selinux_status["mode"])) if selinux_status else None,
+        apparmor=_apparmor(apparmor_status) if apparmor_status else None,
+        denials=_group(occurrences, _host_time_s(listings.get(""))),
+    )
 
 
-def _apparmor(status: apparmor.Status) -> Dict[str, Any]:
-    return {
-        "enabled": status["enabled"],
-        "enforced": sorted(profile["name"] for profile in status["profiles"] if profile["mode"] in ("enforce", "kill")),
-        "complaining": sorted(profile["name"] for profile in status["profiles"] if profile["mode"] == "complain"),
-    }
+def _host_time_s(preamble: Optional[Section]) -> Optional[int]:
+    """The host's time, which the command prints in its first line."""
+    if preamble is None:
+        return None
+    now = _logtime.now(preamble.text.split("\n", 1)[0])
+    return now.epoch_s if now else None
 
 
-def _logged(evidence: Evidence) -> List[access_denials.Denial]:
-    """Denials in the kernel log, where they go if auditd is not running."""
-    try:
-        text = evidence.text(_LOG, accept=None)
-    except Missing as missing:
-        evidence.note_missing(str(missing))
+def _apparmor(status: apparmor.Status) -> Apparmor:
+    return Apparmor(
+        enabled=status["enabled"],
+        enforced=sorted(profile["name"] for profile in status["profiles"] if profile["mode"] in ("enforce", "kill")),
+        complaining=sorted(profile["name"] for profile in status["profiles"] if profile["mode"] == "complain"),
+    )
+
+
+def _denials_in_kernel_log(evidence: Evidence) -> List[access_denials.Denial]:
+    """Denials go to the kernel log if auditd is not running."""
+    text = evidence.text_optional(_KERNEL_LOG, accept=None)
+    if text is None:
         return []
-    lines = [line for line in text.split("\n") if "apparmor=" in line or "avc:" in line]
-    return access_denials.parse("\n".join([*lines, ""])).data
+    lines = [f"{line}\n" for line in text.split("\n") if "apparmor=" in line or "avc:" in line]
+    return access_denials.parse("".join(lines)).data
 
 
-def _together(denials: List[access_denials.Denial], now: Optional[float]) -> List[Dict[str, Any]]:
+def _group(occurrences: List[access_denials.Denial], now: Optional[float]) -> List[Denial]:
     """Group identical denials, most frequent first."""
-    counted: Dict[Tuple[Any, ...], Dict[str, Any]] = {}
-    for denial in denials:
-        key = tuple(denial[name] for name in _SAME)  # type: ignore[literal-required]
-        entry = counted.setdefault(key, {**dict(zip(_SAME, key)), "count": 0, "last_epoch_s": None, "age_s": None})
-        entry["count"] += 1
-        last = denial["epoch_s"]
-        if last is not None and (entry["last_epoch_s"] is None or last > entry["last_epoch_s"]):
-            entry["last_epoch_s"] = last
-            entry["age_s"] = None if now is None else round(max(0.0, now - last), 3)
-    return sorted(counted.values(), key=lambda entry: (-entry["count"], str(entry)))
+    groups: Dict[Tuple[Any, ...], List[access_denials.Denial]] = {}
+    for occurrence in occurrences:
+        groups.setdefault(_identity(occurrence), []).append(occurrence)
+    denials = [_denial(group, now) for group in groups.values()]
+    return sorted(denials, key=lambda denial: (-denial["count"], str(denial)))
 
 
-_SAME = ("system", "enforced", "command", "action", "subject", "object", "object_class")
+def _denial(occurrences: List[access_denials.Denial], now: Optional[float]) -> Denial:
+    first = occurrences[0]
+    times = [occurrence["epoch_s"] for occurrence in occurrences if occurrence["epoch_s"] is not None]
+    last_time = max(times, default=None)
+    age = age_s(last_time, now)
+    return Denial(
+        system=first["system"],
+        enforced=first["enforced"],
+        command=first["command"],
+        action=first["action"],
+        subject=first["subject"],
+        object=first["object"],
+        object_class=first["object_class"],
+        count=len(occurrences),
+        last_epoch_s=last_time,
+        age_s=None if age is None else max(0.0, age),
+    )

@@ -4,7 +4,11 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Mapping, Tuple, TypedDict
+from typing import (
+    List,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import ping
@@ -24,33 +28,33 @@ class ServerPing(TypedDict):
     rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.ping_servers",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.ping_servers"
 
-_ITEM = "underlay.ping_servers"
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object for each server."""
-    output = evidence.output(_ITEM, 2)
-    if output is None:
+def build(evidence: Evidence) -> List[ServerPing]:
+    """The full-size pings to each server, and the small ones that follow if those all fail."""
+    if evidence.output(_COMMAND, round_number=2) is None:
         raise NotApplicable("this host did not ping any servers")
-    full = {one["peer"]: one for one in evidence.read(_ITEM, ping.parse, 2, accept=None)}
-    small = {
-        part.name.partition(" ")[0]: ping.parse_one(part.text).data
-        for part in sections(output.stdout or "")
-        if part.name.endswith(" small")
-    }
-    return [_server(peer, full[peer], small.get(str(peer), full[peer])) for peer in full]
+    full_size_pings = {probe["peer"]: probe for probe in evidence.read(_COMMAND, ping.parse, round_number=2, accept=None)}
+    small_pings = {}
+    for section in sections(evidence.stdout(_COMMAND, round_number=2)):
+        if section.name.endswith(" small"):
+            address = section.name.partition(" ")[0]
+            small_pings[address] = ping.parse_one(section.text).data
+    return [_server_ping(full_size, small_pings.get(str(peer))) for peer, full_size in full_size_pings.items()]
 
 
-def _server(peer: Any, full: Mapping[str, Any], told: Mapping[str, Any]) -> Dict[str, Any]:
-    payload = full["payload_bytes"]
-    return {
-        "peer": peer,
-        "full_size_bytes": None if payload is None else payload + PING_HEADERS,
-        "full_size_received": None if full["error"] == "failed" else full["received"],
-        "sent": told["sent"],
-        "received": told["received"],
-        "rtt_avg_ms": told["rtt_avg_ms"],
-    }
+def _server_ping(full_size: ping.Ping, small: Optional[ping.Ping]) -> ServerPing:
+    payload = full_size["payload_bytes"]
+    last_attempt = small or full_size
+    return ServerPing(
+        peer=full_size["peer"],
+        full_size_bytes=None if payload is None else payload + PING_HEADERS,
+        full_size_received=None if full_size["error"] == "failed" else full_size["received"],
+        sent=last_attempt["sent"],
+        received=last_attempt["received"],
+        rtt_avg_ms=last_attempt["rtt_avg_ms"],
+    )

@@ -4,40 +4,37 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Tuple
+from typing import List
 
 from ..annotated import Annotated
 from ..parsers import listening
-from . import _parts
-from ._context import Evidence, Missing, first_line
+from ._context import Evidence, Missing
 
 
 class Socket(listening.Socket):
     namespace: Annotated[str | None, "Its BGP namespace; null for the host's own namespace."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.sockets",)
-GROUPS: Tuple[str, ...] = ()
+_COMMAND = "underlay.sockets"
 
-_ITEM = "underlay.sockets"
+COMMANDS = (_COMMAND,)
+GROUPS = ()
 
 
-def build(evidence: Evidence) -> List[Dict[str, Any]]:
-    """One object per socket."""
-    found: List[Dict[str, Any]] = []
-    anything = False
-    parts = _parts.parts(evidence, _ITEM)
-    output = evidence.output(_ITEM)
-    complaint = first_line(output.stderr) if output is not None else ""
-    if complaint:
-        evidence.note_missing(f"{_ITEM}: {complaint}")
-    for name, part in parts.items():
-        if not part.text.strip():
-            evidence.note_missing(f"{_ITEM}: no output for {name}")
-        sockets = _parts.read(evidence, _ITEM, part, listening.parse)
-        if sockets is not None:
-            anything = True
-            found.extend({"namespace": name or None, **socket} for socket in sockets)
-    if not anything:
-        raise Missing(f"{_ITEM}: neither ss nor netstat answered")
-    return found
+def build(evidence: Evidence) -> List[Socket]:
+    """The sockets of all namespaces. Each has a section, and that of the host's own has no name."""
+    listings = evidence.sections(_COMMAND)
+    evidence.note_error_line(_COMMAND)
+    sockets: List[Socket] = []
+    any_answered = False
+    for namespace, listing in listings.items():
+        if not listing.text.strip():
+            evidence.note_gap(f"{_COMMAND}: no output for {namespace}")
+            continue
+        listeners = evidence.parse_section(_COMMAND, listing, listening.parse)
+        if listeners is not None:
+            any_answered = True
+            sockets.extend(Socket(namespace=namespace or None, **listener) for listener in listeners)
+    if not any_answered:
+        raise Missing(f"{_COMMAND}: neither ss nor netstat answered")
+    return sockets

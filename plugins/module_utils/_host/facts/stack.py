@@ -4,15 +4,22 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
-from typing import Any, Dict, List, Optional, Tuple, TypedDict
+import re
+from typing import (
+    Callable,
+    Dict,
+    List,
+    Optional,
+    TypedDict,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import nstat
 from ..parsers._memo import memoised
 from ..parsers._numbers import maybe_integer
-from . import _parts
-from ._context import Evidence, Missing, delta
+from ._context import Evidence, Missing, counter_deltas
+from ._kernel_files import ACTIVITY, RESOURCES, read_activity, read_resources, read_second_activity
 
 
 class ReversePathFilter(TypedDict):
@@ -64,12 +71,14 @@ class Stack(TypedDict):
     carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
 
 
-ITEMS: Tuple[str, ...] = ("underlay.resources", "underlay.activity")
-GROUPS: Tuple[str, ...] = ()
+COMMANDS = (RESOURCES, ACTIVITY)
+GROUPS = ()
 
-_CONF = "/proc/sys/net/ipv4/conf/"
-_CARRIER = ("/sys/class/net/", "/carrier_changes")
-_COUNTERS = {
+_SYSCTL_DIRECTORIES = ("/proc/sys/net/ipv4/", "/proc/sys/net/core/")
+_RP_FILTER_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/rp_filter")
+_CARRIER_CHANGES_FILE = re.compile(r"/sys/class/net/(.+)/carrier_changes")
+# The kernel's name for each field of Counters.
+_KERNEL_COUNTERS = {
     "received_packets": "IpInReceives",
     "reverse_path_drops": "TcpExtIPReversePathFilter",
     "address_errors": "IpInAddrErrors",
@@ -83,89 +92,112 @@ _COUNTERS = {
 }
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    settings: Dict[str, str] = {}
-    before: Dict[str, str] = {}
+def build(evidence: Evidence) -> Stack:
+    """The sysctls and the counters. Either is enough."""
+    resources = _files_or_gap(evidence, read_resources)
+    first_sample = _files_or_gap(evidence, read_activity)
+    if not resources and not first_sample:
+        raise Missing(evidence.describe_gaps())
+    second_sample = read_second_activity(evidence) or {}
+    counters = _counters(evidence, first_sample)
+    later_counters = _counters(evidence, second_sample)
+    return Stack(
+        ip_forward=_forwards_packets(resources),
+        reverse_path_filter=_reverse_path_filters(resources),
+        sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
+        counters=counters,
+        delta=_growth(counters, later_counters, evidence.seconds_between(ACTIVITY)),
+        carrier_changes=_carrier_changes(first_sample, second_sample),
+    )
+
+
+def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], Dict[str, str]]) -> Dict[str, str]:
     try:
-        settings = _parts.resources(evidence)
+        return read_files(evidence)
     except Missing as missing:
-        evidence.note_missing(str(missing))
-    try:
-        before = _parts.activity(evidence)
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-    if not settings and not before:
-        raise Missing("; ".join(evidence.gaps))
-    after = _parts.activity_again(evidence)
-    seconds = evidence.seconds_between("underlay.activity")
-    counters, later = _counters(evidence, before), _counters(evidence, after or {})
-    return {
-        **_settings(tuple([one for one in settings.items() if one[0].startswith(("/proc/sys/net/ipv4/", "/proc/sys/net/core/"))])),
-        "counters": counters,
-        "delta": delta(counters, later, seconds, tuple(_COUNTERS)),
-        "carrier_changes": _carrier(before, after),
-    }
+        evidence.note_gap(str(missing))
+        return {}
 
 
-@lru_cache(maxsize=16)  # the same on most hosts
-def _settings(files: Tuple[Tuple[str, str], ...]) -> Dict[str, Any]:
-    settings = dict(files)
-    forward = maybe_integer(settings.get("/proc/sys/net/ipv4/ip_forward", "").strip())
-    return {
-        "ip_forward": None if forward is None else forward > 0,
-        "reverse_path_filter": _filters(settings),
-        "sysctls": [
-            {"name": path[len("/proc/sys/") :].replace("/", "."), "value": " ".join(text.split())}
-            for path, text in files
-            if not path.endswith(("/rp_filter", "/ip_forward"))
-        ],
-    }
+def _forwards_packets(files: Dict[str, str]) -> Optional[bool]:
+    ip_forward = maybe_integer(files.get("/proc/sys/net/ipv4/ip_forward", "").strip())
+    return None if ip_forward is None else ip_forward > 0
 
 
-def _filters(files: Dict[str, str]) -> Optional[List[Dict[str, Any]]]:
-    """The effective rp_filter of each interface: the higher of its own setting and the global one."""
-    values = {
-        path[len(_CONF) : -len("/rp_filter")]: maybe_integer(text.strip())
-        for path, text in files.items()
-        if path.startswith(_CONF) and path.endswith("/rp_filter")
-    }
-    if not values:
-        return None
-    everywhere = values.get("all")
-    return [
-        {"link": name, "own": own, "effective": None if own is None or everywhere is None else max(own, everywhere)}
-        for name, own in sorted(values.items())
-        if name not in ("all", "default")
-    ]
+def _is_other_sysctl(path: str) -> bool:
+    """Whether the file is a network sysctl that has no field of its own in Stack."""
+    return path.startswith(_SYSCTL_DIRECTORIES) and not path.endswith(("/rp_filter", "/ip_forward"))
 
 
-def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, Optional[int]]]:
-    text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "")
-    if not text:
-        return None
-    read = evidence.try_take("underlay.activity", nstat.parse(text))
-    return None if read is None else {name: read.get(counter) for name, counter in _COUNTERS.items()}
+def _sysctl(path: str, text: str) -> Sysctl:
+    name = path[len("/proc/sys/") :].replace("/", ".")
+    return Sysctl(name=name, value=" ".join(text.split()))
 
 
-def _carrier(before: Dict[str, str], after: Optional[Dict[str, str]]) -> Optional[List[Dict[str, Any]]]:
-    """Carrier changes per interface, in total and between the samples."""
-    first = _changes(before)
-    if first is None:
-        return None
-    second = _changes(after or {}) or {}
-    return [{"link": name, "changes": count, "delta": _growth(count, second.get(name))} for name, count in sorted(first.items())]
-
-
-def _growth(before: Optional[int], after: Optional[int]) -> Optional[int]:
-    return after - before if before is not None and after is not None and after >= before else None
-
-
-def _changes(files: Dict[str, str]) -> Optional[Dict[str, Any]]:
-    return {link: maybe_integer(text.strip()) for path, text in files.items() if (link := _carrier_link(path))} or None
+def _rp_filter_link(path: str) -> Optional[str]:
+    match = _RP_FILTER_FILE.fullmatch(path)
+    return match[1] if match else None
 
 
 @memoised
-def _carrier_link(path: str) -> str:
-    start, end = _CARRIER
-    return path[len(start) : -len(end)] if path.startswith(start) and path.endswith(end) else ""
+def _carrier_changes_link(path: str) -> Optional[str]:
+    match = _CARRIER_CHANGES_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+def _numbers_by_link(files: Dict[str, str], link_of: Callable[[str], Optional[str]]) -> Dict[str, Optional[int]]:
+    """The number in each file whose path names an interface, by that interface."""
+    numbers = {}
+    for path, text in files.items():
+        link = link_of(path)
+        if link is not None:
+            numbers[link] = maybe_integer(text.strip())
+    return numbers
+
+
+def _reverse_path_filters(files: Dict[str, str]) -> Optional[List[ReversePathFilter]]:
+    """The effective rp_filter of each interface: the higher of its own setting and the global one."""
+    settings = _numbers_by_link(files, _rp_filter_link)
+    if not settings:
+        return None
+    global_setting = settings.pop("all", None)
+    settings.pop("default", None)
+    filters = []
+    for link, own in sorted(settings.items()):
+        effective = None if own is None or global_setting is None else max(own, global_setting)
+        filters.append(ReversePathFilter(link=link, own=own, effective=effective))
+    return filters
+
+
+def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Counters]:
+    text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "")
+    if not text:
+        return None
+    values = evidence.take_optional(ACTIVITY, nstat.parse(text))
+    if values is None:
+        return None
+    return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
+
+
+def _growth(before: Optional[Counters], after: Optional[Counters], seconds: Optional[float]) -> Optional[Growth]:
+    if before is None or after is None or seconds is None:
+        return None
+    deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
+    if deltas is None:
+        return None
+    return Growth(seconds=seconds, **cast(Counters, deltas))
+
+
+def _carrier_changes(first_sample: Dict[str, str], second_sample: Dict[str, str]) -> Optional[List[CarrierChanges]]:
+    """Carrier changes per interface, in total and between the samples."""
+    before = _numbers_by_link(first_sample, _carrier_changes_link)
+    if not before:
+        return None
+    after = _numbers_by_link(second_sample, _carrier_changes_link)
+    return [CarrierChanges(link=link, changes=count, delta=_increase(count, after.get(link))) for link, count in sorted(before.items())]
+
+
+def _increase(before: Optional[int], after: Optional[int]) -> Optional[int]:
+    if before is None or after is None or after < before:
+        return None
+    return after - before

@@ -4,7 +4,21 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict
+from typing import (
+    Any,
+    Callable,
+    Dict,
+    Iterable,
+    List,
+    Mapping,
+    NamedTuple,
+    Optional,
+    Sequence,
+    Tuple,
+    TypedDict,
+    TypeVar,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import (
@@ -21,12 +35,20 @@ from ..parsers import (
     rest_tunnel_zones,
     vtysh_neighbors,
 )
-from ..parsers._parsed import OK, Parsed
-from ..parsers._sections import placed, sections
-from . import _log
-from ._context import Evidence, Missing, first_line
-from ._daemons import silence
-from ._rest import Answers
+from ..parsers._parsed import OK
+from ..parsers._sections import sections
+from . import _rest
+from ._context import (
+    Evidence,
+    Missing,
+    Output,
+    Parser,
+    convert_each,
+    first_line,
+    has_any_value,
+)
+from ._daemons import why_unanswered
+from ._rest import Responses
 
 
 class Host(TypedDict):
@@ -202,218 +224,354 @@ class Topology(TypedDict):
     neutron_copy: NeutronObjects | None
 
 
-ITEMS: Tuple[str, ...] = (
-    "overlay.hosts",
-    "overlay.tunnel_zones",
-    "overlay.bindings",
-    "topology.routers",
-    "topology.rest",
-    "topology.host_bindings",
-    "topology.subnets",
-    "topology.machines",
-    "topology.neutron",
-    "topology.neutron_copy",
-    "topology.rest_details",
-)
-GROUPS: Tuple[str, ...] = ("api",)
+class _NeutronOutput(NamedTuple):
+    """The sections of a command that lists Neutron's objects, and why lists are missing."""
 
-Rows = Optional[List[Dict[str, Any]]]
-# "theirs:ours".
-_HOST = ("id", "name", "alive", "addresses")
-_ZONE = ("id", "name", "type")
-_MEMBER = ("zone", "host:host_id", "address")
-_BINDING = ("host:host_id", "interface", "port")
-_ROUTER = ("id", "name", "admin_up", "asn")
-_LISTED_PORT = ("id", "device", "admin_up", "plugged", "mac", "address", "network", "peer")
-_ROUTER_PORT = tuple("active:plugged" if name == "plugged" else name for name in _LISTED_PORT)
-# The midonet-cli command that provides each list.
-_ITEM_OF = {
-    "hosts": "overlay.hosts",
-    "zones": "overlay.tunnel_zones",
-    "members": "overlay.tunnel_zones",
-    "bindings": "overlay.bindings",
-    "routers": "topology.routers",
-    "ports": "topology.routers",
-}
-_NEUTRON_ITEM, _COPY_ITEM = "topology.neutron", "topology.neutron_copy"
-# The fields to keep from each list.
-_NEUTRON = {
-    "networks": ("id", "name", "kind"),
-    "routers": ("id", "name", "status", "admin_up"),
-    "ports": ("id", "name", "status", "mac", "addresses", "security_groups", "network", "kind", "host", "admin_up"),
-    "security_groups": ("id", "name"),
-    "agents": ("id", "agent_type", "host", "alive", "admin_up"),
-    "security_group_rules": ("id", "group", "direction", "ether_type", "protocol", "ports", "remote", "remote_group"),
-    "floating_ips": ("id", "address", "fixed_address", "port"),
-}
-_NEUTRON_READERS: Dict[str, Callable[[str], Parsed[List[Any]]]] = {
-    "security_group_rules": neutron_list.parse_rules,
-    "floating_ips": neutron_list.parse_floating,
-}
-_Parse = Callable[[str], Parsed[List[Dict[str, Any]]]]
+    sections: Dict[str, str]
+    error: str
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
+T = TypeVar("T")
+U = TypeVar("U")
+# An object as either the REST API or midonet-cli lists it. Their parsers use the same field names.
+_Listed = Mapping[str, Any]
+
+_CLI_HOSTS = "overlay.hosts"
+_CLI_ZONES = "overlay.tunnel_zones"
+_CLI_BINDINGS = "overlay.bindings"
+_CLI_ROUTERS = "topology.routers"
+_NEUTRON = "topology.neutron"
+_NEUTRON_COPY = "topology.neutron_copy"
+
+COMMANDS = (_CLI_HOSTS, _CLI_ZONES, _CLI_BINDINGS, _CLI_ROUTERS, *_rest.COMMANDS, _NEUTRON, _NEUTRON_COPY)
+GROUPS = ("api",)
+
+_HOST_BINDINGS_PATH = r"/hosts/(?P<host>[^/]+)/ports"
+# The path in 5.x, then the one up to 2015.06.
+_BGP_PEERS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_peers|ports/(?P<port>[^/]+)/bgps)"
+_BGP_NETWORKS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>[^/]+)/ad_routes)"
+
+
+def build(evidence: Evidence) -> Topology:
     """Build the topology from the REST API, falling back to midonet-cli's listings."""
-    answers = Answers(evidence)
-    all_ports = _long(evidence, _all_ports(answers.rows(r"/ports", rest_ports.parse)))
-    data: Dict[str, Any] = {
-        "hosts": _long(evidence, _renamed(answers.rows(r"/hosts", rest_hosts.parse), _HOST)),
-        "zones": _renamed(answers.rows(r"/tunnel_zones", rest_tunnel_zones.parse), _ZONE),
-        "members": _long(
-            evidence, _renamed(answers.rows(r"/tunnel_zones/(?P<zone>[^/]+)/hosts", rest_tunnel_zones.parse_members), _MEMBER)
-        ),
-        "bindings": _long(evidence, _bindings(all_ports, answers)),
-        "host_bindings": _long(evidence, _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING)),
-        "listed_hosts": answers.answered(r"/hosts/([^/]+)/ports") or None,
-        "routers": _renamed(answers.rows(r"/routers", rest_routers.parse), _ROUTER),
-        "ports": _of_routers(all_ports),
-        "all_ports": all_ports,
-        "bridges": answers.rows(r"/bridges", rest_bridges.parse),
-        "chains": _long(evidence, answers.rows(r"/chains", rest_chains.parse)),
-        "traces": answers.rows(r"/traces", rest_traces.parse),
-        "bgp_peers": answers.rows(r"/(?:routers/(?P<router>[^/]+)/bgp_peers|ports/(?P<port>[^/]+)/bgps)", rest_bgp.parse),
-        "bgp_networks": answers.rows(
-            r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>[^/]+)/ad_routes)", rest_bgp.parse_networks
-        ),
-        "routes": answers.rows(r"/routers/(?P<router>[^/]+)/routes", rest_routers.parse_routes),
-        "interfaces": answers.rows(r"/hosts/(?P<host>[^/]+)/interfaces", rest_hosts.parse_interfaces),
-        "subnets": answers.rows(r"/bridges/(?P<bridge>[^/]+)/dhcp", rest_bridges.parse_subnets),
-        "leases": answers.rows(r"/bridges/(?P<bridge>[^/]+)/dhcp/[^/]+/hosts", rest_bridges.parse_leases),
-        "table_entries": answers.rows(r"/bridges/(?P<bridge>[^/]+)/(?:mac|arp)_table", rest_bridges.parse_tables),
-        "rules": answers.rows(r"/chains/(?P<chain>[^/]+)/rules", rest_chains.parse_rules),
-        **_neutron(evidence),
-    }
-    _listed(evidence, data)
-    if all(rows is None for name, rows in data.items() if name != "neutron") and not (data["neutron"] or {}).get("ports"):
-        # This request comes first. If it hangs, no others are sent.
-        hangs = evidence.output("topology.rest") is None and silence(evidence, "api.http") is not None
-        raise Missing("the API does not answer" if hangs else "; ".join(evidence.gaps) or "the API returned nothing")
-    return data
+    topology = _read_rest_api(evidence)
+    _add_neutron(evidence, topology)
+    _add_cli_listings(evidence, topology)
+    neutron = topology["neutron"]
+    has_neutron_ports = neutron is not None and neutron["ports"]
+    if has_neutron_ports or has_any_value(topology, besides="neutron"):
+        return topology
+    # The anonymous request comes first. If it hangs, no others are sent.
+    if evidence.output(_rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None:
+        raise Missing("the API does not answer")
+    raise Missing(evidence.describe_gaps() or "the API returned nothing")
 
 
-def _long(evidence: Evidence, rows: Rows) -> Rows:
-    """A list that grows with the fleet. The caller may want it compressed, and then it can only be iterated."""
-    return evidence.host.get("pack", list)(rows) if rows else rows
+def _pack(evidence: Evidence, entries: Iterable[T]) -> List[T]:
+    """Make a list that grows with the fleet. The caller may want it compressed, and then it can only be iterated."""
+    packed: List[T] = evidence.host.get("pack", list)(entries)
+    return packed
 
 
-def _bindings(ports: Rows, answers: Answers) -> Rows:
-    """Bindings according to the ports, or according to the hosts if the ports were not listed."""
-    if ports is None:
-        return _renamed(answers.rows(r"/hosts/(?P<host>[^/]+)/ports", rest_hosts.parse_bindings), _BINDING)
-    return [{"host_id": port["host_id"], "interface": port["interface"], "port": port["id"]} for port in ports if port["host_id"]]
-
-
-def _of_routers(ports: Rows) -> Rows:
-    return None if ports is None else _renamed([port for port in ports if port["kind"] == "router"], _ROUTER_PORT)
-
-
-def _listed(evidence: Evidence, data: Dict[str, Any]) -> None:
-    """Add midonet-cli's listings, which are only collected when the REST API cannot be queried directly.
-
-    Older records have both. There, the API's response takes precedence over an incomplete listing.
-    """
-    found: Dict[str, Rows] = {}
-    if _log.asked(evidence, "overlay.hosts"):
-        # The tool leaves the word "addresses" out when there are none.
-        found["hosts"] = _renamed(_one(evidence, "overlay.hosts", midonet_cli.parse_hosts), _HOST, addresses=[])
-    if _log.asked(evidence, "overlay.tunnel_zones"):
-        zones, members = _two(evidence, "overlay.tunnel_zones", midonet_cli.parse_tunnel_zones, "members", midonet_cli.parse_members)
-        found["zones"], found["members"] = _renamed(zones, _ZONE), _renamed(members, _MEMBER)
-    if _log.asked(evidence, "overlay.bindings"):
-        found["bindings"] = _renamed(_one(evidence, "overlay.bindings", midonet_cli.parse_bindings), _BINDING)
-    if _log.asked(evidence, "topology.routers"):
-        routers, ports = _two(evidence, "topology.routers", midonet_cli.parse_routers, "ports", midonet_cli.parse_ports)
-        found["routers"], found["ports"] = _renamed(routers, _ROUTER), _renamed(ports, _LISTED_PORT)
-    for name, rows in found.items():
-        output = evidence.output(_ITEM_OF[name])
-        is_whole = _ITEM_OF[name] not in evidence.cut and output is not None and output.exit_code in (0, None)
-        if data[name] is None or (rows is not None and is_whole):
-            data[name] = _long(evidence, rows) if name in ("hosts", "members", "bindings") else rows
-
-
-def _neutron(evidence: Evidence) -> Dict[str, Any]:
-    """Neutron's lists and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing."""
-    parts, error = _sections_of(evidence, _NEUTRON_ITEM)
-    found: Dict[str, Any] = {"neutron": None, "neutron_copy": None}
-    if parts or error:
-        found["neutron"] = {
-            **{name: _neutron_rows(name, parts.get(name, "")) for name in _NEUTRON},
-            "changing": parts["changing"].split() if "changing" in parts else None,
-            "error": error or None,
-        }
-    answers = {**_sections_of(evidence, _COPY_ITEM)[0], **parts}
-    replies = {name.rpartition("/")[2]: http_response.split(text) for name, text in answers.items() if name.startswith("/neutron/")}
-    bodies = {name: body for name, (status, body, _line) in replies.items() if status == 200}
-    if bodies:
-        copy = {name: _neutron_rows(name, bodies.get(name, "")) for name in NeutronObjects.__annotations__}
-        if copy["security_groups"] is not None:
-            groups = neutron_list.parse_rules_of_groups(bodies["security_groups"]).data
-            copy["security_group_rules"] = [dict(rule) for rules in groups for rule in rules]
-        found["neutron_copy"] = copy
-    return found
-
-
-def _sections_of(evidence: Evidence, item: str) -> Tuple[Dict[str, str], str]:
-    """The sections of an optional command by name, from whichever round ran it, and the first line of its errors."""
-    output = evidence.output(item) or evidence.output(item, 2)
-    if output is None:
-        evidence.items.remove(item)
-        return {}, ""
-    # The older client starts with a deprecation notice.
-    errors = [line for line in (output.stderr or "").splitlines() if "deprecated" not in line]
-    if output.truncated:
-        errors = ["the lists of Neutron and MidoNet are too large to compare"]
-    elif output.state in ("timeout", "killed") or errors[:1] == ["Terminated"]:
-        errors = ["Neutron did not answer in time"]
-    elif output.state == "not_run":
-        errors = [output.reason]
-    return {part.name: part.text for part in sections(output.stdout or "") if part.name}, first_line("\n".join(errors))
-
-
-def _neutron_rows(name: str, text: str) -> Rows:
-    """One list; None unless it was read in full, because a missing entry would count as a difference."""
-    parsed = _NEUTRON_READERS.get(name, neutron_list.parse)(text)
-    return [{key: one[key] for key in _NEUTRON[name]} for one in parsed.data] if parsed.state == OK else None
-
-
-def _all_ports(rows: Rows) -> Rows:
-    """All ports, with the BGP session status of each (5.x)."""
-    for port in rows or ():
-        port["host_id"], said = port.pop("host"), port.pop("bgp_status")
-        sessions = vtysh_neighbors.parse(said if said.endswith("\n") else said + "\n").data if said else None
-        port["bgp_sessions"] = None if sessions is None else [{"address": one["address"], "state": one["state"]} for one in sessions]
-    return rows
-
-
-def _renamed(rows: Rows, names: Tuple[str, ...], **absent: Any) -> Rows:
-    """Select and rename each row's fields ("theirs:ours"), with defaults for absent ones."""
-    if rows is None:
+def _long_list(evidence: Evidence, convert: Callable[[T], U], objects: Optional[Sequence[T]]) -> Optional[List[U]]:
+    """Like convert_each(), for a list that grows with the fleet. Each entry is packed as soon as it is converted."""
+    if objects is None:
         return None
-    pairs = [(name.partition(":")[0], name.partition(":")[2] or name) for name in names]
-    return [{ours: absent.get(ours) if row[theirs] is None else row[theirs] for theirs, ours in pairs} for row in rows]
+    return _pack(evidence, map(convert, objects)) if objects else []
 
 
-def _one(evidence: Evidence, item: str, parse: _Parse) -> Rows:
-    return evidence.read_optional(item, parse)
+# The REST API
 
 
-def _two(evidence: Evidence, item: str, parse: _Parse, second: str, parse_second: _Parse) -> Tuple[Rows, Rows]:
-    """The listing of an item, and the one in its second section.
+def _read_rest_api(evidence: Evidence) -> Topology:
+    responses = Responses(evidence)
+    read = responses.read_list
+    all_ports = _long_list(evidence, _port, read(r"/ports", rest_ports.parse))
+    hosts = _long_list(evidence, _host, read(r"/hosts", rest_hosts.parse))
+    zones = convert_each(_zone, read(r"/tunnel_zones", rest_tunnel_zones.parse))
+    members = _long_list(evidence, _zone_member, read(r"/tunnel_zones/(?P<zone>[^/]+)/hosts", rest_tunnel_zones.parse_members))
+    host_bindings = _read_host_bindings(evidence, responses)
+    return Topology(
+        hosts=hosts,
+        zones=zones,
+        members=members,
+        bindings=_read_host_bindings(evidence, responses) if all_ports is None else _port_bindings(evidence, all_ports),
+        host_bindings=host_bindings,
+        listed_hosts=responses.answered_ids(_HOST_BINDINGS_PATH) or None,
+        routers=convert_each(_router, read(r"/routers", rest_routers.parse)),
+        ports=None if all_ports is None else _router_ports(all_ports),
+        all_ports=all_ports,
+        bridges=read(r"/bridges", rest_bridges.parse),
+        chains=_long_list(evidence, _chain, read(r"/chains", rest_chains.parse)),
+        traces=read(r"/traces", rest_traces.parse),
+        bgp_peers=read(_BGP_PEERS_PATH, rest_bgp.parse),
+        bgp_networks=read(_BGP_NETWORKS_PATH, rest_bgp.parse_networks),
+        routes=read(r"/routers/(?P<router>[^/]+)/routes", rest_routers.parse_routes),
+        interfaces=read(r"/hosts/(?P<host>[^/]+)/interfaces", rest_hosts.parse_interfaces),
+        subnets=read(r"/bridges/(?P<bridge>[^/]+)/dhcp", rest_bridges.parse_subnets),
+        # The path adds the bridge.
+        leases=cast("list[Lease] | None", read(r"/bridges/(?P<bridge>[^/]+)/dhcp/[^/]+/hosts", rest_bridges.parse_leases)),
+        table_entries=read(r"/bridges/(?P<bridge>[^/]+)/(?:mac|arp)_table", rest_bridges.parse_tables),
+        rules=read(r"/chains/(?P<chain>[^/]+)/rules", rest_chains.parse_rules),
+        neutron=None,
+        neutron_copy=None,
+    )
+
+
+def _read_host_bindings(evidence: Evidence, responses: Responses) -> Optional[List[Binding]]:
+    """The bindings according to the hosts."""
+    return _long_list(evidence, _binding, responses.read_list(_HOST_BINDINGS_PATH, rest_hosts.parse_bindings))
+
+
+def _port_bindings(evidence: Evidence, ports: Iterable[Port]) -> List[Binding]:
+    """The bindings according to the ports."""
+    bindings = [Binding(host_id=port["host_id"], interface=port["interface"], port=port["id"]) for port in ports if port["host_id"]]
+    return _pack(evidence, bindings) if bindings else []
+
+
+def _router_ports(ports: Iterable[Port]) -> List[RouterPort]:
+    return [_router_port(port, plugged=port["active"]) for port in ports if port["kind"] == "router"]
+
+
+def _port(port: rest_ports.Port) -> Port:
+    return Port(
+        id=port["id"],
+        kind=port["kind"],
+        device=port["device"],
+        interface=port["interface"],
+        peer=port["peer"],
+        vif=port["vif"],
+        admin_up=port["admin_up"],
+        active=port["active"],
+        mac=port["mac"],
+        address=port["address"],
+        network=port["network"],
+        vlan=port["vlan"],
+        in_filter=port["in_filter"],
+        out_filter=port["out_filter"],
+        tunnel_key=port["tunnel_key"],
+        host_id=port["host"],
+        bgp_sessions=_bgp_sessions(port["bgp_status"]),
+    )
+
+
+def _bgp_sessions(bgp_status: Optional[str]) -> Optional[List[BgpSession]]:
+    """The sessions in a port's BGP status (5.x), which is the daemon's own text."""
+    if not bgp_status:
+        return None
+    if not bgp_status.endswith("\n"):
+        bgp_status += "\n"
+    neighbours = vtysh_neighbors.parse(bgp_status).data
+    return [BgpSession(address=neighbour["address"], state=neighbour["state"]) for neighbour in neighbours]
+
+
+def _chain(chain: rest_chains.Chain) -> rest_chains.Chain:
+    return rest_chains.Chain(id=chain["id"], name=chain["name"], tenant=chain["tenant"])
+
+
+# Objects that both the REST API and midonet-cli list
+
+
+def _host(host: _Listed) -> Host:
+    # midonet-cli leaves the word "addresses" out when there are none.
+    return Host(id=host["id"], name=host["name"], alive=host["alive"], addresses=host["addresses"] or [])
+
+
+def _zone(zone: _Listed) -> rest_tunnel_zones.Zone:
+    return rest_tunnel_zones.Zone(id=zone["id"], name=zone["name"], type=zone["type"])
+
+
+def _zone_member(member: _Listed) -> ZoneMember:
+    return ZoneMember(zone=member["zone"], host_id=member["host"], address=member["address"])
+
+
+def _binding(binding: _Listed) -> Binding:
+    return Binding(host_id=binding["host"], interface=binding["interface"], port=binding["port"])
+
+
+def _router(router: _Listed) -> Router:
+    return Router(id=router["id"], name=router["name"], admin_up=router["admin_up"], asn=router["asn"])
+
+
+def _router_port(port: _Listed, plugged: Optional[bool]) -> RouterPort:
+    return RouterPort(
+        id=port["id"],
+        device=port["device"],
+        admin_up=port["admin_up"],
+        plugged=plugged,
+        mac=port["mac"],
+        address=port["address"],
+        network=port["network"],
+        peer=port["peer"],
+    )
+
+
+# midonet-cli
+
+
+def _add_cli_listings(evidence: Evidence, topology: Topology) -> None:
+    """Add midonet-cli's listings, which are only collected when the REST API cannot be queried directly."""
+    if evidence.was_collected(_CLI_HOSTS):
+        hosts = evidence.read_optional(_CLI_HOSTS, midonet_cli.parse_hosts)
+        topology["hosts"] = _better_list(evidence, _CLI_HOSTS, _long_list(evidence, _host, hosts), topology["hosts"])
+    if evidence.was_collected(_CLI_ZONES):
+        zones, members = _read_two_listings(evidence, _CLI_ZONES, midonet_cli.parse_tunnel_zones, "members", midonet_cli.parse_members)
+        topology["zones"] = _better_list(evidence, _CLI_ZONES, convert_each(_zone, zones), topology["zones"])
+        topology["members"] = _better_list(evidence, _CLI_ZONES, _long_list(evidence, _zone_member, members), topology["members"])
+    if evidence.was_collected(_CLI_BINDINGS):
+        bindings = evidence.read_optional(_CLI_BINDINGS, midonet_cli.parse_bindings)
+        topology["bindings"] = _better_list(evidence, _CLI_BINDINGS, _long_list(evidence, _binding, bindings), topology["bindings"])
+    if evidence.was_collected(_CLI_ROUTERS):
+        routers, ports = _read_two_listings(evidence, _CLI_ROUTERS, midonet_cli.parse_routers, "ports", midonet_cli.parse_ports)
+        router_ports = convert_each(lambda port: _router_port(port, port["plugged"]), ports)
+        topology["routers"] = _better_list(evidence, _CLI_ROUTERS, convert_each(_router, routers), topology["routers"])
+        topology["ports"] = _better_list(evidence, _CLI_ROUTERS, router_ports, topology["ports"])
+
+
+def _better_list(evidence: Evidence, command_id: str, from_cli: Optional[List[T]], from_api: Optional[List[T]]) -> Optional[List[T]]:
+    """Older records have both lists. There, the API's response takes precedence over an incomplete listing."""
+    cli_is_complete = from_cli is not None and command_id not in evidence.truncated and not evidence.failed(command_id)
+    return from_cli if cli_is_complete or from_api is None else from_api
+
+
+def _read_two_listings(
+    evidence: Evidence, command_id: str, parse_first: Parser[List[T]], second_header: str, parse_second: Parser[List[U]]
+) -> Tuple[Optional[List[T]], Optional[List[U]]]:
+    """The listing that a command begins with, and the one in its second section.
 
     The tool prints nothing for an empty list, so empty output only counts if it succeeded.
     """
-    try:
-        text = evidence.text(item)
-    except Missing as missing:
-        evidence.note_missing(str(missing))
+    text = evidence.text_optional(command_id)
+    if text is None:
         return None, None
-    output = evidence.output(item)
-    failed = output is not None and output.exit_code not in (0, None)
-    found: Dict[str, Rows] = {"": None, second: None}
-    for part in sections(text, is_name=lambda name: name == second):
-        parsed = placed((parse_second if part.name else parse)(part.text), part)
-        found[part.name] = None if failed and not part.text.strip() else evidence.try_take(item, parsed)
-    if not failed and found[second] is not None and found[""] is None and not text.split("### ", 1)[0].strip():
-        found[""] = []
-    return found[""], found[second]
+    succeeded = not evidence.failed(command_id)
+    parse_section = evidence.parse_section if succeeded else evidence.parse_section_if_any
+    first = None
+    second = None
+    for section in sections(text, is_name=lambda header: header == second_header):
+        if section.name:
+            second = parse_section(command_id, section, parse_second)
+        else:
+            first = parse_section(command_id, section, parse_first)
+    first_is_blank = not text.split("### ", 1)[0].strip()
+    if succeeded and first_is_blank and first is None and second is not None:
+        first = []
+    return first, second
+
+
+# Neutron
+
+
+def _add_neutron(evidence: Evidence, topology: Topology) -> None:
+    """Add Neutron's lists and MidoNet's copy of them. Neither is a gap in the virtual topology when it is missing."""
+    neutron = _read_neutron_output(evidence, _NEUTRON)
+    if neutron.sections or neutron.error:
+        topology["neutron"] = _neutron(neutron)
+    # Either command may have asked MidoNet for its copy.
+    copy = _read_neutron_output(evidence, _NEUTRON_COPY)
+    bodies = _neutron_bodies({**copy.sections, **neutron.sections})
+    if bodies:
+        topology["neutron_copy"] = _neutron_copy(bodies)
+
+
+def _read_neutron_output(evidence: Evidence, command_id: str) -> _NeutronOutput:
+    """The output of an optional command, from whichever round ran it."""
+    round_number = 1 if evidence.was_collected(command_id) else 2
+    if not evidence.was_collected(command_id, round_number):
+        return _NeutronOutput({}, "")
+    texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
+    return _NeutronOutput(texts, _neutron_error(evidence.output(command_id, round_number)))
+
+
+def _neutron_error(output: Output) -> str:
+    # The older client starts with a deprecation notice.
+    errors = [line for line in (output.stderr or "").splitlines() if "deprecated" not in line]
+    if output.truncated:
+        return "the lists of Neutron and MidoNet are too large to compare"
+    if output.state in ("timeout", "killed") or errors[:1] == ["Terminated"]:
+        return "Neutron did not answer in time"
+    if output.state == "not_run":
+        return first_line(output.reason)
+    return first_line("\n".join(errors))
+
+
+def _neutron(output: _NeutronOutput) -> Neutron:
+    texts = output.sections
+    return Neutron(
+        networks=_neutron_list(_neutron_network, texts.get("networks")),
+        routers=_neutron_list(_neutron_router, texts.get("routers")),
+        ports=_neutron_list(_neutron_port, texts.get("ports")),
+        security_groups=_neutron_list(_neutron_name, texts.get("security_groups")),
+        agents=_neutron_list(_neutron_agent, texts.get("agents")),
+        security_group_rules=_whole_list(neutron_list.parse_rules, texts.get("security_group_rules")),
+        floating_ips=_whole_list(neutron_list.parse_floating, texts.get("floating_ips")),
+        changing=texts["changing"].split() if "changing" in texts else None,
+        error=output.error or None,
+    )
+
+
+def _neutron_bodies(texts: Mapping[str, str]) -> Dict[str, str]:
+    """The bodies of the successful responses under /neutron/, by the last part of their path."""
+    responses = {path.rpartition("/")[2]: http_response.split(text) for path, text in texts.items() if path.startswith("/neutron/")}
+    return {name: body for name, (status, body, _line) in responses.items() if status == _rest.OK}
+
+
+def _neutron_copy(bodies: Mapping[str, str]) -> NeutronObjects:
+    copy = NeutronObjects(
+        networks=_neutron_list(_neutron_network, bodies.get("networks")),
+        ports=_neutron_list(_neutron_port, bodies.get("ports")),
+        security_group_rules=_whole_list(neutron_list.parse_rules, bodies.get("security_group_rules")),
+        floating_ips=_whole_list(neutron_list.parse_floating, bodies.get("floating_ips")),
+        security_groups=_neutron_list(_neutron_name, bodies.get("security_groups")),
+    )
+    if copy["security_groups"] is not None:
+        rules_by_group = neutron_list.parse_rules_of_groups(bodies["security_groups"]).data
+        copy["security_group_rules"] = [rule for rules in rules_by_group for rule in rules]
+    return copy
+
+
+def _whole_list(parse: Parser[List[T]], text: Optional[str]) -> Optional[List[T]]:
+    """One list; None unless it was read in full, because a missing entry would count as a difference."""
+    parsed = parse(text or "")
+    return parsed.data if parsed.state == OK else None
+
+
+def _neutron_list(convert: Callable[[neutron_list.Entry], T], text: Optional[str]) -> Optional[List[T]]:
+    return convert_each(convert, _whole_list(neutron_list.parse, text))
+
+
+def _neutron_name(entry: neutron_list.Entry) -> NeutronName:
+    return NeutronName(id=entry["id"], name=entry["name"])
+
+
+def _neutron_network(entry: neutron_list.Entry) -> NeutronNetwork:
+    return NeutronNetwork(id=entry["id"], name=entry["name"], kind=entry["kind"])
+
+
+def _neutron_router(entry: neutron_list.Entry) -> NeutronRouter:
+    return NeutronRouter(id=entry["id"], name=entry["name"], status=entry["status"], admin_up=entry["admin_up"])
+
+
+def _neutron_port(entry: neutron_list.Entry) -> NeutronPort:
+    return NeutronPort(
+        id=entry["id"],
+        name=entry["name"],
+        status=entry["status"],
+        mac=entry["mac"],
+        addresses=entry["addresses"],
+        security_groups=entry["security_groups"],
+        network=entry["network"],
+        kind=entry["kind"],
+        host=entry["host"],
+        admin_up=entry["admin_up"],
+    )
+
+
+def _neutron_agent(entry: neutron_list.Entry) -> NeutronAgent:
+    return NeutronAgent(
+        id=entry["id"],
+        agent_type=entry["agent_type"],
+        host=entry["host"],
+        alive=entry["alive"],
+        admin_up=entry["admin_up"],
+    )

@@ -4,13 +4,23 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Literal, Mapping, Optional, Tuple, TypedDict
+from typing import (
+    Dict,
+    List,
+    Literal,
+    NamedTuple,
+    Optional,
+    Tuple,
+    TypedDict,
+    cast,
+)
 
 from ..annotated import Annotated
 from ..parsers import mm_dpctl, tunnel_flows
 from ..parsers._sections import sections
-from . import _parts
 from ._context import Evidence, Missing, NotApplicable
+
+Direction = Literal["to", "from"]
 
 
 class Growth(TypedDict):
@@ -27,7 +37,7 @@ class Peer(TypedDict):
     """Flow totals to or from one tunnel address."""
 
     address: Annotated[str, "Tunnel address of the peer."]
-    direction: Annotated[Literal["to", "from"], "to: sent to the peer; from: received from it."]
+    direction: Annotated[Direction, "to: sent to the peer; from: received from it."]
     flows: Annotated[int, "Flows (count)."]
     packets: Annotated[int, "Total packets in these flows (count)."]
     bytes: Annotated[int, "Total bytes in these flows."]
@@ -55,84 +65,155 @@ class Tunnels(TypedDict):
     dead_ends: Annotated[Losses | None, "Flows that output to ports which the datapath no longer has."]
 
 
-ITEMS: Tuple[str, ...] = ("overlay.datapath",)
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+class _Sample(NamedTuple):
+    """The totals of one complete dump of the flows.
 
-_ITEM = "overlay.datapath"
-_PART = "tunnels"
+    peers   by address and direction
+    losses  the totals of the flows that lead nowhere
+    """
+
+    flows: int
+    at_ms: int
+    peers: Dict[Tuple[str, str], tunnel_flows.Peer]
+    losses: List[tunnel_flows.Loss]
+
+
+_COMMAND = "overlay.datapath"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ("compute", "gateway")
+
 # The kernel derives the last-used time from an age in ticks, so it varies between dumps.
 _JITTER_MS = 2000
-_SUMS = ("flows", "packets", "bytes", "large_packets", "largest_mean_bytes", "dropped_packets")
+_WORST_PORTS = 5
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    first = _sample(evidence, 1)
-    second = _sample(evidence, 2) if evidence.output(_ITEM, 2) is not None else None
-    newest = second or first
-    seconds = evidence.seconds_between(_ITEM) if second else None
-    return {
-        "flows": newest["seen"],
-        "seconds": seconds,
-        "peers": _peers(first, second if seconds is not None else None),
-        "drops": second and _losses(evidence, first, second, "drops"),
-        "dead_ends": second and _losses(evidence, first, second, "gone"),
-    }
+def build(evidence: Evidence) -> Tunnels:
+    """The totals of the newest sample, with their growth if there are two."""
+    first = _read_sample(evidence, round_number=1)
+    if evidence.output(_COMMAND, round_number=2) is None:
+        return Tunnels(flows=first.flows, seconds=None, peers=_peers_without_growth(first), drops=None, dead_ends=None)
+    second = _read_sample(evidence, round_number=2)
+    seconds = evidence.seconds_between(_COMMAND)
+    return Tunnels(
+        flows=second.flows,
+        seconds=seconds,
+        peers=_peers_without_growth(first) if seconds is None else _peers_with_growth(first, second),
+        drops=_losses(evidence, first, second, "drops"),
+        dead_ends=_losses(evidence, first, second, "gone"),
+    )
 
 
-def _losses(evidence: Evidence, first: tunnel_flows.TunnelFlows, second: tunnel_flows.TunnelFlows, kind: str) -> Dict[str, Any]:
-    if not second["losses"]:
-        return {"ports": [], "packets": 0}
-    before, after = ({one["port"]: one["packets"] for one in sample["losses"] if one["kind"] == kind} for sample in (first, second))
-    grown = {port: packets - before[port] for port, packets in after.items() if packets > before.get(port, packets)}
-    ports = mm_dpctl.parse_show(evidence.text(_ITEM).partition("### ")[0]).data["ports"] if grown else []
-    names = {port["no"]: port["name"] for port in ports}
-    worst = sorted(grown, key=lambda port: (-grown[port], port))[:5]
-    return {"ports": [names.get(port, f"port {port}") for port in worst], "packets": sum(grown.values())}
-
-
-def _sample(evidence: Evidence, number: int) -> tunnel_flows.TunnelFlows:
-    """One complete sample. Raises Missing, or NotApplicable for a record without flow totals."""
-    text = evidence.text(_ITEM, number)
-    part = {part.name: part for part in reversed(sections(text))}.get(_PART)
-    if part is None:
-        raise Missing("; ".join(evidence.gaps)) if evidence.gaps else NotApplicable("there is no datapath, or its flows were not summed")
-    found = _parts.read(evidence, _ITEM, part, tunnel_flows.parse)
-    if found is None or found["seen"] is None:
-        raise Missing(f"{_ITEM}: the flows could not be read")
-    seen, announced = found["seen"], found["announced"]
-    if announced is not None and announced > seen == 0:
+def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
+    """Raises Missing unless all flows were summed, or NotApplicable for a record without flow totals."""
+    text = evidence.text(_COMMAND, round_number)
+    section = next((section for section in sections(text) if section.name == "tunnels"), None)
+    if section is None and evidence.gaps:
+        raise Missing(evidence.describe_gaps())
+    if section is None:
+        raise NotApplicable("there is no datapath, or its flows were not summed")
+    totals = evidence.parse_section_if_any(_COMMAND, section, tunnel_flows.parse)
+    if totals is None or totals["seen"] is None:
+        raise Missing(f"{_COMMAND}: the flows could not be read")
+    seen = totals["seen"]
+    announced = totals["announced"]
+    if announced is None:
+        raise Missing(f"{_COMMAND}: {seen} of ? flows were read")
+    if seen == 0 and announced > 0:
         raise Missing(f"there are {announced} flows, too many to count")
-    if announced is None or seen < announced:
-        raise Missing(f"{_ITEM}: {seen} of {'?' if announced is None else announced} flows were read")
-    return found
+    if seen < announced:
+        raise Missing(f"{_COMMAND}: {seen} of {announced} flows were read")
+    peers = {(peer["address"], peer["direction"]): peer for peer in totals["peers"]}
+    return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"])
 
 
-def _peers(first: tunnel_flows.TunnelFlows, second: Optional[tunnel_flows.TunnelFlows]) -> List[Dict[str, Any]]:
-    before = {(one["address"], one["direction"]): one for one in first["peers"]}
-    after = {(one["address"], one["direction"]): one for one in second["peers"]} if second else {}
-    rows = []
-    for key in sorted({**before, **after}):
-        newest, sample = (after[key], second) if key in after else (before[key], first)
-        used = newest["last_used_ms"]
-        idle = max(0, sample["at_ms"] - used) / 1000 if used and sample else None
-        row = {**newest, "idle_s": idle, "delta": _grown(before.get(key), after.get(key)) if second else None}
-        del row["last_used_ms"]
-        rows.append(row)
-    return rows
+def _peers_without_growth(sample: _Sample) -> List[Peer]:
+    return [_peer(sample.peers[key], sample.at_ms, delta=None) for key in sorted(sample.peers)]
 
 
-def _grown(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> Dict[str, Any]:
+def _peers_with_growth(first: _Sample, second: _Sample) -> List[Peer]:
+    """The peers of either sample, each with its newest totals."""
+    peers = []
+    for key in sorted(first.peers.keys() | second.peers.keys()):
+        if key in second.peers:
+            growth = _growth(first.peers.get(key), second.peers[key])
+            peers.append(_peer(second.peers[key], second.at_ms, growth))
+        else:
+            # Its flows may have carried something before they were removed.
+            growth = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0)
+            peers.append(_peer(first.peers[key], first.at_ms, growth))
+    return peers
+
+
+def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Optional[Growth]) -> Peer:
+    idle_s = None
+    if totals["last_used_ms"]:
+        idle_s = max(0, sampled_ms - totals["last_used_ms"]) / 1000
+    return Peer(
+        address=totals["address"],
+        direction=cast(Direction, totals["direction"]),
+        flows=totals["flows"],
+        packets=totals["packets"],
+        bytes=totals["bytes"],
+        large_packets=totals["large_packets"],
+        largest_mean_bytes=totals["largest_mean_bytes"],
+        dropped_packets=totals["dropped_packets"],
+        idle_s=idle_s,
+        delta=delta,
+    )
+
+
+def _growth(before: Optional[tunnel_flows.Peer], after: tunnel_flows.Peer) -> Growth:
     """Growth between the samples. This is a lower bound, because expired flows take their counters with them."""
-    if after is None:
-        # It may have carried something before it was removed.
-        return {"active": None, "packets": 0, "bytes": 0, "large_packets": 0, "dropped_packets": 0}
-    old = before or dict.fromkeys((*_SUMS, "last_used_ms"), 0)
+    if before is None:
+        return Growth(
+            active=True,
+            packets=after["packets"],
+            bytes=after["bytes"],
+            large_packets=after["large_packets"],
+            dropped_packets=after["dropped_packets"],
+        )
+    if not _was_used(before, after):
+        return Growth(active=False, packets=0, bytes=0, large_packets=0, dropped_packets=0)
+    return Growth(
+        active=True,
+        packets=_increase(before["packets"], after["packets"]),
+        bytes=_increase(before["bytes"], after["bytes"]),
+        large_packets=_increase(before["large_packets"], after["large_packets"]),
+        dropped_packets=_increase(before["dropped_packets"], after["dropped_packets"]),
+    )
+
+
+def _was_used(before: tunnel_flows.Peer, after: tunnel_flows.Peer) -> bool:
+    has_more_packets = after["packets"] > before["packets"]
     # The packet that makes a flow is not counted in it.
-    more = after["packets"] > old["packets"] or after["flows"] > old["flows"]
-    active = before is None or more or after["last_used_ms"] > old["last_used_ms"] + _JITTER_MS
-    grown: Dict[str, Any] = {"active": active}
-    for name in ("packets", "bytes", "large_packets", "dropped_packets"):
-        renewed = after[name] < old[name]
-        grown[name] = (after[name] if renewed else after[name] - old[name]) if active else 0
-    return grown
+    has_more_flows = after["flows"] > before["flows"]
+    was_used_later = after["last_used_ms"] > before["last_used_ms"] + _JITTER_MS
+    return has_more_packets or has_more_flows or was_used_later
+
+
+def _increase(before: int, after: int) -> int:
+    """A total that has fallen belongs to new flows, which started at zero."""
+    return after if after < before else after - before
+
+
+def _losses(evidence: Evidence, first: _Sample, second: _Sample, kind: str) -> Losses:
+    """The packets that the flows of one kind ("drops" or "gone") lost between the samples."""
+    before = _lost_packets_by_port(first, kind)
+    after = _lost_packets_by_port(second, kind)
+    lost = {port: after[port] - before[port] for port in before.keys() & after.keys() if after[port] > before[port]}
+    if not lost:
+        return Losses(ports=[], packets=0)
+    names = _port_names(evidence)
+    worst_ports = sorted(lost, key=lambda port: (-lost[port], port))[:_WORST_PORTS]
+    return Losses(ports=[names.get(port, f"port {port}") for port in worst_ports], packets=sum(lost.values()))
+
+
+def _lost_packets_by_port(sample: _Sample, kind: str) -> Dict[int, int]:
+    return {loss["port"]: loss["packets"] for loss in sample.losses if loss["kind"] == kind}
+
+
+def _port_names(evidence: Evidence) -> Dict[int, str]:
+    """The datapath's ports by number, which the command lists before its first section."""
+    listing = evidence.text(_COMMAND).partition("### ")[0]
+    return {port["no"]: port["name"] for port in mm_dpctl.parse_show(listing).data["ports"]}

@@ -4,12 +4,19 @@
 
 from __future__ import annotations
 
-from typing import Tuple, TypedDict
+from typing import (
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import datapath_features
-from . import _log
-from ._context import Evidence, Missing, NotApplicable, not_collected
+from ._context import (
+    NO_ANSWER,
+    Evidence,
+    Missing,
+    NotApplicable,
+    not_collected,
+)
 
 
 class Upcalls(TypedDict):
@@ -19,10 +26,11 @@ class Upcalls(TypedDict):
     per_cpu: Annotated[bool, "Upcalls are dispatched per CPU. The agent listens per port, so it then receives none."]
 
 
-ITEMS: Tuple[str, ...] = ("overlay.upcalls",)
-GROUPS: Tuple[str, ...] = ("compute", "gateway")
+_COMMAND = "overlay.upcalls"
 
-_ITEM = "overlay.upcalls"
+COMMANDS = (_COMMAND,)
+GROUPS = ("compute", "gateway")
+
 _DATAPATH = "midonet"
 _DISPATCH_PER_CPU = 8
 
@@ -30,13 +38,13 @@ _DISPATCH_PER_CPU = 8
 def build(evidence: Evidence) -> Upcalls:
     """The upcall mode of MidoNet's datapath. Other checks report a missing module or datapath."""
     if _record_predates_command(evidence):
-        raise NotApplicable(not_collected(_ITEM))
-    entries = evidence.read(_ITEM, datapath_features.parse, empty_is_known=False)
+        raise NotApplicable(not_collected(_COMMAND))
+    entries = evidence.read(_COMMAND, datapath_features.parse, empty_is_known=False)
     for entry in entries:
         if entry["name"] == _DATAPATH:
             return _upcalls(entry)
     if evidence.gaps or evidence.unread:
-        raise Missing(f"{_ITEM} is incomplete")
+        raise Missing(f"{_COMMAND} is incomplete")
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")
     raise NotApplicable("the kernel has no datapath named midonet")
@@ -44,8 +52,8 @@ def build(evidence: Evidence) -> Upcalls:
 
 def _record_predates_command(evidence: Evidence) -> bool:
     """Whether the host was queried, but not for this."""
-    answered = evidence.host.get("state") not in ("not_reached", "failed")
-    return answered and not _log.asked(evidence, _ITEM)
+    answered = evidence.host.get("state") not in NO_ANSWER
+    return answered and not evidence.was_collected(_COMMAND)
 
 
 def _upcalls(entry: datapath_features.Entry) -> Upcalls:

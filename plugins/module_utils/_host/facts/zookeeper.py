@@ -5,14 +5,26 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict, List, Literal, Optional, Tuple, TypedDict
+from typing import (
+    Any,
+    Dict,
+    List,
+    Literal,
+    Mapping,
+    NamedTuple,
+    Optional,
+    TypedDict,
+)
 
 from ..annotated import Annotated
 from ..parsers import zookeeper, zookeeper_cons, zookeeper_tree
-from ..parsers._sections import placed, sections
 from . import _daemons, _log
-from ._context import Evidence, Missing
-from ._daemons import attempts, optional, running, silence, takes_connections
+from ._context import (
+    Evidence,
+    Parser,
+    complete_lines,
+    sections_by_name,
+)
 
 
 class Server(TypedDict):
@@ -108,168 +120,199 @@ class Zookeeper(TypedDict):
     log: Annotated[_log.Log | None, "Summary of the server's recent logs; null if they were not read."]
 
 
-ITEMS: Tuple[str, ...] = (
-    "zookeeper.config",
-    "zookeeper.ruok",
-    "zookeeper.srvr",
-    "zookeeper.mntr",
-    "zookeeper.isro",
-    "zookeeper.cons",
-    "zookeeper.conf",
-    "zookeeper.peers",
-    "zookeeper.tree",
-    "zookeeper.log",
-)
-GROUPS: Tuple[str, ...] = ("zookeeper",)
+class _Replies(NamedTuple):
+    """The replies to the four-letter words; empty where there is none."""
 
-_PROCESS = re.compile(r"\borg\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)\b|\bQuorumPeerMain\b")
-_WORDS = ("zookeeper.ruok", "zookeeper.srvr", "zookeeper.mntr", "zookeeper.isro")
-# The service may be listening on another address, so this refusal proves nothing.
-_ELSEWHERE = "elsewhere"
-_PORTS = (2181,)
+    ruok: Mapping[str, Any]
+    srvr: Mapping[str, Any]
+    mntr: Mapping[str, Any]
+    isro: Mapping[str, Any]
+
+
+_CONFIG = "zookeeper.config"
+_RUOK = "zookeeper.ruok"
+_SRVR = "zookeeper.srvr"
+_MNTR = "zookeeper.mntr"
+_ISRO = "zookeeper.isro"
+_CONS = "zookeeper.cons"
+_CONF = "zookeeper.conf"
+_PEERS = "zookeeper.peers"
+_TREE = "zookeeper.tree"
+_LOG = "zookeeper.log"
+
+COMMANDS = (_CONFIG, _RUOK, _SRVR, _MNTR, _ISRO, _CONS, _CONF, _PEERS, _TREE, _LOG)
+GROUPS = ("zookeeper",)
+
+_COMMAND_LINE = re.compile(r"\borg\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)\b|\bQuorumPeerMain\b")
+_STATUS_COMMANDS = (_RUOK, _SRVR, _MNTR, _ISRO)
+_DEFAULT_PORT = 2181
 _SERVING_MODES = ("leader", "follower", "observer", "standalone")
-_LIMITS = ("max_client_connections", "min_session_timeout_ms", "max_session_timeout_ms")
-_CONFIG = ("servers", "my_id", "client_port", "data_dir", "data_log_dir")
 
 
-def build(evidence: Evidence) -> Dict[str, Any]:
-    """One object."""
-    runs, config = running(evidence, _PROCESS), _config(evidence)
-    silences = {item: silence(evidence, item) for item in _WORDS}
-    if "refused" in silences.values() and takes_connections(evidence, _WORDS[0], runs, _port(config), _PORTS) is None:
-        silences = {item: _ELSEWHERE if said == "refused" else said for item, said in silences.items()}
-    ruok = _ask(evidence, "zookeeper.ruok", zookeeper.parse_ruok, silences) or {}
-    srvr = _ask(evidence, "zookeeper.srvr", zookeeper.parse_srvr, silences) or {}
-    mntr = _ask(evidence, "zookeeper.mntr", zookeeper.parse_mntr, silences) or {}
-    isro = _ask(evidence, "zookeeper.isro", zookeeper.parse_isro, silences) or {}
-    mode = srvr.get("mode") or mntr.get("mode")
-    values = mntr.get("values") or {}
-    data = {
+def build(evidence: Evidence) -> Zookeeper:
+    """The server's configuration and its replies to the four-letter words. Where two replies have a value, either will do."""
+    running = _daemons.is_running(evidence, _COMMAND_LINE)
+    config = _config(evidence)
+    unanswered = _unanswered_commands(evidence, running, config)
+    replies = _Replies(
+        ruok=_reply(evidence, _RUOK, zookeeper.parse_ruok),
+        srvr=_reply(evidence, _SRVR, zookeeper.parse_srvr),
+        mntr=_reply(evidence, _MNTR, zookeeper.parse_mntr),
+        isro=_reply(evidence, _ISRO, zookeeper.parse_isro),
+    )
+    mode = replies.srvr.get("mode") or replies.mntr.get("mode")
+    metrics = replies.mntr.get("values") or {}
+    if replies.ruok or mode:
         # A server that answers is running, whatever its process is called.
-        "running": True if ruok or mode else runs,
-        "config": config,
-        "ruok": ruok.get("answer") or (None if silences["zookeeper.ruok"] == _ELSEWHERE else silences["zookeeper.ruok"]),
-        "serving": _serving(mode, (srvr, mntr, isro), silences),
-        "mode": mode,
-        "version": srvr.get("version") or mntr.get("version"),
-        "zxid": srvr.get("zxid"),
-        "latency_ms": srvr.get("latency_ms") or dict.fromkeys(("min", "avg", "max")),
-        "outstanding": _first(srvr.get("outstanding"), values.get("outstanding_requests")),
-        "connections": _first(srvr.get("connections"), values.get("num_alive_connections")),
-        "read_only": _first(isro.get("read_only"), srvr.get("read_only")),
-        "followers_synced": values.get("synced_followers"),
-        "clients": _clients(evidence),
-        "limits": _limits(evidence),
-        "open_files": values.get("open_file_descriptor_count"),
-        "max_open_files": values.get("max_file_descriptor_count"),
-        "outstanding_again": _again(evidence),
-        "peers": attempts(evidence, "zookeeper.peers"),
-        "tree": _tree(evidence),
-        "log": _log.build(evidence, "zookeeper.log") if _log.asked(evidence, "zookeeper.log") else None,
-    }
-    if all(value is None for name, value in data.items() if name != "latency_ms"):
-        raise Missing("; ".join(evidence.gaps) or "nothing was collected about ZooKeeper")
-    return data
+        running = True
+
+    server = Zookeeper(
+        running=running,
+        config=config,
+        ruok=replies.ruok.get("answer") or unanswered.get(_RUOK),
+        serving=_is_serving(mode, replies, unanswered),
+        mode=mode,
+        version=replies.srvr.get("version") or replies.mntr.get("version"),
+        zxid=replies.srvr.get("zxid"),
+        latency_ms=replies.srvr.get("latency_ms") or Latency(min=None, avg=None, max=None),
+        outstanding=_first_known(replies.srvr.get("outstanding"), metrics.get("outstanding_requests")),
+        connections=_first_known(replies.srvr.get("connections"), metrics.get("num_alive_connections")),
+        read_only=_first_known(replies.isro.get("read_only"), replies.srvr.get("read_only")),
+        followers_synced=metrics.get("synced_followers"),
+        clients=_clients(evidence),
+        limits=_limits(evidence),
+        open_files=metrics.get("open_file_descriptor_count"),
+        max_open_files=metrics.get("max_file_descriptor_count"),
+        outstanding_again=_outstanding_in_second_sample(evidence),
+        peers=_daemons.read_connections(evidence, _PEERS),
+        tree=_tree(evidence),
+        log=_log.build(evidence, _LOG),
+    )
+    evidence.require_any(server, "nothing was collected about ZooKeeper", besides="latency_ms")
+    return server
 
 
-def _port(config: Optional[Dict[str, Any]]) -> Optional[int]:
-    port: Optional[int] = config["client_port"] if config else None
-    return port
-
-
-def _tree(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """The nodes under which MidoNet may store its data. None, without a gap, if not collected."""
-    if not _log.asked(evidence, "zookeeper.tree"):
+def _config(evidence: Evidence) -> Optional[Config]:
+    """The settings in zoo.cfg, and the number in the myid file."""
+    text = evidence.text_optional(_CONFIG, accept=(0, 1))
+    if text is None:
         return None
-    nodes = evidence.read_optional("zookeeper.tree", zookeeper_tree.parse)
-    for node in nodes or ():
-        if node["exists"] is None:
-            evidence.note_missing(f"zookeeper.tree: the server answered with error {node['error']} for {node['path']}")
-    return None if nodes is None else [{key: node[key] for key in ("path", "exists", "children")} for node in map(dict, nodes)]
-
-
-def _again(evidence: Evidence) -> Optional[int]:
-    """Outstanding requests in the second sample."""
-    later = evidence.read_second_sample("zookeeper.srvr", zookeeper.parse_srvr, accept=(0, 1))
-    return later["outstanding"] if later else None
-
-
-def _ask(evidence: Evidence, item: str, parse: Any, silences: Dict[str, Optional[str]]) -> Optional[Dict[str, Any]]:
-    if silences[item] is not None:
+    truncated = evidence.ended_early(_CONFIG)
+    if truncated:
+        text = complete_lines(text)  # "clientPort=218" may have been 2181
+    files = sections_by_name(text, is_name=lambda name: name == "myid")
+    settings = evidence.parse_section(_CONFIG, files[""], zookeeper.parse_config) if "" in files else None
+    if settings is None:
+        evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
         return None
-    answer: Optional[Dict[str, Any]] = evidence.read_optional(item, parse, accept=(0, 1))
-    return answer
-
-
-def _serving(mode: Optional[str], answers: Tuple[Dict[str, Any], ...], silences: Dict[str, Optional[str]]) -> Optional[bool]:
-    """Whether the server accepts reads and writes, in a quorum or standalone."""
-    told = [answer["serving"] for answer in answers if answer.get("serving") is not None]
-    # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
-    if mode in _SERVING_MODES and False not in told:
-        return True
-    if mode == "read-only" or False in told:
-        return False
-    if any(answer.get("read_only") is False for answer in answers):
-        return True
-    if "refused" in silences.values():
-        return False
-    # One reply can be lost, but a server that accepts connections and never replies is not serving.
-    return False if all(what in ("silent", "timeout") for what in silences.values()) else None
-
-
-def _clients(evidence: Evidence) -> Optional[List[Dict[str, Any]]]:
-    """Connections by client address, excluding four-letter-word queries such as ours."""
-    answer = optional(evidence, "zookeeper.cons", zookeeper_cons.parse)
-    if answer is None or answer["serving"] is not True:
-        return None
-    found: Dict[str, Dict[str, Any]] = {}
-    for one in answer["connections"]:
-        if one["session"] is None:
-            continue
-        entry = found.setdefault(one["address"], {"address": one["address"], "connections": 0, "queued": 0, "latency_max_ms": None})
-        entry["connections"] += 1
-        entry["queued"] += one["queued"] or 0
-        if one["latency_max_ms"] is not None:
-            entry["latency_max_ms"] = max(entry["latency_max_ms"] or 0, one["latency_max_ms"])
-    return [found[address] for address in sorted(found)]
-
-
-def _limits(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    answer = optional(evidence, "zookeeper.conf", zookeeper.parse_conf)
-    if answer is None or answer["serving"] is not True:
-        return None
-    return {name: answer[name] for name in _LIMITS}
-
-
-def _first(*values: Optional[Any]) -> Optional[Any]:
-    return next((value for value in values if value is not None), None)
-
-
-def _config(evidence: Evidence) -> Optional[Dict[str, Any]]:
-    try:
-        text = evidence.text("zookeeper.config", accept=(0, 1))
-    except Missing as missing:
-        evidence.note_missing(str(missing))
-        return None
-    cut = evidence.ended_early("zookeeper.config")
-    if cut:
-        text = text[: text.rfind("\n") + 1]  # "clientPort=218" may have been 2181
-    parts = {part.name: part for part in sections(text, is_name=lambda name: name == "myid")}
-    config: Optional[Dict[str, Any]] = None
-    if "" in parts:
-        config = evidence.try_take("zookeeper.config", placed(zookeeper.parse_config(parts[""].text), parts[""]))
-    if config is None:
-        evidence.note_missing("zookeeper.config: zoo.cfg was not read")
-        return None
-    if cut and "myid" not in parts:
+    config = Config(
+        servers=settings["servers"],
+        my_id=settings["my_id"],
+        client_port=settings["client_port"],
+        data_dir=settings["data_dir"],
+        data_log_dir=settings["data_log_dir"],
+    )
+    my_id_file = files.get("myid")
+    if truncated and my_id_file is None:
         # The server lines may have been truncated.
         config["servers"] = None
-        return {name: config[name] for name in _CONFIG}
+        return config
     if config["servers"] is None:
-        evidence.note_missing("zookeeper.config: the file with the list of servers (dynamicConfigFile) was not read")
-    # A standalone server needs no ID.
-    if "myid" in parts and parts["myid"].text.strip():
-        config["my_id"] = evidence.try_take("zookeeper.config", placed(zookeeper.parse_my_id(parts["myid"].text), parts["myid"]))
-    elif config["servers"]:
-        evidence.note_missing("zookeeper.config: the myid file was not read")
-    return {name: config[name] for name in _CONFIG}
+        evidence.note_gap(f"{_CONFIG}: the file with the list of servers (dynamicConfigFile) was not read")
+    if my_id_file is not None and my_id_file.text.strip():
+        config["my_id"] = evidence.parse_section(_CONFIG, my_id_file, zookeeper.parse_my_id)
+    elif config["servers"]:  # a standalone server needs no ID
+        evidence.note_gap(f"{_CONFIG}: the myid file was not read")
+    return config
+
+
+def _unanswered_commands(evidence: Evidence, running: Optional[bool], config: Optional[Config]) -> Dict[str, _daemons.NoAnswer]:
+    """Why status commands got no answer. Leaves out refusals if the server may be listening on another address."""
+    unanswered: Dict[str, _daemons.NoAnswer] = {}
+    for command_id in _STATUS_COMMANDS:
+        reason = _daemons.why_unanswered(evidence, command_id)
+        if reason is not None:
+            unanswered[command_id] = reason
+    if "refused" not in unanswered.values():
+        return unanswered
+    port = config["client_port"] if config else None
+    if _daemons.refusal_is_conclusive(evidence, _RUOK, running, port, (_DEFAULT_PORT,)):
+        return unanswered
+    return {command_id: reason for command_id, reason in unanswered.items() if reason != "refused"}
+
+
+def _reply(evidence: Evidence, command_id: str, parse: Parser[Any]) -> Mapping[str, Any]:
+    """The reply to a four-letter word. Getting no answer is a fact about the server, not a gap."""
+    if _daemons.why_unanswered(evidence, command_id) is not None:
+        return {}
+    return evidence.read_optional(command_id, parse, accept=(0, 1)) or {}
+
+
+def _first_known(preferred: Any, fallback: Any) -> Any:
+    return fallback if preferred is None else preferred
+
+
+def _is_serving(mode: Optional[str], replies: _Replies, unanswered: Mapping[str, _daemons.NoAnswer]) -> Optional[bool]:
+    """Whether the server accepts reads and writes, in a quorum or standalone."""
+    statuses = (replies.srvr, replies.mntr, replies.isro)
+    # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
+    if mode == "read-only" or any(status.get("serving") is False for status in statuses):
+        return False
+    if mode in _SERVING_MODES or any(status.get("read_only") is False for status in statuses):
+        return True
+    if "refused" in unanswered.values():
+        return False
+    # One reply can be lost, but a server that accepts connections and never replies is not serving.
+    never_replies = len(unanswered) == len(_STATUS_COMMANDS)
+    return False if never_replies else None
+
+
+def _outstanding_in_second_sample(evidence: Evidence) -> Optional[int]:
+    status = evidence.read_second_sample(_SRVR, zookeeper.parse_srvr, accept=(0, 1))
+    return status["outstanding"] if status else None
+
+
+def _clients(evidence: Evidence) -> Optional[List[Client]]:
+    """Connections by client address, excluding four-letter-word queries such as ours."""
+    reply = evidence.read_if_answered(_CONS, zookeeper_cons.parse)
+    if reply is None or not reply["serving"]:
+        return None
+    by_address: Dict[str, List[zookeeper_cons.Connection]] = {}
+    for connection in reply["connections"]:
+        if connection["session"] is not None:
+            by_address.setdefault(connection["address"], []).append(connection)
+    return [_client(address, by_address[address]) for address in sorted(by_address)]
+
+
+def _client(address: str, connections: List[zookeeper_cons.Connection]) -> Client:
+    latencies = [connection["latency_max_ms"] for connection in connections if connection["latency_max_ms"] is not None]
+    return Client(
+        address=address,
+        connections=len(connections),
+        queued=sum(connection["queued"] or 0 for connection in connections),
+        latency_max_ms=max(0, *latencies) if latencies else None,
+    )
+
+
+def _limits(evidence: Evidence) -> Optional[Limits]:
+    reply = evidence.read_if_answered(_CONF, zookeeper.parse_conf)
+    if reply is None or not reply["serving"]:
+        return None
+    return Limits(
+        max_client_connections=reply["max_client_connections"],
+        min_session_timeout_ms=reply["min_session_timeout_ms"],
+        max_session_timeout_ms=reply["max_session_timeout_ms"],
+    )
+
+
+def _tree(evidence: Evidence) -> Optional[List[Node]]:
+    """The nodes under which MidoNet may store its data. None, without a gap, if not collected."""
+    if not evidence.was_collected(_TREE):
+        return None
+    nodes = evidence.read_optional(_TREE, zookeeper_tree.parse)
+    if nodes is None:
+        return None
+    for node in nodes:
+        if node["exists"] is None:
+            evidence.note_gap(f"{_TREE}: the server answered with error {node['error']} for {node['path']}")
+    return [Node(path=node["path"], exists=node["exists"], children=node["children"]) for node in nodes]

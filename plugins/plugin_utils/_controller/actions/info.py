@@ -339,7 +339,7 @@ def _groups_asked(inside: list[str], commands: Iterable[Command]) -> list[str]:
 
 def commands_of(query: InfoQuery) -> set[str]:
     """Ids of the commands that a query runs."""
-    ids = {item for name in query.subsystems for item in (*host_facts.SUBSYSTEMS[name].ITEMS, *ALSO.get(name, ()))}
+    ids = {item for name in query.subsystems for item in (*host_facts.SUBSYSTEMS[name].COMMANDS, *ALSO.get(name, ()))}
     return {*ids, *query.learns_from} - set(query.leaves_out)
 
 

@@ -84,7 +84,7 @@ def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
 def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
-    rows = [path_flows._row(flow) for flow in full_reader.flows(dump.partition("\n")[2])]
+    rows = [path_flows.traffic_of(flow) for flow in full_reader.flows(dump.partition("\n")[2])]
     expected = Counter((row["in_port"], "received") for row in rows) + Counter((port, "sent") for row in rows for port in row["out_ports"])
     ports = sampled(tmp_path, [dump, grown])["ports"]
     assert {(one["number"], side): one[side] / 2 for one in ports for side in ("received", "sent") if one[side]} == expected

@@ -75,7 +75,7 @@ def test_flows_that_lead_nowhere(awk: list[str], generation: str, tmp_path: Path
     path = ROOT / f"tests/golden/data/{generation}/dump-06.txt"
     expected: Counter[tuple[int, str]] = Counter()
     for flow in full_reader.flows(path.read_text().partition("\n")[2]):
-        row = path_flows._row(flow)
+        row = path_flows.traffic_of(flow)
         expected.update({(port, "gone"): flow["packets"] for port in row["out_ports"] if port not in (1, 2, 3)})
         if not flow["actions"] and not row["tunnel_from"]:
             expected[row["in_port"], "drops"] += flow["packets"]

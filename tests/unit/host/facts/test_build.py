@@ -212,7 +212,7 @@ def test_our_own_crash_stays_in_its_subsystem(monkeypatch: pytest.MonkeyPatch) -
     def fail(evidence: Any) -> Any:
         raise ZeroDivisionError("oops")
 
-    monkeypatch.setitem(facts.SUBSYSTEMS, "links", SimpleNamespace(ITEMS=(), GROUPS=(), build=fail))
+    monkeypatch.setitem(facts.SUBSYSTEMS, "links", SimpleNamespace(COMMANDS=(), GROUPS=(), build=fail))
     built = build(complete())
     assert built["links"] is None
     assert built["about"]["links"]["state"] == "unknown"
@@ -387,7 +387,7 @@ def test_generation(shown: str, packages: str, seen: str | None, generation: str
 @given(data=st.data())
 def test_garbage_never_raises_and_always_validates(data: st.DataObject) -> None:
     outputs = complete()
-    items = sorted(set(outputs) | {(item, 1) for module in facts.SUBSYSTEMS.values() for item in module.ITEMS})
+    items = sorted(set(outputs) | {(command_id, 1) for module in facts.SUBSYSTEMS.values() for command_id in module.COMMANDS})
     for _ in range(data.draw(st.integers(1, 4))):
         key = data.draw(st.sampled_from(items))
         seed = data.draw(st.sampled_from(sorted(output.stdout for output in outputs.values())))
