@@ -303,7 +303,7 @@ checks:
     none_reason: there are no packet traces
     warns_when: enabled and age_s > limit('agent_trace_forgotten_s')
     message: trace {name} ({device_kind} {device}) has been enabled for {age_s:.0f} s, and agents log all traffic that matches it
-    remedy: "If it is no longer needed, disable it: `midonet-cli -e trace {key} set enabled false`."
+    remedy: "If it is no longer needed, disable it: `midonet-cli -e tracerequest {key} set enabled false`."
     proof: {module: topology_info, group: api}
 
   - id: agent.log.errors

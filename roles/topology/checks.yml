@@ -17,7 +17,7 @@ checks:
       fail: "router {name}, with ports on {hosts}, is administratively down"
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
-      fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set admin-state-up true` on an API host.
+      fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set state up` on an API host.
     proof: {output: topology.routers, line: 'router {key} name'}
 
   - id: topology.router.routes
@@ -47,7 +47,7 @@ checks:
     where: bound
     fails_when: not admin_up
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down
-    remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
+    remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
     proof: {output: topology.routers, line: 'port {key}'}
 
   - id: topology.port.vm_admin
@@ -66,7 +66,7 @@ checks:
     remedy:
       - when: in_neutron
         text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
-      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set admin-state-up true` on an API host.
+      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.port.bound

@@ -264,7 +264,11 @@ def names_by_id(topology: Topology) -> dict[str, str]:
             names[port["id"]] = t("owner.router", name=routers[device], address=port["address"])
         elif device in networks:
             names[port["id"]] = t("owner.network", name=networks[device])
+    linked = {port["id"] for port in topology["all_ports"] or () if port["peer"]}
     for machine in _machines(topology):
+        # The port of a network that leads to a router has a Neutron port too, but no VM.
+        if machine["port"] in linked:
+            continue
         if known := _known([*machine["addresses"], *machine["names"], machine["interface"]]):
             names[machine["port"]] = t("owner.vm", name=known[0])
     return names

@@ -12,7 +12,7 @@ from typing import Any
 
 from ..model import Finding
 from ..texts import t
-from .answer import Path, with_another
+from .answer import MUTE, Path, with_another
 from .ends import Site
 
 # (firewall, packet) → the rule that may stop the packet, and whether it certainly does.
@@ -45,10 +45,18 @@ def with_tunnel_rule(path: Path, ends: Sequence[Sequence[Site]], findings: Itera
             return {**path, "answer": f"{path['answer']} {sentence}", "fix": (certain and remedy) or path["fix"]}
     passed = {hop["way"] for hop in path["hops"] if hop["seen"] and hop["host"] == (b if hop["way"] == "there" else a).where}
     for way, pair in (("there", (a, b)), ("back", (b, a))):
-        for _side, host, rule, certain, _remedy in _rules(*pair, tunnel, host_rule) if way not in passed else ():
+        for _side, host, rule, certain, remedy in _rules(*pair, tunnel, host_rule) if way not in passed else ():
             if certain:
-                return with_another(path, t("trace_answer.rule_drops", host=host, rule=rule))
+                return _with_rule_further_on(path, t("trace_answer.rule_drops", host=host, rule=rule), host, remedy)
     return path
+
+
+def _with_rule_further_on(path: Path, sentence: str, host: str, remedy: str) -> Path:
+    """A sender whose packets are all lost soon backs off, so its silence is no fault beside a rule that stops them."""
+    if path["kind"] not in MUTE:
+        return with_another(path, sentence)
+    answer = t("trace_answer.backed_off", rule=sentence, silence=path["fault"])
+    return {**path, "answer": answer, "fix": remedy or path["fix"], "hosts": [host]}
 
 
 def _rules(sender: Site, receiver: Site, findings: Iterable[Finding], host_rule: HostRule) -> Iterator[tuple[int, str, str, bool, str]]:

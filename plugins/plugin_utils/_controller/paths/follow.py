@@ -230,7 +230,7 @@ def _icmp_doubts(there: Walk, back: Walk, probed: bool) -> Iterator[str]:
     # Beside other traffic, pings without a flow only show as a surplus on the taps.
     pings, replies = there.a.without_flow(), min(back.a.without_flow(), packets_in(back.arrived) - packets_in(back.sent))
     enough = pings >= max(FEW, LOSS * there.a.in_flows("received"))
-    if not there.reached and there.may_leave_no_flow() and enough and replies <= (1 - LOSS) * pings - 1:
+    if there.sent and not there.reached and there.may_leave_no_flow() and enough and replies <= (1 - LOSS) * pings - 1:
         yield "maybe_pings_fail"
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
     out, home = (packets_in(flow for flow in flows if flow["protocol"] == ICMP) for flows in (there.sent, back.arrived))

@@ -394,6 +394,8 @@ class Walk:
 
     def _in(self) -> str:
         """What the host of the receiver does with them."""
+        if not self.b.end["host_id"]:
+            return self.tap(self.b)
         here = self.a.host == self.b.host
         flows = self.matching(self.b, (lambda flow: not flow["tunnel_from"]) if here else self._arrives)
         if flows is None:

@@ -337,6 +337,7 @@ trace_answer:
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
   also_back: '{answer} The way back is affected too: {other}'
+  backed_off: '{rule}. No traffic was seen meanwhile, as when a sender has given up: {silence}'
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
@@ -453,9 +454,9 @@ trace_fix:
     ip-address=ADDRESS,mac-address={mac} {port}.'
   no_zone: 'Add {x} to the tunnel zone: midonet-cli> tunnel-zone ZONE add member host HOST address ADDRESS.'
   port_down: 'Unless it was disabled on purpose, enable the port: openstack port set --enable {port}, or without Neutron
-    midonet-cli -e port {port} set admin-state-up true.'
+    midonet-cli -e port {port} set state up.'
   no_route_inside: 'Give the router a route to that subnet: attach the subnet again in Neutron, or without Neutron run
-    midonet-cli -e router ID add route.'
+    midonet-cli -e router ID add route type normal src 0.0.0.0/0 dst SUBNET port PORT.'
   chain: 'If this traffic should pass, change or remove that rule: midonet-cli -e chain {chain} list rule.'
   neutron_inbound: 'If this traffic should pass, add an egress rule to a security group of port {port}: openstack security group rule create.'
   neutron_outbound: 'If this traffic should pass, add an ingress rule to a security group of port {port}: openstack security group rule create.'
@@ -511,7 +512,7 @@ unseen:
 hop:
   through: through {tap}
   binding: binding of {vm}
-  enabled: the port of {vm} is enabled
+  enabled: state of the port of {vm}
   route_to: a route to {vm}
   plugged: '{tap} in the datapath'
   from: from {vm}

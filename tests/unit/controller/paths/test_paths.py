@@ -570,7 +570,7 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     assert words in paths.with_tunnel_rule(trace(lossy), sites, [finding], host_rule)["answer"]
     # If the packets end before the tunnel, only a certain rule is worth a word.
     flows_of(facts, "c1").clear()
-    assert ("second fault" in paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]) == (words == "c2 stops")
+    assert ("c2 stops" in paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]) == (words == "c2 stops")
 
 
 @pytest.mark.parametrize(
