@@ -34,7 +34,7 @@ class RealRecord:
         with tarfile.open(self.archive) as archive:
             archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
             archive.extractall(directory)
-        return directory / self.archive.name.removesuffix(".tar.xz")
+            return directory / Path(archive.getnames()[0]).parts[0]
 
     def arguments(self, record: Path) -> list[str]:
         """The arguments of ansible-playbook that read the unpacked record."""
@@ -60,7 +60,7 @@ def main(name: str = "") -> int:
         return 1 if name else 0
     record = records[name]
     playbook = str(Path(sys.executable).with_name("ansible-playbook"))
-    ended = subprocess.run([playbook, *record.arguments(record.unpack(ROOT / ".cache/real"))], check=False)
+    ended = subprocess.run([playbook, *record.arguments(record.unpack(ROOT / ".cache/real" / name))], check=False)
     print(f"\nmake demo-real: exit code {ended.returncode}, expected {record.exit}. The truth: {record.truth}.")
     return int(ended.returncode != record.exit)
 

@@ -24,8 +24,9 @@ checks:
       fail:
         - when: ended_by == 'signal'
           text: "the agent (Midolman) is not running on {host}: it was killed by signal {last_exit_code - 128} {ended_age_s:duration} ago"
+        # The watchdog may also call an agent unresponsive that somebody else has just killed.
         - when: ended_by == 'watchdog'
-          text: "the agent (Midolman) is not running on {host}: it hung, and its watchdog ended it {ended_age_s:duration} ago"
+          text: "the agent (Midolman) is not running on {host}: it was killed {ended_age_s:duration} ago, from outside or by its watchdog after a hang"
         - when: ended_by == 'request'
           text: "the agent (Midolman) is not running on {host}: it was stopped {ended_age_s:duration} ago"
         - when: session_lost

@@ -344,6 +344,9 @@ checks:
     fails_when: working_count < 1
     warns_when: without_count > 0
     message:
-      fail: "none of the {gateways} gateways has an established BGP session: no traffic gets in or out"
+      fail:
+        - when: gateways == 1
+          text: "the only gateway has no established BGP session: no traffic gets in or out"
+        - "none of the {gateways} gateways has an established BGP session: no traffic gets in or out"
       warn: there is no established BGP session on {without}; all external traffic goes through {working}
     remedy: Restore the BGP sessions on {without}.

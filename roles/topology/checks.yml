@@ -63,10 +63,9 @@ checks:
     message:
       - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network})"
       - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network})"
-    remedy:
-      - when: in_neutron
-        text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
-      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
+    remedy: >-
+      Unless it was disabled on purpose, run `openstack port set --enable {key}`. Without Neutron, run `midonet-cli -e port {key} set state up` on an
+      API host.
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.port.bound

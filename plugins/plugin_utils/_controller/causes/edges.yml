@@ -1477,6 +1477,10 @@ edges:
           in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]
 
   nsdb.zookeeper.session:
+    - explains: [overlay.datapath.lost]
+      join: same
+      because: An agent that waits for NSDB handles no packets.
+      source: seen on a real agent while ZooKeeper had no quorum
     - explains: [agent.bindings.port_active]
       join: same
       because: A port is only active while its agent has a session.
@@ -1957,6 +1961,10 @@ edges:
     - explains: [bgp.process, bgp.ns.link, bgp.listen]
       join: port
       because: The daemon and its links live in this namespace.
+    - explains: [bgp.redundancy]
+      join: server
+      because: A gateway without its BGP namespace has no session.
+      source: a real agent removes the namespace when it is stopped
 
   bgp.process:
     - explains: [bgp.session, bgp.prefixes, bgp.listen]

@@ -430,7 +430,8 @@ class Walk:
         if not come and sent and abs(_total(sent) - _total(flows)) <= 1:
             self.hop(self.b, t("hop.tunnel_from", host=self.a.where), None, FLOWS, why=t("unseen.sparse"))
             return self.tap(self.b)
-        if self.hop(self.b, t("hop.tunnel_from", host=self.a.where), bool(come), FLOWS, packets_in(come)):
+        is_shared = not all(flow["sources"] for flow in come)
+        if self.hop(self.b, t("hop.tunnel_shared" if is_shared else "hop.tunnel_from", host=self.a.where), bool(come), FLOWS, packets_in(come)):
             # With segmentation offload, TCP packets may exceed the MTU.
             if self.large and self.exceeds_own_link(largest_in(flow for flow in sent if flow["protocol"] != TCP)):
                 return "too_large"

@@ -416,7 +416,8 @@ trace_answer:
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
-  unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.'
+  unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.
+    troubleshoot finds the host and the tap.'
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.
@@ -525,6 +526,7 @@ hop:
   tunnel_in: into the tunnel to {host}
   wire: tunnel packets from {host}
   tunnel_out: out of the tunnel
+  tunnel_shared: out of the tunnel from {host}, with all its other traffic for this port
   tunnel_from: out of the tunnel from {host}
   large: large ones out of the tunnel from {host}
   to: to {vm}

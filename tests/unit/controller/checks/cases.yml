@@ -257,7 +257,7 @@
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: it was stopped, note: it was stopped,
    replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
    and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child received SIGTERM and exited gracefully\n"}]}
-- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: it hung, note: it hung,
+- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: after a hang, note: after a hang,
    replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
    and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child is unresponsive\n[wdog] 2026-11-22 12:13:31 Child received signal: 9\n"}]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: unknown}

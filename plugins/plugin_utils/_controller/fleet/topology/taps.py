@@ -34,7 +34,6 @@ class VmPort(HostEntry):
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
     network: Annotated[str | None, "Name of its network, else the network's UUID."]
     vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
-    in_neutron: Annotated[bool, "The port belongs to a Neutron port."]
 
 
 class TapFacts(TypedDict):
@@ -197,7 +196,6 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
             "attached": None,
             "network": network_names.get(port["device"]) or port["device"],
             "vm": None,
-            "in_neutron": bool(port["vif"]),
             "reason": None,
         }
         # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
