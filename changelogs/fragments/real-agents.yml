@@ -17,3 +17,6 @@ bugfixes:
   - The agents' ZooKeeper servers are checked against a standalone server too.
   - A datapath that was deleted under a running agent gets the fix to restart the agent.
   - A host that has loaded ``nf_tables`` without any rule has an empty firewall, even without ``nft``.
+  - Three fixes gave commands that ``midonet-cli`` refuses; they now use ``set state up`` and ``tracerequest``.
+  - A stopped gateway agent explains its lost BGP sessions, and an agent that waits for ZooKeeper is no longer called overloaded.
+  - An error after which a service went on logging for minutes is no longer given as the reason for its end.

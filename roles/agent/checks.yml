@@ -85,7 +85,8 @@ checks:
       - the agent restarted {restarts_last_hour} times in the last hour
     remedy: >-
       Read /var/log/midolman/midolman.log on {host} just before a restart. Exit codes: 1 missing configuration, 2 lost host ID or kernel interface,
-      113 unhandled error, 114 dead packet thread, 115 host service. Signals: 6 or 11 JVM crash, 9 the watchdog or lack of memory.
+      29 or 30 ZooKeeper lost, 113 unhandled error, 114 dead packet thread, 115 one of its services died. Signals: 6 or 11 JVM crash, 9 the
+      watchdog or lack of memory, 15 stopped on request.
     unknown_reason: the watchdog's log was not read
     proof: {run: '', output: agent.watchdog_log, line: died}
 

@@ -30,8 +30,26 @@ _TEXT = """# Accuracy
 **The diagnosis was exact in {exact} fleets with a known fault, named the true cause on the first try for {first}
 unforeseen faults, and raised an alarm in {alarms} healthy fleets.**
 
-All fleets are [generated](../testbed/simulator/README.md), and cover both MidoNet generations. The generator and the checks have the same
+These fleets are [generated](../testbed/simulator/README.md), and cover both MidoNet generations. The generator and the checks have the same
 authors and assumptions, so the [lab](faults.md) is the harder test. For unforeseen faults, see the first-try figures below.
+
+## Real MidoNet
+
+Two clouds of real MidoNet 5.6.0 agents carried ping, TCP and BGP on Open vSwitch kernel datapaths (Linux 6.1, ZooKeeper 3.4.8, Quagga
+0.99.24.1). The collection was mended with their records at hand, so these are regression tests and no blind trial: all 31 that are kept
+get their known truth. `make demo-real` lists and shows them.
+
+| | held against the real thing | not held against it |
+| --- | --- | --- |
+| agents | 5.6.0, up to three, one gateway | 2015.06 and all other releases; fast reboot; hardware VTEPs |
+| tunnels | VXLAN and GRE zones | more than one zone; real network cards, bonds and switches |
+| NSDB | one ZooKeeper server, and an ensemble of three | Cassandra with an agent |
+| topology | bridges, routers and chains | load balancers; VPNs |
+| Neutron | security groups, SNAT and floating addresses made through `/neutron` | Neutron and Nova with an agent |
+| tools | `mm-dpctl`, `mm-trace`, `mn-conf`, `midonet-cli`, and the opt-in tools of `trace` | |
+
+Known gaps on these clouds: nothing checks metadata, so a host whose VMs cannot reach it is called healthy. Pings through security groups
+leave no flow, so a `trace` of them needs `midonet_capture` to say that the path works. Restarts by hand count towards a restart loop.
 
 ## Known faults
 

@@ -8,6 +8,7 @@ import re
 from datetime import datetime
 from typing import Any, Callable, Collection, Dict, Iterable, List, Literal, Mapping, Optional, Set, Tuple, TypeVar
 
+from ..parsers._lines import strip_ansi
 from ..parsers._memo import memoised
 from ..parsers._parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
 from ..parsers._sections import Section, placed, sections
@@ -427,7 +428,7 @@ def first_line(text: Optional[str]) -> str:
     if not text:
         return ""
     for raw_line in text.splitlines():
-        line = _printable(raw_line).strip()[:_LONGEST_LINE]
+        line = _printable(strip_ansi(raw_line)).strip()[:_LONGEST_LINE]
         if line:
             not_found = _NOT_FOUND.fullmatch(line)
             return f"command not found: {not_found[1]}" if not_found else line

@@ -16,6 +16,7 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers import logs
 from ._context import Evidence, age_s, first_line
+from ._shared import parse_logs
 
 
 class Signature(TypedDict):
@@ -90,7 +91,7 @@ def build(evidence: Evidence, command_id: str) -> Optional[Log]:
 
 def read(evidence: Evidence, command_id: str) -> Optional[logs.Log]:
     """A command's log records, or None if no log was readable. Any unreadable log is noted as a gap."""
-    log = evidence.read_optional(command_id, logs.parse, accept=None)
+    log = evidence.read_optional(command_id, parse_logs, accept=None)
     if log is None:
         return None
     evidence.note_error_line(command_id)

@@ -8,6 +8,7 @@ from ..parsers import (
     connect,
     ethtool,
     logback_xml,
+    logs,
     midolman_conf,
     mn_conf,
     modinfo,
@@ -21,6 +22,7 @@ from ..parsers._memo import memoised
 parse_connect = memoised(connect.parse)
 parse_ethtool = memoised(ethtool.parse)
 parse_logback_xml = memoised(logback_xml.parse)
+parse_logs = memoised(logs.parse)
 parse_midolman_conf = memoised(midolman_conf.parse)
 parse_mn_conf = memoised(mn_conf.parse)
 parse_modinfo = memoised(modinfo.parse)

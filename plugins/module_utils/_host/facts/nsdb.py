@@ -19,6 +19,7 @@ from ..parsers import logs, midolman_conf, sockets
 from ..parsers._sections import sections
 from . import _daemons, _log, _shared
 from ._context import Evidence, age_s, is_path
+from ._shared import parse_logs
 
 SessionEvent = Literal["connected", "disconnected", "expired"]
 
@@ -128,7 +129,7 @@ def _read_logs(evidence: Evidence) -> Dict[str, logs.Log]:
     """The logs of the agent and the API that could be read, by command ID."""
     logs_by_command = {}
     for command_id in _LOGS:
-        log = evidence.read_if_answered(command_id, logs.parse)
+        log = evidence.read_if_answered(command_id, parse_logs)
         if log is not None:
             logs_by_command[command_id] = log
     return logs_by_command

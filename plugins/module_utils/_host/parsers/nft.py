@@ -431,7 +431,7 @@ class _RuleReader:
             mask = self._read_bits()
         if mask:
             values = [f"{','.join(values)}/{mask}"]
-        if operator in _INEQUALITIES and len(values) == 1 and values[0].isdigit():
+        if operator in _INEQUALITIES and len(values) == 1 and values[0].isdecimal():
             values = [_port_range(operator, int(values[0]))]
         self._matches.append(match(field, values, negated=operator.startswith("!")))
 

@@ -112,7 +112,7 @@ class _Reader:
             uptime_s=self._uptime_s,
             os_id=self._variables.get("ID"),
             os_version=self._variables.get("VERSION_ID"),
-            uid=int(uid) if uid.isdigit() else None,
+            uid=int(uid) if uid.isdecimal() else None,
         )
 
 

@@ -159,12 +159,16 @@ def _is_end(message: str) -> bool:
 
 
 def _cause_of_end(text: str) -> str:
-    # The watchdog ends its child by signals, so its own reasons come first.
-    if _UNRESPONSIVE.search(text):
-        return "watchdog"
-    if _STOP_REQUESTED in text or _TERMINATED in text:
+    if _STOP_REQUESTED in text:
         return "request"
-    return "signal" if _KILLED.search(text) else "exit"
+    killed = _KILLED.search(text)
+    # The watchdog also calls a child unresponsive that has just died. Only SIGKILL or SIGTERM may then have been its own doing.
+    may_be_own_signal = _TERMINATED in text or (killed is not None and killed[1] == "9")
+    if may_be_own_signal and _UNRESPONSIVE.search(text):
+        return "watchdog"
+    if _TERMINATED in text:
+        return "request"
+    return "signal" if killed else "exit"
 
 
 @memoised

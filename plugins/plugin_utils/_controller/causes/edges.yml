@@ -1303,6 +1303,10 @@ edges:
       source: as with a stopped agent
     - through: [lost_keepalives]
       because: BGP packets without a flow never reach the agent.
+    - explains: [bgp.neigh]
+      join: same
+      because: ARP between the BGP daemon and its peer passes through the agent.
+      source: seen on a real gateway
 
   overlay.datapath.flows:
     - explains: [overlay.datapath.lost]

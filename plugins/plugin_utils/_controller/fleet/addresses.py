@@ -43,7 +43,7 @@ def is_everywhere(address: str, link: str) -> bool:
     on_terminal_link = link.startswith(TERMINAL_LINKS)
     number = ip.ipv4(address)
     # Most addresses are decided here, without the slower ipaddress module.
-    if number and ip.prefix(number, 8) in _ORDINARY_FIRST_BYTES and not on_terminal_link:
+    if number and number.to_bytes(4, "big")[0] in _ORDINARY_FIRST_BYTES and not on_terminal_link:
         return False
     parsed = ip.address(address)
     if parsed is None:

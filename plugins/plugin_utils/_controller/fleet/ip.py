@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 import socket
-from functools import lru_cache
+from functools import cache, lru_cache
 
 IPV4_BITS = 32
 _CACHE_SIZE = 2048
@@ -31,17 +31,19 @@ def ipv4(text: str) -> int | None:
 
 
 def prefix(number: int, length: int, bits: int = IPV4_BITS) -> int:
-    """The first `length` bits of an address, which are equal for all addresses in one network."""
-    return number >> (bits - length)
+    """An address without its host part, which is equal for all addresses in one network."""
+    return number & _netmask(length, bits)
+
+
+@cache
+def _netmask(length: int, bits: int) -> int:
+    network_type = ipaddress.IPv4Network if bits == IPV4_BITS else ipaddress.IPv6Network
+    return int(network_type((0, length)).netmask)
 
 
 def subnet(text: str, length: int | None) -> str:
     """The network of an address as "address/length"; empty when the two make none."""
-    number = ipv4(text)
-    if number is None or length is None or not 0 <= length <= IPV4_BITS:
-        return str(network(f"{text}/{length}") or "")
-    first = prefix(number, length) << (IPV4_BITS - length)
-    return f"{socket.inet_ntoa(first.to_bytes(4, 'big'))}/{length}"
+    return str(network(f"{text}/{length}") or "")
 
 
 @lru_cache(maxsize=_CACHE_SIZE)

@@ -155,9 +155,17 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     shutdown = _find_shutdown(log, uptime_s)
     if shutdown and not _has_later_error(errors, shutdown):
         errors = [shutdown]
+    if uptime_s is None:
+        errors = [error for error in errors if not _logged_long_after(error, log)]
     if service == "agent":
         return [error for error in errors if not _was_survived(error, host.agent)]
     return errors
+
+
+def _logged_long_after(error: _LoggedError, log: Log) -> bool:
+    """Whether a service that is down went on logging for minutes after this error, which then is not why it ended."""
+    ages = [record["age_s"] for record in log["newest"] if record["age_s"] is not None]
+    return error.age_s is not None and any(error.age_s - age_s > _MOMENT_S for age_s in ages)
 
 
 def _log_of(host: Host, service: Service) -> Log | None:

@@ -431,7 +431,8 @@ class Walk:
             self.hop(self.b, t("hop.tunnel_from", host=self.a.where), None, FLOWS, why=t("unseen.sparse"))
             return self.tap(self.b)
         is_shared = not all(flow["sources"] for flow in come)
-        if self.hop(self.b, t("hop.tunnel_shared" if is_shared else "hop.tunnel_from", host=self.a.where), bool(come), FLOWS, packets_in(come)):
+        place = t("hop.tunnel_shared" if is_shared else "hop.tunnel_from", host=self.a.where)
+        if self.hop(self.b, place, bool(come), FLOWS, packets_in(come)):
             # With segmentation offload, TCP packets may exceed the MTU.
             if self.large and self.exceeds_own_link(largest_in(flow for flow in sent if flow["protocol"] != TCP)):
                 return "too_large"

@@ -260,6 +260,9 @@
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: after a hang, note: after a hang,
    replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
    and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child is unresponsive\n[wdog] 2026-11-22 12:13:31 Child received signal: 9\n"}]}
+- {check: agent.process.midolman, host: c1, item: agent.processes, expect: fail, says: killed by signal 6, note: a crash is no hang,
+   replace: ["org.midonet.midolman.Midolman", "org.example.Other"],
+   and: [{host: c1, item: agent.watchdog_log, append: "[wdog] 2026-11-22 12:13:30 Child is unresponsive\n[wdog] 2026-11-22 12:13:30 Child received signal: 6\n"}]}
 - {check: agent.process.midolman, host: c1, item: agent.processes, expect: unknown}
 
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: warn,

@@ -296,7 +296,7 @@ class _Traversal:
         """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
         address, port = _split_destination(new_destination)
         packet = packet._replace(state="DNAT")
-        if port.isdigit():
+        if port.isdecimal():
             packet = packet._replace(port=int(port))
         if not address:
             return packet
@@ -308,7 +308,7 @@ class _Traversal:
 
 def _split_destination(destination: str) -> tuple[str, str]:
     """The address and the port, either of which may be empty."""
-    if ":" not in destination and not destination.isdigit():
+    if ":" not in destination and not destination.isdecimal():
         return destination, ""
     address, _colon, port = destination.rpartition(":")
     return address, port

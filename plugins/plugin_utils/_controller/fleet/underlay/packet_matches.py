@@ -173,7 +173,7 @@ def _port_range(value: str) -> tuple[int, int]:
     """The first and last port of "22", "2000-3000" or "ssh"."""
     first, _dash, last = value.partition("-")
     last = last or first
-    if first.isdigit() and last.isdigit():
+    if first.isdecimal() and last.isdecimal():
         return int(first), int(last)
     port = _PORTS_BY_NAME.get(value, 0)
     return port, port
