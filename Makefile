@@ -75,6 +75,7 @@ imports: .venv/.lint ## enforce the import order evidence -> facts -> findings -
 
 shellcheck: .venv/.lint ## lint shell scripts
 	.venv/bin/shellcheck tools/*.sh .ci/run tests/kernel/inside/init tests/kernel/inside/bare-host tests/kernel/inside/start-agent
+	.venv/bin/shellcheck $$(find plugins roles -name '*.sh')
 
 yamllint: .venv/.lint ## lint YAML
 	.venv/bin/yamllint --strict .
@@ -92,7 +93,7 @@ importer: .venv/.lint ## check the tarball with Galaxy's importer
 	@tools/importer.sh
 
 generated: .venv/.run ## check that generated files are up to date
-	.venv/bin/python tools/generate_items.py --check
+	.venv/bin/python tools/generate_commands.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_guide.py --check
 	.venv/bin/python tools/generate_layer_plays.py --check
@@ -100,7 +101,7 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_info_modules.py --check
 
 generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
-	.venv/bin/python tools/generate_items.py
+	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_guide.py
 	.venv/bin/python tools/generate_layer_plays.py

@@ -10,7 +10,7 @@ import sys
 import textwrap
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import free_text, vocabulary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import free_text, vocabulary
 
 if __name__ == "__main__":
     sentences = " ".join(re.findall(r"(?<![\w%\\])[A-Za-z]+(?:[:,.]? [A-Za-z'-]+){2,}\b", sys.stdin.read()))

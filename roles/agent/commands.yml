@@ -11,6 +11,7 @@ commands:
       -e '[A]gentServicesNode|[n]eutron-openvswitch' |
       cut -c1-4000
     cap: 524288
+    redact: processes
     scrub: [process_arguments]
     arguments: []
 
@@ -22,6 +23,7 @@ commands:
       else rpm -qa --qf '%{NAME} %{VERSION}-%{RELEASE} installed\n' 'midolman*' 'midonet*' 'python-midonetclient*'
       fi
     cap: 16384
+    redact: table
 
   - id: agent.config
     describes: The agent's configuration, startup and logging files.
@@ -34,6 +36,7 @@ commands:
         echo
       done
     cap: 65536
+    redact: config
     scrub: [ini_secrets, process_arguments]
     settings: [
       zookeeper_hosts, root_key, midolman_root_key, servers, max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, MIDO_ZOOKEEPER_HOSTS,
@@ -60,38 +63,22 @@ commands:
     java: true
     timeout: 10
     cap: 65536
+    redact: config
     scrub: [ini_secrets]
     settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers]
 
   - id: agent.files
     describes: Age, size and owner of the configuration and log files of MidoNet and its dependencies.
-    command: |
-      date '+%s %Y-%m-%d %H:%M:%S %z'
-      for place in /etc/midolman /etc/midonet /etc/midonet-cluster /etc/quagga /etc/frr /etc/zookeeper/conf /etc/cassandra \
-        /var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/midonet-cluster /root; do
-        if [ -d "$place" ] && ! { [ -r "$place" ] && [ -x "$place" ]; }; then echo "$place: Permission denied" >&2; fi
-      done
-      set --
-      for file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midonet.conf /etc/midonet-cluster/*.* \
-        /var/log/midolman/midolman.log /var/log/midolman/midolman.event.log /var/log/midolman/mm-trace.log \
-        /var/log/midolman/upstart-stderr.log /var/log/midolman/minions*.log /var/log/midolman/minions/minions.log \
-        /var/log/midolman/*.hprof /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log \
-        /etc/quagga/*.conf /etc/quagga/daemons /etc/frr/*.conf /etc/frr/daemons \
-        /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg /var/log/zookeeper/zookeeper*.log \
-        /var/log/zookeeper/zookeeper*.out /etc/cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \
-        /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml /var/log/tomcat*/catalina.out \
-        /var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midonetrc \
-        /var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do
-        [ ! -e "$file" ] || set -- "$@" "$file"
-      done
-      [ $# -eq 0 ] || stat -L -c '%Y %s %a %U %n' "$@"
+    script: files.sh
     cap: 32768
+    redact: table
 
   - id: agent.host_id
     describes: The host's ID in NSDB.
     groups: [compute, gateway]
     command: cat "$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)"
     cap: 4096
+    redact: config
     settings: [host_uuid]
 
   - id: agent.watchdog_log
@@ -103,6 +90,7 @@ commands:
       [ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }
       tail -n 200 "$file"
     cap: 65536
+    redact: log
 
   - id: agent.log
     describes: The agent's recent errors and warnings with short stack traces, plus start and NSDB events; newest last.
@@ -113,6 +101,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 131072
+    redact: log
     scrub: [ini_secrets]
 
   - id: agent.metrics
@@ -123,6 +112,7 @@ commands:
       [ ! -f /var/log/midolman/midolman.metrics.log ] ||
         tail -c 400000 /var/log/midolman/midolman.metrics.log | grep -E 'htbDrops|packetsOnHold|packetQueue' | tail -n 60
     cap: 32768
+    redact: table
 
   - id: agent.tracers
     describes: Tracers left in the agent. Starts a JVM.
@@ -133,6 +123,7 @@ commands:
     java: true
     timeout: 10
     cap: 65536
+    redact: java_tool
 
   - id: agent.meters
     describes: The agent's meters by device, port and tunnel (2015.01 and newer). Starts a JVM.
@@ -143,6 +134,7 @@ commands:
     java: true
     timeout: 10
     cap: 262144
+    redact: java_tool
 
   - id: agent.hosts
     describes: All hosts in NSDB, as listed by an agent of 2015.03 or earlier. Starts a JVM.
@@ -154,4 +146,5 @@ commands:
     java: true
     timeout: 20
     cap: 4194304
+    redact: java_tool
     example: ""  # mm-ctl lists no hosts in the simulated releases

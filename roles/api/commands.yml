@@ -10,6 +10,7 @@ commands:
     lane: slow
     timeout: 14
     cap: 65536
+    redact: api
 
   - id: api.config
     describes: Configuration files of the API server and midonet-cli.
@@ -23,6 +24,7 @@ commands:
         echo
       done
     cap: 65536
+    redact: config
     scrub: [ini_secrets, xml_secrets]
     settings: [auth-auth_provider, zookeeper-zookeeper_hosts, zookeeper-midolman_root_key, api_url, file]
 
@@ -36,4 +38,5 @@ commands:
         "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"
     timeout: 8
     cap: 131072
+    redact: log
     scrub: [ini_secrets]

@@ -15,6 +15,7 @@ commands:
         done
       done
     cap: 65536
+    redact: programs
 
   - id: bgp.links
     describes: Interfaces inside each namespace.
@@ -25,6 +26,7 @@ commands:
         ip netns exec "$namespace" ip -s -s -d link show
       done
     cap: 262144
+    redact: table
 
   - id: bgp.addresses
     describes: Addresses inside each namespace.
@@ -35,6 +37,7 @@ commands:
         ip netns exec "$namespace" ip addr show
       done
     cap: 262144
+    redact: table
 
   - id: bgp.neighbours
     describes: The neighbour table inside each namespace.
@@ -45,6 +48,7 @@ commands:
         ip netns exec "$namespace" ip -4 neigh show
       done
     cap: 65536
+    redact: table
 
   - id: bgp.summary
     describes: Every BGP session with its state and the prefixes received.
@@ -57,6 +61,7 @@ commands:
     lane: slow
     timeout: 10
     cap: 262144
+    redact: table
 
   - id: bgp.config
     describes: The running configuration of each BGP daemon.
@@ -69,56 +74,37 @@ commands:
     lane: slow
     timeout: 10
     cap: 262144
+    redact: routing
     scrub: [quagga_secrets]
 
   - id: bgp.sessions
     describes: Every BGP session in detail, with its timers, queues and last reset.
     groups: [gateway]
-    command: |
-      for router in $(bgp_routers); do
-        section "$router"
-        # What the operator of a peer said when he shut the session down stands only in FRR's JSON.
-        bgp_shell "$router" 'show ip bgp neighbors' |
-          awk '{ print } /received \(Cease\/Administrative/ { ended = 1 } END { exit ended }' ||
-          bgp_shell "$router" 'show ip bgp neighbors json' | awk '/^  "/ { peer = $0 } /"lastShutdownDescription"/ { print peer; print }'
-      done
+    script: sessions.sh
     lane: slow
     timeout: 10
     cap: 262144
+    redact: bgp_sessions
 
   - id: bgp.routes
     describes: The BGP table. For a long table, only the start (with the default route), locally originated networks and the total.
     groups: [gateway]
-    command: |
-      for router in $(bgp_routers); do
-        section "$router"
-        bgp_shell "$router" 'show ip bgp' |
-          awk 'NR <= 1000 || /^Displayed|^Total/ { print; next } / 32768 / { if (/^ /) print before; print } { before = $0 }'
-      done
+    script: routes.sh
     lane: slow
     timeout: 15
     cap: 262144
+    redact: table
 
   - id: bgp.paths
     describes: The paths to one network, from a BGP table of any size.
     groups: [gateway]
     rounds: [2]
     needs: [bgp_prefix]
-    command: |
-      for router in $(bgp_routers); do
-        section "$router"
-        bgp_shell "$router" 'show ip bgp' |
-          awk -v address="${bgp_prefix% *}" -v length_of="${bgp_prefix#* }" '
-            !rows || /^Displayed|^Total/ { print; if ($1 == "Network") rows = 1; next }
-            match($0, /^[ *>=sudhrSRVINi]+[0-9]/) && RLENGTH <= 13 {
-              split(substr($0, RLENGTH), word, " ")
-              wanted = word[1] == address || word[1] == address "/" length_of
-            }
-            wanted'
-      done
+    script: paths.sh
     lane: slow
     timeout: 15
     cap: 65536
+    redact: table
 
   - id: bgp.zebra
     describes: The routing software version and the first thousand lines of its routing table.
@@ -134,6 +120,7 @@ commands:
     lane: slow
     timeout: 15
     cap: 262144
+    redact: table
 
   - id: bgp.log
     describes: Errors and notifications from the BGP logs, newest last.
@@ -146,6 +133,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    redact: log
     scrub: [quagga_secrets]
 
   - id: bgp.files
@@ -160,4 +148,5 @@ commands:
         echo
       done
     cap: 65536
+    redact: routing
     scrub: [quagga_secrets]

@@ -11,6 +11,7 @@ commands:
       section environment
       [ ! -r "${file%/*}/cassandra-env.sh" ] || cat "${file%/*}/cassandra-env.sh"
     cap: 262144
+    redact: config
     scrub: [yaml_secrets, process_arguments]
     settings: [
       cluster_name, seeds, '*_address', '*_interface', native_transport_port, storage_port, start_native_transport,
@@ -23,6 +24,7 @@ commands:
     groups: [cassandra]
     command: printf '\004\000\000\000\005\000\000\000\000' | say $(cassandra_at)
     cap: 65536
+    redact: table
 
   - id: cassandra.nodetool_status
     describes: The ring as this node sees it.
@@ -32,6 +34,7 @@ commands:
     java: true
     timeout: 15
     cap: 262144
+    redact: java_tool
 
   - id: cassandra.nodetool_details
     describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they run one at a time.
@@ -45,6 +48,7 @@ commands:
     java: true
     timeout: 20
     cap: 131072
+    redact: java_tool
 
   - id: cassandra.log
     describes: The server's recent errors, warnings and node-down messages; newest last.
@@ -55,6 +59,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    redact: log
     scrub: [ini_secrets]
 
   - id: cassandra.compactions
@@ -66,3 +71,4 @@ commands:
     java: true
     timeout: 15
     cap: 65536
+    redact: java_tool

@@ -12,6 +12,7 @@ commands:
       fi | grep -E ':2181([^0-9]|$)|java'
       true
     cap: 131072
+    redact: table
 
   - id: nsdb.zookeeper_connect
     describes: Whether each configured ZooKeeper server accepts a connection from here.
@@ -25,6 +26,7 @@ commands:
     lane: slow
     timeout: 15
     cap: 16384
+    redact: table
 
   - id: nsdb.cassandra_connect
     describes: Whether each configured Cassandra server accepts a connection from here.
@@ -38,3 +40,4 @@ commands:
     lane: slow
     timeout: 15
     cap: 16384
+    redact: table

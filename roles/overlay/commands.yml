@@ -13,13 +13,15 @@ commands:
     java: true
     timeout: 25
     cap: 1048576
+    redact: java_tool
 
   - id: overlay.upcalls
     describes: The user features of the kernel datapaths, which decide where upcalls go. Needs Python 2.7 or 3 on the host.
     groups: [compute, gateway]
-    command: run_python "$c_datapath_features_py"
+    command: run_python "$(include datapath_features.py)"
     timeout: 10
     cap: 16384
+    redact: table
 
   - id: overlay.path
     describes: The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
@@ -33,6 +35,8 @@ commands:
     java: true
     timeout: 27
     cap: 1048576
+    # Not java_tool: the command keeps only flows.
+    redact: table
 
   - id: overlay.open_vswitch
     describes: Open vSwitch bridges and Linux bridges, if their tools are installed.
@@ -50,6 +54,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 262144
+    redact: table
 
   - id: overlay.hosts
     describes: The hosts in NSDB, and whether their agents are alive.
@@ -59,6 +64,7 @@ commands:
     lane: slow
     timeout: 15
     cap: 4194304
+    redact: midonet_cli
 
   - id: overlay.tunnel_zones
     describes: Tunnel zones and their members.
@@ -75,6 +81,7 @@ commands:
     lane: slow
     timeout: 15
     cap: 4194304
+    redact: midonet_cli
 
   - id: overlay.bindings
     describes: The bindings of virtual ports to host interfaces.
@@ -89,3 +96,4 @@ commands:
     lane: slow
     timeout: 15
     cap: 8388608
+    redact: midonet_cli

@@ -1,5 +1,5 @@
 ---
-# What the underlay layer asks a host. One entry is one item of evidence; docs/architecture.md tells the fields.
+# What the underlay layer asks a host. docs/architecture.md describes the fields.
 commands:
   - id: underlay.system
     describes: Operating system, kernel release, host name, uptime, and the user that runs the commands.
@@ -10,6 +10,7 @@ commands:
       echo "uid=$(id -u)"
       cat /etc/os-release /etc/redhat-release 2>/dev/null
     cap: 16384
+    redact: table
 
   - id: underlay.ip_link
     describes: Every interface with flags, MTU, kind and counters.
@@ -17,61 +18,33 @@ commands:
     command: ip -s -s -d link show || ip link show
     rounds: [1, 2]
     cap: 1048576
+    redact: table
 
   - id: underlay.ip_addr
     describes: Every address with its prefix length.
     command: ip addr show
     cap: 524288
+    redact: table
 
   - id: underlay.ip_route
     describes: The main IPv4 routing table, the policy rules, and the tables they refer to.
-    # Very old hosts have no ip.
-    command: |
-      if command -v ip >/dev/null 2>&1
-      then ip -4 route show
-      else netstat -rn
-      fi || exit
-      section rules
-      command -v ip >/dev/null 2>&1 || exit 0
-      ip -4 rule show
-      for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/p' | sort -u); do
-        case $table in
-          local | main | default | \[*) ;;
-          *)
-            section "table $table"
-            ip -4 route show table "$table" 2>/dev/null
-            ;;
-        esac
-      done
+    script: ip_route.sh
     cap: 262144
+    redact: table
 
   - id: underlay.ip_neigh
     describes: The neighbour table.
     command: ip -4 neigh show
     cap: 262144
+    redact: table
 
   - id: underlay.filesystems
     describes: Space and inode usage of local file systems. Network file systems are skipped because they can hang.
-    # busybox df has no -l, so name the local file systems instead.
-    command: |
-      places=-l
-      text=$(df -l -P -k)
-      if [ -z "$text" ]; then
-        places=$(while read -r device mount type rest; do
-          case $type in nfs* | cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac
-          case $device:$type:$mount in
-            *[][*?\\]*) ;;
-            /*:*:* | *:tmpfs:* | *:overlay:*) printf '%s\n' "$mount" ;;
-          esac
-        done </proc/mounts)
-        text=$(df -P -k $places)
-      fi
-      printf '%s\n' "$text"
-      section inodes
-      df -P -i $places
+    script: filesystems.sh
     lane: slow
     timeout: 5
     cap: 65536
+    redact: mounts
 
   - id: underlay.kernel_modules
     describes: Loaded modules, and the file that would be loaded for openvswitch.
@@ -83,71 +56,28 @@ commands:
       section builtin
       grep -E '/(openvswitch|vxlan)\.ko' "/lib/modules/$(uname -r)/modules.builtin"
     cap: 131072
+    redact: table
 
   - id: underlay.clock
     describes: The wall clock in seconds since the epoch, and the time zone.
     command: date '+%s %z %Z'
     priority: normal
     cap: 1024
+    redact: table
 
   - id: underlay.time_daemon
     describes: Whether a time daemon has selected a source, and how far off the clock is.
-    command: |
-      answered=
-      section chronyc
-      command -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes
-      section chronyc_sources
-      command -v chronyc >/dev/null 2>&1 && chronyc -n sources
-      section ntpq
-      # ntpq exits with 0 even if no daemon answers.
-      command -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '' && answered=yes
-      section ntpctl
-      command -v ntpctl >/dev/null 2>&1 && ntpctl -s status
-      section running
-      cat /proc/[0-9]*/comm 2>/dev/null | grep -x -E 'chronyd|ntpd|openntpd|phc2sys' | sort -u
-      section timedatectl
-      # It makes D-Bus start systemd-timedated, so it is the last resort.
-      [ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }
+    script: time_daemon.sh
     lane: slow
     timeout: 5
     cap: 16384
+    redact: table
 
   - id: underlay.firewall
     describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
-    command: |
-      asked=
-      if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
-        asked=yes
-        echo 'only root can list the loaded iptables tables' >&2
-      elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
-        asked=yes
-        if command -v iptables-legacy-save >/dev/null 2>&1
-        then iptables-legacy-save -c
-        elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
-        then echo 'legacy iptables tables are loaded, but iptables-legacy-save is not installed' >&2
-        elif command -v iptables-save >/dev/null 2>&1
-        then iptables-save -c
-        elif grep -qx filter /proc/net/ip_tables_names
-        then iptables -t filter -L -n -v -x
-        else asked=
-        fi
-      fi
-      # Even -V loads a module.
-      case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
-        *nf_tables*)
-          asked=yes
-          # Without tables it prints nothing, and so it does for who is not root; the exit code tells.
-          tables=$(iptables-save -c) && printf '%s\n' "${tables:-# table filter is not loaded}"
-          ;;
-      esac
-      [ "$asked" ] || echo '# table filter is not loaded'
-      section nft
-      if ! is_loaded nf_tables
-      then echo '# nf_tables is not loaded'
-      elif command -v nft >/dev/null 2>&1
-      then nft list ruleset && echo '# these are all rules'
-      fi
+    script: firewall.sh
     cap: 1048576
+    redact: firewall
 
   - id: underlay.firewalld
     describes: The firewalld configuration, if installed. The resulting rules are in underlay.firewall.
@@ -157,43 +87,19 @@ commands:
     lane: slow
     timeout: 10
     cap: 131072
+    redact: table
 
   - id: underlay.sockets
     describes: Listening sockets and their owners, including those in BGP namespaces.
-    command: |
-      keep_ss_passive
-      if command -v ss >/dev/null 2>&1
-      then ss -tulpn
-      else netstat -tulpen
-      fi
-      [ "$(id -u)" = 0 ] || echo 'only root can see which processes own sockets' >&2
-      for namespace in $(bgp_namespaces); do
-        section "$namespace"
-        if command -v ss >/dev/null 2>&1
-        then ip netns exec "$namespace" ss -tulpn
-        else ip netns exec "$namespace" netstat -tulpen
-        fi
-      done
+    script: sockets.sh
     cap: 524288
+    redact: table
 
   - id: underlay.resources
     describes: Memory, tracked connections, network sysctls and bonds, and swap usage per process.
-    command: |
-      grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \
-        /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \
-        /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \
-        /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \
-        /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_recycle \
-        /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max
-      section swapped
-      [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2
-      grep -s -H '^VmSwap:.*[1-9]' /proc/[0-9]*/status
-      for bond in /proc/net/bonding/*; do
-        [ -r "$bond" ] || continue
-        section "bond ${bond##*/}"
-        cat "$bond"
-      done
+    script: resources.sh
     cap: 524288
+    redact: table
 
   - id: underlay.link_settings
     describes: Speed, driver and offloads of the physical interfaces.
@@ -209,30 +115,15 @@ commands:
     lane: slow
     timeout: 5
     cap: 262144
+    redact: table
 
   - id: underlay.security
     describes: SELinux and AppArmor status and recent denials.
-    command: |
-      date '+%s %Y-%m-%d %H:%M:%S %z'
-      section selinux
-      if [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then
-        cat "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"
-        echo
-      else echo Disabled
-      fi
-      section apparmor
-      if [ -r /sys/module/apparmor/parameters/enabled ]
-      then cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles
-      else echo N
-      fi
-      section audit
-      # To ordinary users even the directory is closed.
-      if [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '/var/log/audit: Permission denied' >&2; fi
-      [ ! -r /var/log/audit/audit.log ] ||
-        tail -c 2000000 /var/log/audit/audit.log | grep -E 'type=AVC|apparmor="(DENIED|ALLOWED)"' | tail -n 200
+    script: security.sh
     lane: slow
     timeout: 5
     cap: 262144
+    redact: denials
 
   - id: underlay.kernel_log
     describes: Kernel messages that indicate problems, newest last, with the current time and uptime.
@@ -247,6 +138,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 131072
+    redact: kernel_log
 
   - id: underlay.names
     describes: Lookups of the host's own name and of the servers in the agent's configuration.
@@ -262,6 +154,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 16384
+    redact: table
 
   - id: underlay.ping
     # Twenty, so that the loss of one in twenty shows; an ordinary user may not send them faster.
@@ -282,6 +175,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    redact: table
 
   - id: underlay.ping_full_size
     describes: >-
@@ -302,6 +196,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    redact: table
 
   - id: underlay.ping_servers
     describes: >-
@@ -320,6 +215,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    redact: table
 
   # After the pings, so that the second sample counts what the host dropped of them.
   - id: underlay.activity
@@ -329,3 +225,4 @@ commands:
         /sys/class/net/*/carrier_changes
     rounds: [1, 2]
     cap: 524288
+    redact: table

@@ -16,6 +16,7 @@ commands:
       section myid
       cat "$(setting dataDir)/myid"
     cap: 65536
+    redact: config
     scrub: [ini_secrets]
     settings: [
       'server.*', 'clientPort*', 'secureClientPort*', dataDir, dataLogDir, tickTime, initLimit, syncLimit, maxClientCnxns,
@@ -28,6 +29,7 @@ commands:
     groups: [zookeeper]
     command: printf ruok | say $(zookeeper_at)
     cap: 4096
+    redact: table
 
   - id: zookeeper.srvr
     describes: Version, mode, latency and transaction number.
@@ -35,30 +37,35 @@ commands:
     command: printf srvr | say $(zookeeper_at)
     rounds: [1, 2]
     cap: 65536
+    redact: table
 
   - id: zookeeper.mntr
     describes: The server's metrics.
     groups: [zookeeper]
     command: printf mntr | say $(zookeeper_at)
     cap: 131072
+    redact: table
 
   - id: zookeeper.isro
     describes: Whether the server accepts writes.
     groups: [zookeeper]
     command: printf isro | say $(zookeeper_at)
     cap: 4096
+    redact: table
 
   - id: zookeeper.cons
     describes: Connected clients and their queues.
     groups: [zookeeper]
     command: printf cons | say $(zookeeper_at)
     cap: 1048576
+    redact: table
 
   - id: zookeeper.conf
     describes: The server's effective limits.
     groups: [zookeeper]
     command: printf conf | say $(zookeeper_at)
     cap: 16384
+    redact: table
 
   - id: zookeeper.peers
     describes: Whether the other servers accept connections on their election ports.
@@ -72,32 +79,18 @@ commands:
     lane: slow
     timeout: 15
     cap: 16384
+    redact: table
 
   - id: zookeeper.tree
     describes: >-
       The top-level znodes and those under MidoNet's root, in hexadecimal. Opens a short read-only session.
     groups: [zookeeper]
     cost: heavy
-    # Each message has its length before it. The first opens a session of 4 s, type 8 lists children, type -11 closes the session.
-    command: |
-      bytes() {
-        for byte in "$@"; do printf "\\$(printf %03o "$byte")"; done
-      }
-      set -- / /midonet /midonet/v1 /midonet/zoom
-      echo "asked $*"
-      {
-        bytes 0 0 0 44 0 0 0 0 0 0 0 0 0 0 0 0 0 0 15 160 0 0 0 0 0 0 0 0 0 0 0 16 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0
-        number=0
-        for path in "$@"; do
-          number=$((number + 1))
-          bytes 0 0 0 $((13 + ${#path})) 0 0 0 $number 0 0 0 8 0 0 0 ${#path}
-          printf '%s\000' "$path"
-        done
-        bytes 0 0 0 8 0 0 0 $((number + 1)) 255 255 255 245
-      } | say $(zookeeper_at) | od -An -v -tx1
+    script: tree.sh
     lane: slow
     timeout: 10
     cap: 262144
+    redact: table
 
   - id: zookeeper.log
     describes: The server's recent errors and warnings, newest last.
@@ -108,4 +101,5 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    redact: log
     scrub: [ini_secrets]

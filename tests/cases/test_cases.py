@@ -21,6 +21,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -28,7 +29,6 @@ from simulator import generate, inject, write
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
-COLLECTOR = ROOT / "plugins/module_utils/_host/collector/collector.sh"
 PARSERS = "ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers"
 KNOWN_WRONG = yaml.safe_load((HERE / "known_wrong.yml").read_text("utf-8")) or {}
 NAMES = [str(file.parent.relative_to(HERE)) for file in sorted(HERE.glob("*/*/case.json"))]
@@ -180,10 +180,7 @@ def _at(data: Any, path: str) -> Any:
 
 
 def _run_in_shell(directory: Path, case: dict[str, Any], here: Path) -> list[str]:
-    section = re.search(rf"(?ms)^#:: {case['section']}\n(.*?)(?=^#:: |\Z)", COLLECTOR.read_text("utf-8"))
-    if section is None:
-        raise LookupError(f"the collector has no section {case['section']}")
-    body = section[1]
+    body = sections()[case["section"]]
     for name in case.get("files", ()):
         shutil.copy(directory / name, here)
     for name, target in case.get("links", {}).items():

@@ -104,7 +104,7 @@ def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, b
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])
 @pytest.mark.newest_only
 def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(shop, broken, playbook):
-    script = shop.collections / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/collector/collector.sh"
+    script = shop.collections / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/collector/shell/core.sh"
     script.write_text(script.read_text().replace("umask 077\n", "exit 3\n"))
     ended = shop.play(playbook, *LITTLE)
     assert ended.code == 4, ended.output

@@ -16,10 +16,14 @@ from typing import Any, cast
 import yaml
 
 from ...module_utils._host.collector.command import GROUPS, Command, Params
+from ...module_utils._host.collector.sources import expand_includes, read_program
 from .schema import FileError, Schema, problem
 
 _SCHEMA = Path(__file__).parent / "schemas" / "command.schema.json"
 _Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+# The field that holds the allowlist of a kind of redaction.
+_ALLOWLISTS = {"config": "settings", "processes": "arguments"}
 
 
 class CommandError(FileError):
@@ -36,15 +40,15 @@ def load_commands(paths: Iterable[Path | str]) -> list[Command]:
 
     A command's role is the name of its file's directory.
     """
-    items: dict[str, Command] = {}
+    commands = []
     origin: dict[str, Path] = {}
     for path in map(Path, paths):
-        for item in _load(path):
-            if item.id in items:
-                raise CommandError(f"{path}: {item.id}: declared twice, first in {origin[item.id]}")
-            items[item.id] = item
-            origin[item.id] = path
-    return list(items.values())
+        for command in _load(path):
+            if command.id in origin:
+                raise CommandError(f"{path}: {command.id}: declared twice, first in {origin[command.id]}")
+            commands.append(command)
+            origin[command.id] = path
+    return commands
 
 
 def _load(path: Path) -> Iterator[Command]:
@@ -56,57 +60,87 @@ def _load(path: Path) -> Iterator[Command]:
     except yaml.YAMLError as error:
         raise CommandError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from error
     if data is None:
-        raise CommandError(f"{path}: is empty; a role without commands needs 'items: []'")
-    wrong = _problem(data)
-    if wrong:
-        raise CommandError(f"{path}: {wrong}")
-    role = path.resolve().parent.name
-    for raw in data["commands"]:
-        yield _item(role, raw)
+        raise CommandError(f"{path}: is empty; a role without commands needs 'commands: []'")
+    mistake = _file_problem(data)
+    if mistake:
+        raise CommandError(f"{path}: {mistake}")
+    role = path.resolve().parent
+    for entry in data["commands"]:
+        try:
+            texts = _shell_texts(entry, role / "files")
+        except (OSError, UnicodeDecodeError) as error:
+            raise CommandError(f"{path}: {entry['id']}: a program cannot be read: {error}") from error
+        yield _command(role.name, entry, texts)
 
 
-def _problem(data: Any) -> str | None:
-    """The first problem in a command file. Commands are identified by ID, or else by position."""
+def _file_problem(data: Any) -> str | None:
+    """The first problem in a command file."""
     schema = _schema()
     outline = {**schema, "properties": {"commands": {"type": "array"}}}
-    wrong = problem(data, outline)
-    if wrong:
-        return wrong
-    for number, raw in enumerate(data["commands"], 1):
-        wrong = problem(raw, schema["$defs"]["item"], schema)
-        if wrong:
-            name = raw.get("id") if isinstance(raw, dict) else None
-            return f"{name if isinstance(name, str) else f'item {number}'}: {wrong}"
+    mistake = problem(data, outline)
+    if mistake:
+        return mistake
+    for position, entry in enumerate(data["commands"], 1):
+        mistake = problem(entry, schema["$defs"]["entry"], schema) or _conflict(entry)
+        if mistake:
+            return f"{_label(entry, position)}: {mistake}"
     return None
 
 
-def _item(role: str, raw: Mapping[str, Any]) -> Command:
-    command = raw["command"]
+def _conflict(entry: Mapping[str, Any]) -> str | None:
+    """The first problem between two fields of an entry, which the schema cannot express."""
+    if ("command" in entry) == ("script" in entry):
+        return 'needs either "command" or "script"'
+    for kind, allowlist in _ALLOWLISTS.items():
+        if (entry["redact"] == kind) != (allowlist in entry):
+            return f'"redact: {kind}" and "{allowlist}" need each other'
+    return None
+
+
+def _label(entry: Any, position: int) -> str:
+    """An entry's ID, or else its position."""
+    if isinstance(entry, dict) and isinstance(entry.get("id"), str):
+        return str(entry["id"])
+    return f"command {position}"
+
+
+def _shell_texts(entry: Mapping[str, Any], files: Path) -> dict[str, str]:
+    """An entry's shell text by generation. Scripts and included programs are read from the role's files."""
+    if "script" in entry:
+        return {"any": read_program(files / entry["script"])}
+    texts = entry["command"]
+    if isinstance(texts, str):
+        texts = {"any": texts}
+    return {generation: expand_includes(text, files) for generation, text in texts.items()}
+
+
+def _command(role: str, entry: Mapping[str, Any], texts: Mapping[str, str]) -> Command:
     return Command(
-        id=raw["id"],
+        id=entry["id"],
         role=role,
-        describes=" ".join(raw["describes"].split()),
-        commands=dict(command) if isinstance(command, dict) else {"any": command},
-        groups=tuple(raw.get("groups", GROUPS)),
-        rounds=tuple(raw.get("rounds", (1,))),
-        timeout_s=raw.get("timeout", 5),
-        cap_bytes=raw.get("cap", 65536),
-        lane=raw.get("lane", "serial"),
-        needs=tuple(raw.get("needs", ())),
-        scrub=tuple(raw.get("scrub", ())),
-        settings=tuple(raw["settings"]) if "settings" in raw else None,
-        arguments=tuple(raw["arguments"]) if "arguments" in raw else None,
-        after=raw.get("after", ""),
-        instead_of=raw.get("instead_of", ""),
-        java=raw.get("java", False),
-        priority=raw.get("priority", "low"),
-        effect=raw.get("effect", "reads"),
-        cost=raw.get("cost", "light"),
+        describes=" ".join(entry["describes"].split()),
+        commands=texts,
+        groups=tuple(entry.get("groups", GROUPS)),
+        rounds=tuple(entry.get("rounds", (1,))),
+        timeout_s=entry.get("timeout", 5),
+        cap_bytes=entry.get("cap", 65536),
+        lane=entry.get("lane", "serial"),
+        needs=tuple(entry.get("needs", ())),
+        redact=entry["redact"],
+        scrub=tuple(entry.get("scrub", ())),
+        settings=tuple(entry["settings"]) if "settings" in entry else None,
+        arguments=tuple(entry["arguments"]) if "arguments" in entry else None,
+        after=entry.get("after", ""),
+        instead_of=entry.get("instead_of", ""),
+        java=entry.get("java", False),
+        priority=entry.get("priority", "low"),
+        effect=entry.get("effect", "reads"),
+        cost=entry.get("cost", "light"),
     )
 
 
 def select(
-    items: Iterable[Command],
+    commands: Iterable[Command],
     groups: Iterable[str],
     round: int = 1,
     roles: Iterable[str] | None = None,
@@ -115,20 +149,22 @@ def select(
 ) -> list[Command]:
     """The commands that a host in these groups runs in one round of a fleet run. Heavy commands are excluded.
 
-    roles    only items of these roles; None for all
-    params   what the controller can supply; an item that needs something empty or absent is left out
-    changes  also items that change something on the host; never in a fleet playbook
+    roles    only commands of these roles; None for all
+    params   what the controller can supply; a command that needs something empty or absent is left out
+    changes  also commands that change something on the host; never in a fleet playbook
     """
-    of_host = set(groups)
-    of_roles = None if roles is None else set(roles)
+    host_groups = set(groups)
+    wanted_roles = None if roles is None else set(roles)
     supplied = {name for name, value in (params or {}).items() if value not in ("", [], (), None)}
-    return [
-        item
-        for item in items
-        if of_host.intersection(item.groups)
-        and round in item.rounds
-        and (of_roles is None or item.role in of_roles)
-        and item.cost == "light"
-        and supplied.issuperset(item.needs)
-        and (changes or item.effect == "reads")
-    ]
+
+    def applies(command: Command) -> bool:
+        if wanted_roles is not None and command.role not in wanted_roles:
+            return False
+        return round in command.rounds and not host_groups.isdisjoint(command.groups)
+
+    def may_run(command: Command) -> bool:
+        if command.effect != "reads" and not changes:
+            return False
+        return command.cost == "light" and supplied.issuperset(command.needs)
+
+    return [command for command in commands if applies(command) and may_run(command)]

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import json
+import re
 from pathlib import Path
+from typing import get_args
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS, Output, Redaction
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import CommandError, load_commands, select
 
 ROOT = Path(__file__).resolve().parents[3]
 
 GOOD = """
 commands:
-  - {id: underlay.one, describes: Says one., command: echo one}
+  - {id: underlay.one, describes: Says one., command: echo one, redact: table}
   - id: underlay.two
     describes: Says two.
     command: {legacy: echo old, v5: echo new}
@@ -22,6 +27,7 @@ commands:
     cap: 10
     lane: slow
     needs: [servers]
+    redact: log
     scrub: [ini_secrets]
     effect: changes
 """
@@ -78,20 +84,27 @@ def test_what_costs_much_is_no_business_of_fleet_rounds(write):
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("commands:\n  - {id: underlay.x, describes: d, comand: c}\n", ["underlay.x", "comand"]),
-        ("commands:\n  - {id: underlay.x, describes: d, command: c, timeout: soon}\n", ["underlay.x", "timeout", "number"]),
-        ("commands:\n  - {id: underlay.x, describes: d, command: {A: c}}\n", ["underlay.x", "command"]),
-        ("commands:\n  - {id: underlay.x, describes: d, command: c, lane: fast}\n", ["underlay.x", "fast"]),
-        ("commands:\n  - {id: underlay.x, describes: d, command: c, groups: [computes]}\n", ["underlay.x", "computes"]),
-        ("commands:\n  - {describes: d, command: c}\n", ["item 1", "id"]),
-        ("commands:\n  - {id: NoRole, describes: d, command: c}\n", ["NoRole"]),
-        ("commands:\n  - {id: underlay.x, describes: d, command: c, cost: dear}\n", ["underlay.x", "dear"]),
-        ("commands:\n  - just text\n", ["item 1"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, comand: c}\n", ["underlay.x", "comand"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, command: c, timeout: soon}\n", ["underlay.x", "timeout", "number"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, command: {A: c}}\n", ["underlay.x", "command"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, command: c, lane: fast}\n", ["underlay.x", "fast"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, command: c, groups: [computes]}\n", ["underlay.x", "computes"]),
+        ("commands:\n  - {describes: d, redact: table, command: c}\n", ["command 1", "id"]),
+        ("commands:\n  - {id: NoRole, describes: d, redact: table, command: c}\n", ["NoRole"]),
+        ("commands:\n  - {id: underlay.x, describes: d, redact: table, command: c, cost: dear}\n", ["underlay.x", "dear"]),
+        ("commands:\n  - just text\n", ["command 1"]),
+        ("commands:\n  - {id: a.b, describes: d, command: c}\n", ["a.b", "redact", "missing"]),
+        ("commands:\n  - {id: a.b, describes: d, command: c, redact: config}\n", ["a.b", "settings"]),
+        ("commands:\n  - {id: a.b, describes: d, command: c, redact: table, arguments: []}\n", ["a.b", "processes"]),
+        ("commands:\n  - {id: a.b, describes: d, redact: table}\n", ["a.b", "command", "script"]),
+        ("commands:\n  - {id: a.b, describes: d, redact: table, command: c, script: b.sh}\n", ["a.b", "either"]),
+        ("commands:\n  - {id: a.b, describes: d, redact: table, script: ../b.sh}\n", ["a.b", "../b.sh"]),
+        ("commands:\n  - {id: a.b, describes: d, redact: table, script: none.sh}\n", ["a.b", "none.sh", "cannot be read"]),
         ("things: []\n", ["things"]),
         ("[]\n", ["mapping"]),
         ("", ["empty"]),
         ("items: [\n", ["YAML"]),
-        ("commands:\n  - {id: a.b, describes: d, command: c}\n  - {id: a.b, describes: d, command: c}\n", ["a.b", "twice"]),
+        ("commands:\n" + "  - {id: a.b, describes: d, redact: table, command: c}\n" * 2, ["a.b", "twice"]),
     ],
 )
 def test_what_is_wrong_is_said_in_one_line(write, text, words):
@@ -117,3 +130,32 @@ def test_the_items_of_the_roles_load():
     assert len({item.id for item in items}) == len(items) > 30
     assert all(item.id.startswith(f"{item.role}.") for item in items)
     assert {item.id for item in items if item.effect != "reads"} == {"vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
+
+
+def test_a_script_includes_programs_without_their_comments(write):
+    path = write("commands:\n  - {id: a.b, describes: d, redact: table, script: b.sh}\n")
+    files = path.parent / "files"
+    files.mkdir()
+    (files / "b.sh").write_text('# why\n\n  awk "$(include b.awk)" | python -c "$(include b.py)"\n')
+    (files / "b.awk").write_text("# why\n  { print }\n")
+    (files / "b.py").write_text('''"""What.\n\nWhy.\n"""\nif True:\n    # why\n    print('b')\n''')
+    (command,) = load_commands([path])
+    assert command.commands == {"any": "awk '{ print }\n' | python -c 'if True:\n    print('\\''b'\\'')\n'\n"}
+
+
+def test_programs_live_in_files_of_their_own_language():
+    entries = [entry for path in ROOT.glob("roles/*/commands.yml") for entry in yaml.safe_load(path.read_text())["commands"]]
+    inline = {entry["id"]: str(entry["command"]) for entry in entries if "command" in entry}
+    assert [command_id for command_id, text in inline.items() if text.count("\n") > 10] == []
+    scripts = {path: path.read_text() for path in (*ROOT.glob("plugins/**/*.sh"), *ROOT.glob("roles/*/files/*.sh"))}
+    quoted_program = re.compile(r"\bawk(?: -v \S+)* '|python\S* -c '(?!\$)")
+    assert [name for name, text in {**inline, **scripts}.items() if quoted_program.search(text)] == []
+
+
+@pytest.mark.parametrize("kind", get_args(Redaction))
+def test_every_kind_of_redaction_is_declared_documented_and_applied(kind):
+    schema = json.loads((ROOT / "plugins/plugin_utils/_controller/schemas/command.schema.json").read_text())
+    assert schema["$defs"]["entry"]["properties"]["redact"]["enum"] == list(get_args(Redaction))
+    assert f"\n| `{kind}` |" in (ROOT / "docs/redaction.md").read_text()
+    command = next(command for command in load_commands(ROOT.glob("roles/*/commands.yml")) if command.redact == kind)
+    assert "Canary9x7Q" not in Pseudonymiser(b"k").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command).stdout

@@ -50,8 +50,8 @@ VALUES = st.one_of(
 
 @given(
     st.sampled_from(GOOD),
-    st.dictionaries(st.sampled_from([*ITEM["$defs"]["item"]["properties"], "unknown"]), VALUES, max_size=3),
-    st.sets(st.sampled_from(["id", "describes", "command"]), max_size=1),
+    st.dictionaries(st.sampled_from([*ITEM["$defs"]["entry"]["properties"], "unknown"]), VALUES, max_size=3),
+    st.sets(st.sampled_from(["id", "describes", "command", "redact"]), max_size=1),
 )
 def test_it_agrees_with_jsonschema(item: dict[str, Any], changes: dict[str, Any], removed: set[str]) -> None:
     document = {"commands": [{key: value for key, value in {**item, **changes}.items() if key not in removed}]}

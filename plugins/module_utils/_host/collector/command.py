@@ -12,6 +12,24 @@ GROUPS: tuple[str, ...] = ("compute", "gateway", "zookeeper", "cassandra", "api"
 
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
 
+# The kinds of output. redaction/outputs.py has the filters of each, and docs/redaction.md describes them.
+Redaction = Literal[
+    "api",
+    "bgp_sessions",
+    "config",
+    "denials",
+    "firewall",
+    "java_tool",
+    "kernel_log",
+    "log",
+    "midonet_cli",
+    "mounts",
+    "processes",
+    "programs",
+    "routing",
+    "table",
+]
+
 Params = Mapping[str, Union[str, int, List[str], Tuple[str, ...]]]
 
 
@@ -19,8 +37,11 @@ Params = Mapping[str, Union[str, int, List[str], Tuple[str, ...]]]
 class Command:
     """A command as roles/<role>/commands.yml declares it; times in seconds, cap in bytes.
 
-    settings   the configuration settings to keep; None keeps everything
-    arguments  the Java properties to keep in a process list; None keeps everything
+    commands   its shell text, with scripts and included programs already read
+    redact     the kind of output, which decides how it is redacted
+    scrub      the rules that replace secrets on the host
+    settings   for the kind "config": the settings to keep
+    arguments  for the kind "processes": the Java properties to keep
     """
 
     id: str
@@ -33,6 +54,7 @@ class Command:
     cap_bytes: int = 65536
     lane: Literal["serial", "slow"] = "serial"
     needs: tuple[str, ...] = ()
+    redact: Redaction = "table"
     scrub: tuple[str, ...] = ()
     settings: tuple[str, ...] | None = None
     arguments: tuple[str, ...] | None = None

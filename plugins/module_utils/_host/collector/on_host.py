@@ -11,9 +11,9 @@ from typing import Any, Dict, Iterable, List, Union
 
 from .. import facts as host_facts
 from ..facts._subsets import result, wanted_subsystems
+from ..redaction.outputs import Pseudonymiser
 from . import compiled
 from .command import Command
-from .scrub import Pseudonymiser
 from .stream import Answer, decode
 
 # The collector stops starting commands this long before its deadline.
@@ -25,9 +25,11 @@ def facts(gather_subset: Union[str, Iterable[str]], timeout_s: float) -> Dict[st
     wanted = wanted_subsystems(gather_subset, host_facts.SUBSYSTEMS)
     nonce = os.urandom(16).hex()
     pseudonymiser = Pseudonymiser(os.urandom(32))
-    answer = read(run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s), nonce)
+    stream = run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s)
+    answer = read(stream, nonce)
     # Ansible may log or print these facts.
-    outputs = {(output.item, 1): output for output in pseudonymiser.scrub_all(answer.outputs, commands(), timeout_s)}
+    clean = pseudonymiser.scrub_all(answer.outputs, commands(), timeout_s)
+    outputs = {(output.item, 1): output for output in clean}
     about = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
     return result(host_facts.build(outputs, {**about, "generation": answer.generation}), wanted)
 
@@ -45,18 +47,18 @@ def run(text: str, timeout_s: float) -> bytes:
     # pylint: disable-next=ansible-bad-function
     with subprocess.Popen(["/bin/sh", "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
         try:
-            said, _errors = process.communicate(text.encode(), timeout=timeout_s + _RESERVE_S)
+            stream, _errors = process.communicate(text.encode(), timeout=timeout_s + _RESERVE_S)
         except subprocess.TimeoutExpired:
             process.kill()
-            said, _errors = process.communicate()
-    return said
+            stream, _errors = process.communicate()
+    return stream
 
 
-def read(said: bytes, nonce: str) -> Answer:
+def read(stream: bytes, nonce: str) -> Answer:
     """Decode the output of script()."""
-    return decode(said, nonce, commands())
+    return decode(stream, nonce, commands())
 
 
 def commands() -> List[Command]:
     """The commands of script(), in their order."""
-    return [Command(commands={}, role="", describes="", **row) for row in compiled.COMMANDS]
+    return [Command(commands={}, role="", describes="", **fields) for fields in compiled.COMMANDS]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compile commands into one POSIX shell script for `sh -s`.
 
-This module selects the required sections of collector.sh and adds the commands. stream.py decodes the output. PRIVATE to the collection:
+This module selects the required sections of shell/*.sh and adds the commands. stream.py decodes the output. PRIVATE to the collection:
 may change without notice.
 """
 
@@ -10,12 +10,12 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
-from pathlib import Path
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
 
+from ..redaction.host_rules import CLOSE, HOST_RULES, OPEN
 from .command import Command, Params, is_word
-from .scrub import CLOSE, HOST_RULES, OPEN
+from .sources import quote, sections
 
 # A host accepts a longer argument, but every level of sh -c, sudo and ssh quotes it once more.
 ARGUMENT_LIMIT = 30_000
@@ -26,15 +26,13 @@ MARK = "MIDONET_COLLECTOR"
 # Optional parameters.
 OPTIONAL = ("log_bytes", "log_age_s")
 
-_COLLECTOR = Path(__file__).parent / "collector.sh"
-# Python programs beside this file. A command that mentions c_NAME_py gets the text of NAME.py in that variable.
-_PROGRAMS = ("datapath_features",)
+# Room in the slow lane's buffer for one command's markers and standard error.
+_FRAME_BYTES = 20_000
+
 _TOKEN_KEY = re.compile(r"[0-9a-f]{64}")
 _NONCE = re.compile(r"[0-9a-f]{16,64}")
 _NAME = re.compile(r"[a-z][a-z0-9_]*")
-# Addresses, host:port, integers and interface names. Leading dashes and shell metacharacters are not allowed.
-_IN_WORD = re.compile(r"\w")
-_SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
+_WORD_CHARACTER = re.compile(r"\w")
 
 # Escapes for double quotes. $q replaces a single quote, which would grow fivefold each time sudo or ssh quotes it.
 _IN_QUOTES = str.maketrans({"'": "${q}", **{char: f"\\{char}" for char in '\\"$`'}})
@@ -42,6 +40,13 @@ _IN_QUOTES = str.maketrans({"'": "${q}", **{char: f"\\{char}" for char in '\\"$`
 
 class ScriptError(ValueError):
     """The commands or parameters are invalid. The message is one line."""
+
+
+class _Step(NamedTuple):
+    """A command and its number in the script and in the output stream."""
+
+    number: int
+    command: Command
 
 
 def process_key(nonce: str) -> str:
@@ -60,7 +65,7 @@ def soft_deadline_s(deadline_s: float) -> float:
 
 
 def compile_script(
-    items: Sequence[Command],
+    commands: Sequence[Command],
     nonce: str,
     deadline_s: float,
     params: Params | None = None,
@@ -73,8 +78,8 @@ def compile_script(
 
     nonce       16 to 64 hexadecimal digits, fresh for every call
     deadline_s  seconds for the whole call
-    params      what items need: words (addresses, host:port, integers) or lists of them; becomes shell variables
-    numbers     the number of each item in its frames; its position by default
+    params      what commands need: words (addresses, host:port, integers) or lists of them; becomes shell variables
+    numbers     the number of each command in its frames; its position by default
     terminal    the answer goes through a terminal
     token_key   64 hexadecimal digits (Pseudonymiser.host_key), by which equal secrets stay equal; without it they are only taken out
     """
@@ -82,166 +87,196 @@ def compile_script(
         raise ScriptError("a nonce is 16 to 64 hexadecimal digits")
     if token_key and not _TOKEN_KEY.fullmatch(token_key):
         raise ScriptError("a token key is 64 hexadecimal digits")
-    numbers = range(len(items)) if numbers is None else numbers
-    numbered = list(zip(numbers, items))
-    own = "\n".join(_variables(numbered, nonce, deadline_s, params or {}, token_key))
-    lanes = "\n".join((_lane("c_serial", numbered, "serial"), _lane("c_slow", numbered, "slow")))
-    parts = sections()
-    helpers = "".join(parts[name] for name in _needed(own + lanes, parts))
-    go = parts["go_terminal" if terminal else "go_raw"]
-    return f"{own}\n{parts['core']}{helpers}\n{lanes}\n{go}"
+    if numbers is None:
+        numbers = range(len(commands))
+    steps = [_Step(number, command) for number, command in zip(numbers, commands)]
+    soft = round(soft_deadline_s(deadline_s) * 100)
+    variables = "\n".join(
+        [
+            f"nonce={nonce} key={process_key(nonce)} soft={soft} token_key={token_key}",
+            _buffer_variable(commands),
+            *_scrub_variables(commands),
+            *_parameter_variables(commands, params or {}),
+            *_command_variables(steps),
+        ]
+    )
+    lanes = "\n".join((_lane_function("serial", steps), _lane_function("slow", steps)))
+    core = sections()["core"]
+    helpers = _helpers_for(variables + lanes)
+    start = sections()["go_terminal" if terminal else "go_raw"]
+    return f"{variables}\n{core}{helpers}\n{lanes}\n{start}"
 
 
 def compile_argument(
-    items: Sequence[Command], nonce: str, deadline_s: float, params: Params | None = None, numbers: Sequence[int] | None = None
+    commands: Sequence[Command], nonce: str, deadline_s: float, params: Params | None = None, numbers: Sequence[int] | None = None
 ) -> str:
     """Compile the script as one shell command, for connections without standard input. Its output is terminal-safe.
 
     It stays plain text so that security tools can inspect it. An encoded script would look like malware.
     """
-    script = compile_script(items, nonce, deadline_s, params, numbers=numbers, terminal=True)
+    script = compile_script(commands, nonce, deadline_s, params, numbers=numbers, terminal=True)
     return f"{MARK}={process_key(nonce)}/ q=\\' /bin/sh -c 'exec /bin/sh -c \"{script.translate(_IN_QUOTES)}\"'"
 
 
-def split(items: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
+def split(commands: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
     """Split the command indexes into groups that each fit in one argument.
 
     Dependent commands (`after`, `instead_of`) go in the last group, because calls share no state. Raises ScriptError if they, or a single
     command, are too long.
     """
-    awaited = {name for item in items for name in (item.after, item.instead_of)}
-    linked = [position for position, item in enumerate(items) if item.after or item.instead_of or item.id in awaited]
-    alone = [[position] for position in range(len(items)) if position not in linked]
     groups: list[list[int]] = []
-    for unit in filter(None, [*alone, linked]):
-        if groups and _fits([items[i] for i in groups[-1] + unit], params, limit):
+    for unit in _inseparable(commands):
+        if groups and _fits([commands[index] for index in groups[-1] + unit], params, limit):
             groups[-1] += unit
-        elif _fits([items[i] for i in unit], params, limit):
+        elif _fits([commands[index] for index in unit], params, limit):
             groups.append(unit)
         else:
-            raise ScriptError(f"{items[unit[0]].id}: its command does not fit into an argument of {limit} bytes")
+            raise ScriptError(f"{commands[unit[0]].id}: its command does not fit into an argument of {limit} bytes")
     return groups
 
 
-def _fits(items: Sequence[Command], params: Params | None, limit: int) -> bool:
-    longest = "f" * 64
-    return len(compile_argument(items, longest, 9999.0, params, numbers=[99999] * len(items)).encode()) <= limit
+def _inseparable(commands: Sequence[Command]) -> list[list[int]]:
+    """The indexes of commands that must share a call: each independent command alone, then all dependent ones together."""
+    prerequisites = {command.after for command in commands} | {command.instead_of for command in commands}
+    units = []
+    dependent = []
+    for index, command in enumerate(commands):
+        if command.after or command.instead_of or command.id in prerequisites:
+            dependent.append(index)
+        else:
+            units.append([index])
+    if dependent:
+        units.append(dependent)
+    return units
 
 
-def quote(text: str) -> str:
-    """Quote any text as one POSIX shell word."""
-    return "'" + text.replace("'", "'\\''") + "'"
+def _fits(commands: Sequence[Command], params: Params | None, limit: int) -> bool:
+    """Whether the commands fit in one argument, even with the longest nonce, deadline and numbers."""
+    argument = compile_argument(commands, "f" * 64, 9999.0, params, numbers=[99999] * len(commands))
+    return len(argument.encode()) <= limit
 
 
-def _variables(numbered: Iterable[tuple[int, Command]], nonce: str, deadline_s: float, params: Params, token_key: str) -> Iterable[str]:
-    numbered = list(numbered)
-    slow = [item for _number, item in numbered if item.lane == "slow"]
-    yield f"nonce={nonce} key={process_key(nonce)} soft={round(soft_deadline_s(deadline_s) * 100)} token_key={token_key}"
-    # The maximum total output of the slow lane; empty if there is none.
-    yield f"buffer={sum(item.cap_bytes + 20_000 for item in slow) or ''}"
-    rules = {rule: item.id for _number, item in numbered for rule in item.scrub}
-    if rules:
+def _buffer_variable(commands: Sequence[Command]) -> str:
+    """The maximum total output of the slow lane; empty if there is none."""
+    size = sum(command.cap_bytes + _FRAME_BYTES for command in commands if command.lane == "slow")
+    return f"buffer={size or ''}"
+
+
+def _scrub_variables(commands: Sequence[Command]) -> Iterator[str]:
+    """The sed programs of the scrub rules that the commands use."""
+    used_by = {rule: command.id for command in commands for rule in command.scrub}
+    if used_by:
         yield f"open='{OPEN}' close='{CLOSE}'"
-    for rule in sorted(rules):
+    for rule in sorted(used_by):
         if rule not in HOST_RULES:
-            raise ScriptError(f"{rules[rule]}: there is no scrub rule {rule}")
+            raise ScriptError(f"{used_by[rule]}: there is no scrub rule {rule}")
         yield f"c_sed_{rule}={quote(HOST_RULES[rule])}"
-    needed = sorted({name for _number, item in numbered for name in item.needs})
-    needed += [name for name in OPTIONAL if name in params]
-    for name in needed:
+
+
+def _parameter_variables(commands: Sequence[Command], params: Params) -> Iterator[str]:
+    """The parameters that the commands need, and the optional ones that were given."""
+    names = sorted({name for command in commands for name in command.needs})
+    names += [name for name in OPTIONAL if name in params]
+    for name in names:
         if name not in params:
             raise ScriptError(f"parameter {name} is needed and was not given")
-        yield f"{name}={quote(_words(name, params[name]))}"
-    for number, item in numbered:
-        if "any" in item.commands:
-            yield f"c_{number}={quote(item.commands['any'].strip())}"
-        else:
-            yield f"c_{number}_legacy={quote(item.commands['legacy'].strip())}"
-            yield f"c_{number}_v5={quote(item.commands['v5'].strip())}"
-            yield f'c_{number}=\'c_either "$c_{number}_legacy" "$c_{number}_v5"\''
+        yield f"{name}={quote(_checked_words(name, params[name]))}"
 
 
-def _words(name: str, value: object) -> str:
+def _checked_words(name: str, value: object) -> str:
+    """A parameter's words, separated by spaces. Raises ScriptError if the name or a word is unsafe in a shell."""
     if not _NAME.fullmatch(name) or name.startswith("c_"):
         raise ScriptError(f"parameter {name!r} is not a name")
-    words = [str(word) for word in value] if isinstance(value, (list, tuple)) else [str(value)]
+    values = value if isinstance(value, (list, tuple)) else [value]
+    words = [str(word) for word in values]
     for word in words:
         if not is_word(word):
             raise ScriptError(f"parameter {name} holds {word[:80]!r}, which is not an address, host:port or integer")
     return " ".join(words)
 
 
-def _lane(function: str, numbered: Iterable[tuple[int, Command]], lane: str) -> str:
-    numbered = list(numbered)
-    # Prerequisites and their dependants run first, and fallbacks last.
-    awaited = {item.after for _number, item in numbered}
-    numbered.sort(key=lambda pair: 2 + bool(pair[1].after) if pair[1].instead_of else 0 if pair[1].after or pair[1].id in awaited else 1)
-    numbers = {item.id: number for number, item in numbered if item.lane == lane}
-    lines: dict[str, list[str]] = {"normal": [], "low": ["c_low"]}
-    for number, item in numbered:
-        if item.lane == lane:
-            run = f"c_run {number} {max(1, round(item.timeout_s * 100))} {item.cap_bytes + 1} {_filter_of(item)}".rstrip()
-            lines[item.priority].append(_condition(number, item, numbers) + run)
-    return "\n".join([f"{function}() {{", *lines["normal"], *lines["low"], "}"])
+def _command_variables(steps: Sequence[_Step]) -> Iterator[str]:
+    """The shell text of each command, as c_NUMBER."""
+    for number, command in steps:
+        texts = {generation: quote(text.strip()) for generation, text in command.commands.items()}
+        if "any" in texts:
+            yield f"c_{number}={texts['any']}"
+        else:
+            yield f"c_{number}_legacy={texts['legacy']}"
+            yield f"c_{number}_v5={texts['v5']}"
+            yield f'c_{number}=\'c_either "$c_{number}_legacy" "$c_{number}_v5"\''
 
 
-def _condition(number: int, item: Command, numbers: Mapping[str, int]) -> str:
-    """A command's precondition; see `after`, `instead_of` and `java` in command.schema.json."""
-    room = f"c_room {number} && " if item.java else ""
-    if item.after in numbers:
-        return f"c_ended {numbers[item.after]} 0 {number} && {room}"
-    if item.instead_of in numbers:
-        return f"c_ended {numbers[item.instead_of]} 69 {number} && {room}"
-    return room
+def _lane_function(lane: str, steps: Sequence[_Step]) -> str:
+    """The shell function that runs a lane's commands: those of normal priority first, because it cannot be raised again."""
+    in_lane = [step for step in _in_running_order(steps) if step.command.lane == lane]
+    numbers = {command.id: number for number, command in in_lane}
+    lines: dict[str, list[str]] = {"normal": [], "low": []}
+    for step in in_lane:
+        lines[step.command.priority].append(_precondition(step, numbers) + _run_line(step))
+    return "\n".join([f"c_{lane}() {{", *lines["normal"], "c_low", *lines["low"], "}"])
 
 
-def _filter_of(item: Command) -> str:
-    """The filter for a command's output as one shell word; empty if there is none."""
-    if not item.scrub:
-        return ""
-    programs = "$nl".join(f"$c_sed_{rule}" for rule in item.scrub)
-    return quote(f'c_scrub "{programs}"')
+def _in_running_order(steps: Sequence[_Step]) -> list[_Step]:
+    """Prerequisites and their dependants run first, then independent commands, then fallbacks, then the dependants of fallbacks."""
+    prerequisites = {step.command.after for step in steps}
+
+    def rank(step: _Step) -> int:
+        command = step.command
+        if command.instead_of:
+            return 3 if command.after else 2
+        if command.after or command.id in prerequisites:
+            return 0
+        return 1
+
+    return sorted(steps, key=rank)
 
 
-@lru_cache(maxsize=1)
-def sections() -> Mapping[str, str]:
-    """collector.sh cut at its "#:: name" lines, without comments and indentation, and a section for each Python program."""
-    parts = _SECTION.split(_COLLECTOR.read_text(encoding="utf-8"))
-    shell = {name: _bare(text) for name, text in zip(parts[1::2], parts[2::2])}
-    programs = {f"c_{name}_py": f"c_{name}_py={quote(_program(name))}\n" for name in _PROGRAMS}
-    return {**shell, **programs}
+def _precondition(step: _Step, numbers: Mapping[str, int]) -> str:
+    """The tests before a command; see `after`, `instead_of` and `java` in command.schema.json."""
+    number, command = step
+    tests = ""
+    if command.after in numbers:
+        tests = f"c_ended {numbers[command.after]} 0 {number} && "
+    elif command.instead_of in numbers:
+        tests = f"c_ended {numbers[command.instead_of]} 69 {number} && "
+    if command.java:
+        tests += f"c_room {number} && "
+    return tests
 
 
-def _program(name: str) -> str:
-    """The text of a Python program, without comment lines and blank lines."""
-    lines = _COLLECTOR.with_name(f"{name}.py").read_text(encoding="utf-8").splitlines()
-    return "".join(f"{line}\n" for line in lines if line and not line.startswith("#"))
+def _run_line(step: _Step) -> str:
+    """The call of c_run for a command, with the filter that scrubs its output if it has one."""
+    number, command = step
+    centiseconds = max(1, round(command.timeout_s * 100))
+    line = f"c_run {number} {centiseconds} {command.cap_bytes + 1}"
+    if not command.scrub:
+        return line
+    programs = "$nl".join(f"$c_sed_{rule}" for rule in command.scrub)
+    scrub = quote(f'c_scrub "{programs}"')
+    return f"{line} {scrub}"
 
 
-def _bare(text: str) -> str:
-    lines = (line.strip() for line in text.splitlines())
-    return "".join(f"{line}\n" for line in lines if line and not line.startswith("#"))
-
-
-def _needed(text: str, sections: Mapping[str, str]) -> list[str]:
-    """The helper sections that the text uses, with their dependencies, in file order."""
-    helpers = [name for name in sections if name != "core" and not name.startswith("go_")]
-    found: set[str] = set()
-    texts = [text]
-    while texts:
-        text = texts.pop()
-        new = [name for name in helpers if name not in found and _mentions(text, name)]
-        found.update(new)
-        texts.extend(sections[name] for name in new)
-    return [name for name in helpers if name in found]
+def _helpers_for(shell: str) -> str:
+    """The sections that the shell text mentions, and those that they mention in turn."""
+    helpers = {name: text for name, text in sections().items() if name != "core" and not name.startswith("go_")}
+    used: set[str] = set()
+    unsearched = [shell]
+    while unsearched:
+        text = unsearched.pop()
+        mentioned = [name for name in helpers if name not in used and _mentions(text, name)]
+        used.update(mentioned)
+        unsearched.extend(helpers[name] for name in mentioned)
+    return "".join(text for name, text in helpers.items() if name in used)
 
 
 def _mentions(text: str, name: str) -> bool:
     """Whether the text contains the name as a whole word."""
-    place = text.find(name)
-    while place >= 0:
-        end = place + len(name)
-        if not _IN_WORD.search(text[max(place - 1, 0) : place] + text[end : end + 1]):
+    start = text.find(name)
+    while start >= 0:
+        end = start + len(name)
+        neighbours = text[max(start - 1, 0) : start] + text[end : end + 1]
+        if not _WORD_CHARACTER.search(neighbours):
             return True
-        place = text.find(name, end)
+        start = text.find(name, end)
     return False

@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
+from typing import NamedTuple
 
 from .command import Command, Output, State
 
@@ -21,15 +22,16 @@ NOT_RUN = "the remote shell did not run the collector"
 _NOISE_LIMIT = 2000
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141
-# What follows the nonce in a marker.
+# What follows the nonce in a marker: its kind and its fields.
 _AFTER_SIGN = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
+_EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
 
 
 @dataclass(frozen=True)
 class Answer:
     """The result of one call.
 
-    outputs       one for each item, in the order of the items
+    outputs       one for each command, in their order
     complete      the collector finished; only commands that missed the deadline are absent
     reason        why it is incomplete, or empty
     noise         text outside the frames (login banners, sudo messages), cut to 2,000 characters
@@ -50,8 +52,28 @@ class Answer:
     clock: Mapping[str, float] | None = None
 
 
+class _Marker(NamedTuple):
+    """A line of the collector that frames output. It starts at the preceding newline. core.sh prints these kinds and fields:
+
+    hello VERSION EPOCH GENERATION OFFSET_MS   the collector began
+    out NUMBER OFFSET_MS LIMIT_MS              a command began; its standard output follows
+    err NUMBER EXIT_CODE DURATION_MS           it ended; its standard error follows
+    end NUMBER [abandoned]                     its standard error ended
+    skip NUMBER [FREE_MB]                      there was no time or no memory for it
+    left NUMBER EARLIER                        it was left out because of an earlier command's result
+    bye DURATION_MS                            the collector finished
+    """
+
+    start: int
+    end: int
+    kind: str
+    fields: list[bytes]
+
+
 @dataclass
-class _Found:
+class _Frames:
+    """What the stream holds about one command."""
+
     stdout: bytes | None = None
     offset_ms: int | None = None
     limit_ms: int | None = None
@@ -60,86 +82,118 @@ class _Found:
     duration_ms: int | None = None
     ended: bool = False
     abandoned: bool = False
-    skipped: str = ""
+    skip_reason: str = ""
     left_out: bool = False
 
 
-def decode(text: str | bytes, nonce: str, items: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> Answer:
+class _Stream:
+    """A stream, sorted into the frames of each command and the noise between them."""
+
+    def __init__(self, data: bytes, sign: bytes) -> None:
+        self.frames: dict[int, _Frames] = {}
+        self.noise: list[bytes] = []
+        self.hello: list[bytes] = []
+        self.calls = 0
+        self.call_durations_ms: list[int] = []
+        markers = list(_markers(data, sign))
+        starts = [*(marker.start for marker in markers), len(data)]
+        self.noise.append(data[: starts[0]])
+        for marker, next_start in zip(markers, starts[1:]):
+            self._read(marker, data[marker.end : next_start])
+
+    @property
+    def complete(self) -> bool:
+        """Whether every call that began also finished."""
+        return 0 < self.calls <= len(self.call_durations_ms)
+
+    @property
+    def why_incomplete(self) -> str:
+        """The reason, or empty if the stream is complete."""
+        if self.complete:
+            return ""
+        if not self.calls:
+            return "the host's shell did not run the collector"
+        if not self.frames:
+            return "the output was cut off before the first command"
+        return "the output was cut off"
+
+    def _read(self, marker: _Marker, content: bytes) -> None:
+        """Take in a marker and the content between it and the next."""
+        number = _integer(marker.fields, 0)
+        if marker.kind == "hello":
+            self.calls += 1
+            self.hello = self.hello or marker.fields
+        elif number is not None and marker.kind == "bye":
+            self.call_durations_ms.append(number)
+        elif number is not None:
+            self._read_frame(self.frames.setdefault(number, _Frames()), marker, content)
+            return
+        self.noise.append(content)
+
+    def _read_frame(self, frames: _Frames, marker: _Marker, content: bytes) -> None:
+        if marker.kind == "out":
+            frames.offset_ms = _integer(marker.fields, 1)
+            frames.limit_ms = _integer(marker.fields, 2)
+            frames.stdout = content
+            return
+        if marker.kind == "err" and not frames.ended:
+            frames.exit_code = _integer(marker.fields, 1)
+            frames.duration_ms = _integer(marker.fields, 2)
+            frames.stderr = content
+            return
+        if marker.kind == "end":
+            frames.abandoned = frames.abandoned or marker.fields[1:] == [b"abandoned"]
+            frames.ended = True
+        elif marker.kind == "skip":
+            frames.skip_reason = _why_skipped(_integer(marker.fields, 1))
+        elif marker.kind == "left":
+            frames.left_out = True
+        self.noise.append(content)
+
+
+def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> Answer:
     """Read a stream. `text` may be several streams of the same nonce, one after the other (the argument form).
 
     Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
     """
-    data = text if isinstance(text, bytes) else text.encode("utf-8", "surrogateescape" if _escapes(text) else "replace")
+    data = _bytes(text)
     sign = b"==" + nonce.encode("ascii", "replace") + b" "
     if b"\r\n" + sign in data:  # a terminal that no stty could stop
         data = data.replace(b"\r\n", b"\n")
-    numbers = list(range(len(items)) if numbers is None else numbers)
-    found: dict[int, _Found] = {}
-    noise: list[bytes] = []
-    hello: list[bytes] = []
-    durations: list[int] = []
-    hellos = 0
-    place = 0
-    open_frame: tuple[str, int] | None = None
-    for start, end, kind, words in _markers(data, sign):
-        _keep(found, open_frame, data[place:start], noise)
-        open_frame = None
-        place = end
-        if kind == "hello":
-            hellos += 1
-            hello = hello or words
-            continue
-        number = _int(words[0]) if words else None
-        if number is None:
-            continue
-        if kind == "bye":
-            durations.append(number)
-            continue
-        entry = found.setdefault(number, _Found())
-        if kind == "out":
-            entry.stdout = b""
-            entry.offset_ms = _int(words[1]) if len(words) > 1 else None
-            entry.limit_ms = _int(words[2]) if len(words) > 2 else None
-            open_frame = ("out", number)
-        elif kind == "err" and not entry.ended:
-            entry.exit_code = _int(words[1]) if len(words) > 1 else None
-            entry.duration_ms = _int(words[2]) if len(words) > 2 else None
-            open_frame = ("err", number)
-        elif kind == "end":
-            entry.abandoned = entry.abandoned or words[1:] == [b"abandoned"]
-            entry.ended = True
-        elif kind == "skip":
-            entry.skipped = _why_skipped(words[1:])
-        elif kind == "left":
-            entry.left_out = True
-    _keep(found, open_frame, data[place:], noise)
-    epoch, epoch_error = _epoch(hello)
-    hello_ms = (_int(hello[3]) if len(hello) > 3 else None) or 0
-    complete = bool(hellos) and len(durations) >= hellos
-    reason = "" if complete else _reason(hellos, found)
-    outputs = [
-        _output(item, round, found.get(number), complete, reason, epoch)
-        for number, item in zip(numbers, items)
-        if number not in found or not found[number].left_out
-    ]
+    stream = _Stream(data, sign)
+    epoch, epoch_error = _epoch(_field(stream.hello, 1))
+
+    if numbers is None:
+        numbers = range(len(commands))
+    outputs = []
+    for number, command in zip(numbers, commands):
+        frames = stream.frames.get(number, _Frames())
+        if not frames.left_out:
+            outputs.append(_output(command, round, frames, stream.why_incomplete, epoch))
+
+    duration_ms = None
+    after_hello_ms = None
+    if stream.call_durations_ms:
+        duration_ms = sum(stream.call_durations_ms)
+        hello_ms = _integer(stream.hello, 3) or 0
+        after_hello_ms = max(0, stream.call_durations_ms[0] - hello_ms)
+
+    noise = b"\n".join(part.strip() for part in stream.noise if part.strip())
     return Answer(
         outputs=outputs,
-        complete=complete,
-        reason=reason,
-        noise=_text(b"\n".join(part.strip() for part in noise if part.strip()))[:_NOISE_LIMIT],
+        complete=stream.complete,
+        reason=stream.why_incomplete,
+        noise=_text(noise)[:_NOISE_LIMIT],
         host_epoch_s=epoch,
         host_epoch_error_s=epoch_error,
-        generation=_generation(hello),
-        duration_ms=sum(durations) if durations else None,
-        after_hello_ms=max(0, durations[0] - hello_ms) if durations else None,
+        generation=_generation(_field(stream.hello, 2)),
+        duration_ms=duration_ms,
+        after_hello_ms=after_hello_ms,
     )
 
 
-def _markers(data: bytes, sign: bytes) -> Iterator[tuple[int, int, str, list[bytes]]]:
-    """The frame markers: start (including the preceding newline), end, kind and fields.
-
-    A literal search avoids compiling a pattern for every nonce.
-    """
+def _markers(data: bytes, sign: bytes) -> Iterator[_Marker]:
+    """The markers in a stream. A literal search avoids compiling a pattern for every nonce."""
     end = 0
     place = data.find(sign)
     while place >= 0:
@@ -148,106 +202,87 @@ def _markers(data: bytes, sign: bytes) -> Iterator[tuple[int, int, str, list[byt
             place = data.find(sign, place + 1)
             continue
         start = place
-        for letter in (b"\n", b"\r"):
-            if start > end and data[start - 1 : start] == letter:
+        for line_break in (b"\n", b"\r"):
+            if start > end and data[start - 1 : start] == line_break:
                 start -= 1
         end = match.end()
-        yield start, end, match[1].decode("ascii"), match[2].split()
+        yield _Marker(start, end, match[1].decode("ascii"), match[2].split())
         place = data.find(sign, end)
 
 
-def _escapes(text: str) -> bool:
-    """Whether all lone surrogates in it come from surrogateescape, so that it can be turned back into bytes."""
-    try:
-        text.encode("utf-8", "surrogateescape")
-    except UnicodeEncodeError:
-        return False
-    return True
-
-
-def _why_skipped(megabytes: list[bytes]) -> str:
-    free = _int(megabytes[0]) if megabytes else None
-    if free is None:
+def _why_skipped(free_megabytes: int | None) -> str:
+    if free_megabytes is None:
         return "the host deadline passed before it started"
-    return f"it needs a JVM, and the host has only {free} MB of memory left"
+    return f"it needs a JVM, and the host has only {free_megabytes} MB of memory left"
 
 
-def _keep(found: dict[int, _Found], frame: tuple[str, int] | None, piece: bytes, noise: list[bytes]) -> None:
-    if frame is None:
-        noise.append(piece)
-    elif frame[0] == "out":
-        found[frame[1]].stdout = (found[frame[1]].stdout or b"") + piece
-    else:
-        found[frame[1]].stderr = piece
-
-
-def _reason(hellos: int, found: dict[int, _Found]) -> str:
-    if not hellos:
-        return "the host's shell did not run the collector"
-    return "the output was cut off" if found else "the output was cut off before the first command"
-
-
-def _output(item: Command, round: int, entry: _Found | None, complete: bool, reason: str, epoch: float | None) -> Output:
-    if entry is None or entry.stdout is None:
-        if entry is not None and entry.skipped:
-            reason = entry.skipped
-        return Output(item.id, round, "not_run", reason=reason or "the collector skipped it")
-    stdout = entry.stdout
-    truncated = len(stdout) > item.cap_bytes
-    state, why = _state(item, entry, truncated, reason)
+def _output(command: Command, round: int, frames: _Frames, why_incomplete: str, epoch: float | None) -> Output:
+    if frames.stdout is None:
+        return Output(command.id, round, "not_run", reason=frames.skip_reason or why_incomplete or "the collector skipped it")
+    truncated = len(frames.stdout) > command.cap_bytes
+    state, reason = _state(command, frames, truncated, why_incomplete)
     return Output(
-        item=item.id,
+        item=command.id,
         round=round,
         state=state,
-        exit_code=entry.exit_code,
-        duration_ms=entry.duration_ms or 0,
-        stdout=_text(stdout[: item.cap_bytes]),
-        stderr=_text(entry.stderr),
+        exit_code=frames.exit_code,
+        duration_ms=frames.duration_ms or 0,
+        stdout=_text(frames.stdout[: command.cap_bytes]),
+        stderr=_text(frames.stderr),
         truncated=truncated,
-        reason=why,
-        started=_started(epoch, entry.offset_ms),
+        reason=reason,
+        started=_started(epoch, frames.offset_ms),
     )
 
 
-def _state(item: Command, entry: _Found, truncated: bool, reason: str) -> tuple[State, str]:
-    if entry.abandoned:
+def _state(command: Command, frames: _Frames, truncated: bool, why_incomplete: str) -> tuple[State, str]:
+    """How a command that started has ended, and the reason if it did not succeed."""
+    code = frames.exit_code
+    if frames.abandoned:
         return "abandoned", "it could not be killed (uninterruptible sleep?)"
-    if not entry.ended and entry.exit_code is None:
-        return "killed", reason or "its output has no end marker"
-    code = entry.exit_code
-    if truncated and code in (0, _SIGPIPE):
+    if not frames.ended and code is None:
+        return "killed", why_incomplete or "its output has no end marker"
+    if code == 0 or (truncated and code == _SIGPIPE):
         return "ok", ""
-    if code == 0:
-        return "ok", ""
-    timeout_ms = round(item.timeout_s * 1000)
-    limit_ms = timeout_ms if entry.limit_ms is None else entry.limit_ms
-    if (code is None or code > 128) and (entry.duration_ms or 0) >= limit_ms:
-        if limit_ms < timeout_ms:
-            return "timeout", "the host deadline passed while it was running"
-        return "timeout", f"still running after {item.timeout_s:g} s"
+    timeout_reason = _why_timed_out(command, frames)
+    if timeout_reason:
+        return "timeout", timeout_reason
     if code is None:
         return "killed", "another process stopped it"
-    return "failed", _because(entry.stderr) or f"exit code {code}"
+    return "failed", _last_line(frames.stderr) or f"exit code {code}"
 
 
-def _because(stderr: bytes) -> str:
+def _why_timed_out(command: Command, frames: _Frames) -> str:
+    """Which time limit stopped a command; empty if none did."""
+    timeout_ms = round(command.timeout_s * 1000)
+    limit_ms = timeout_ms if frames.limit_ms is None else frames.limit_ms
+    was_signalled = frames.exit_code is None or frames.exit_code > 128
+    reached_limit = (frames.duration_ms or 0) >= limit_ms
+    if not (was_signalled and reached_limit):
+        return ""
+    if limit_ms < timeout_ms:
+        return "the host deadline passed while it was running"
+    return f"still running after {command.timeout_s:g} s"
+
+
+def _last_line(stderr: bytes) -> str:
     """The last non-blank line of standard error."""
     lines = [line.strip() for line in _text(stderr[-2000:]).splitlines() if line.strip()]
     return lines[-1][:200] if lines else ""
 
 
-def _epoch(hello: list[bytes]) -> tuple[float | None, float]:
+def _epoch(word: bytes) -> tuple[float | None, float]:
     """The host's time and its margin of error (busybox date only prints whole seconds)."""
-    match = re.fullmatch(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?", hello[1]) if len(hello) > 1 else None
+    match = _EPOCH.fullmatch(word)
     if match is None:
         return None, 0.0
-    if match[2] is None:
-        return int(match[1]) + 0.5, 0.5
-    return float(match[1] + b"." + match[2]), 0.0
+    seconds, fraction = match.groups()
+    if fraction is None:
+        return int(seconds) + 0.5, 0.5
+    return float(seconds + b"." + fraction), 0.0
 
 
-def _generation(hello: list[bytes]) -> str | None:
-    word = hello[2] if len(hello) > 2 else b""
+def _generation(word: bytes) -> str | None:
     return word.decode("ascii") if word in (b"legacy", b"v5") else None
 
 
@@ -261,8 +296,25 @@ def _started(epoch: float | None, offset_ms: int | None) -> str:
     return at.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def _int(word: bytes) -> int | None:
+def _field(fields: list[bytes], index: int) -> bytes:
+    """A field of a marker, or empty if it is missing."""
+    return fields[index] if index < len(fields) else b""
+
+
+def _integer(fields: list[bytes], index: int) -> int | None:
+    """A field of a marker as a number, or None if it is missing or malformed."""
+    word = _field(fields, index)
     return int(word) if word.isdigit() and len(word) < 16 else None
+
+
+def _bytes(text: str | bytes) -> bytes:
+    """The bytes that the host sent. Surrogates are replaced unless they all come from surrogateescape."""
+    if isinstance(text, bytes):
+        return text
+    try:
+        return text.encode("utf-8", "surrogateescape")
+    except UnicodeEncodeError:
+        return text.encode("utf-8", "replace")
 
 
 def _text(data: bytes) -> str:

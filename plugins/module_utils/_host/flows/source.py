@@ -61,7 +61,7 @@ def commands(datapath, timeout, no_sort=False):
 
 
 def module_is_loaded(name):
-    """Whether a kernel module is loaded or built in, or the kernel has no modules at all. Must match is_loaded in collector.sh."""
+    """Whether a kernel module is loaded or built in, or the kernel has no modules at all. Must match is_loaded in kernel_modules.sh."""
     if not os.path.exists("/proc/modules") or os.path.isdir("/sys/module/" + name):
         return True
     try:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The output of collector/datapath_features.py: one line for each kernel datapath, or the reason why there is none.
+"""The output of roles/overlay/files/datapath_features.py: one line for each kernel datapath, or the reason why there is none.
 
 datapath midonet features 9 masks_cache yes
 no datapath

@@ -16,7 +16,7 @@ from typing import Any
 
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.collector.scrub import TOO_MUCH, Pseudonymiser
+from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from .. import pipeline
 from ..commands import CommandError, select
 from ..record.names import safe_name

@@ -38,7 +38,7 @@ def without_secrets(text: str) -> str:
     """Remove secrets from an exception's text, which may quote unscrubbed evidence."""
     try:
         # Imported late, so that a failing import can still be reported.
-        from ....module_utils._host.collector.pseudonyms import Pseudonymiser  # noqa: PLC0415
+        from ....module_utils._host.redaction.pseudonyms import Pseudonymiser  # noqa: PLC0415
 
         return Pseudonymiser(os.urandom(32)).scrub_text(text)
     except Exception:

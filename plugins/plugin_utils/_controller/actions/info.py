@@ -20,11 +20,11 @@ from ansible.errors import AnsibleError
 
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command
-from ....module_utils._host.collector.scrub import Pseudonymiser
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.facts.topology import Host, ZoneMember
 from ....module_utils._host.parsers._parsed import blank
+from ....module_utils._host.redaction.outputs import Pseudonymiser
 from . import collect, common, layers
 from . import options as public
 from .base import BaseAction, InfoAction

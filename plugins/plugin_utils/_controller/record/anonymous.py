@@ -295,8 +295,9 @@ def _unescaped(text: str) -> str:
 def _ordinary_words() -> frozenset[str]:
     """Words that the parsers depend on, which must not be replaced."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
+    files += (COLLECTION / "roles").glob("*/files/*.*")
     words: set[str] = set()
     for file in files:
-        if file.suffix in (".py", ".sh", ".yml"):
+        if file.suffix in (".awk", ".py", ".sh", ".yml"):
             words.update(re.findall(r"(?<![a-z0-9])[a-z][a-z_-]*(?![a-z0-9])", file.read_text("utf-8").lower()))
     return frozenset(words)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import re
 
-from ....module_utils._host.collector.pseudonyms import MARK
+from ....module_utils._host.redaction.pseudonyms import MARK
 from .record import Record, RecordError, is_answer_file
 
 _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")

@@ -8,7 +8,7 @@ import re
 
 import pytest
 from support import Run, available_shells, item
-from test_needed import COMMANDS
+from test_allowlists import COMMANDS
 
 
 @pytest.mark.parametrize("shell", available_shells())

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.scrub import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_errors import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
-from test_needed import COMMANDS
+from test_allowlists import COMMANDS
 from test_scrub import NAMES, WORDS
 
 TESTS = Path(__file__).parents[3]

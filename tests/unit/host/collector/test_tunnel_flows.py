@@ -13,7 +13,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import path_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import tunnel_flows

@@ -3,7 +3,7 @@
 """Find secrets in text by keyword and shape, and replace them with pseudonyms such as ***REDACTED(len=12,sha8=1a2b3c4d)***.
 
 The hash is keyed: equal values stay equal, but cannot be guessed without the key. The line count never changes. The collector derives the
-same pseudonyms on hosts (c_scrub in collector.sh). PRIVATE to the collection: may change without notice.
+same pseudonyms on hosts (c_scrub in redact.sh). PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import hashlib
 import hmac
 import json
 import re
-from typing import Dict, List, Optional, Tuple
+from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 MARK = "***REDACTED"
 
@@ -72,7 +72,7 @@ _PATTERN = re.compile(
     r"|\b(?:password|passphrase|passcode|secret|token)[ \t]+(?P<quoted>\"[^\"\n]+\"|'[^'\n]+')"
     r"|\bcredentials?[ \t]+[\w.-]{1,60}[:/](?P<pair>[^\s\"',;)]+)"
     r"|\bauthenticate[ \t]+[\w.-]{1,60}[:/](?P<login>[^\s\"',;)]+)"
-    r"|\b(?:password|passphrase|passcode|secret)(?:[ \t]+\w{1,12}){1,3}:[ \t]+(?P<told>[^\s\"',;)]+)[ \t\r]*$"
+    r"|\b(?:password|passphrase|passcode|secret)(?:[ \t]+\w{1,12}){1,3}:[ \t]+(?P<labelled>[^\s\"',;)]+)[ \t\r]*$"
     # the password is x; with token x (only values that mix letters and digits)
     r"|\b(?:password|passphrase|passcode|secret|token|credentials?|wpa-psk|community string|(?:api|access|auth) key)"
     r"(?:[ \t]+(?:is|was|now|changed|set|reset|to|for)){0,4}"
@@ -119,7 +119,7 @@ _IN_PROSE = re.compile(
     rf"|\bvalue=\"(?P<before>[^\"\n]{{1,200}})\"[ \t]+(?:key|name)=\"[\w.-]{{0,60}}(?:{_WORDS})"
     r"|pass(?:word|phrase)s?(?:&quot;:&quot;|><!\[CDATA\[|[\":= ]{0,3}[\[{]\"?|=\")(?P<enclosed>[^\s\"&<>\]}]+)"
     r"|\b(?:with|login \S+) password (?!auth)(?P<used>[^\s\"',;]+)"
-    r"|\bpassword (?:is|was) [\"'](?P<said>[^\"'\n]+)",
+    r"|\bpassword (?:is|was) [\"'](?P<stated>[^\"'\n]+)",
     re.IGNORECASE,
 )
 
@@ -172,6 +172,7 @@ _TRIGGERS = (
     *("masterkey", "hmac", "encryptionkey", "signingkey", "cqlsh", "mongo", "auth=", "auth ", "add_user", "smbclient"),
     *("pin=", "pin:"),
 )
+# How far to look for the ends of a line, in characters.
 _LONG = 5_000
 # Triggers whose secret can be on a later line, and how many characters to look ahead.
 _FAR = (("private key", 20_000), ("name>", 2_000), ("key>", 2_000), (": |", 2_000), (": >", 2_000))
@@ -185,9 +186,18 @@ _RANDOM = re.compile(
 _RUN = re.compile(r"[a-z]+|[A-Z]+|[0-9]+")
 
 
-def _changes(word: str) -> int:
-    """Count the switches between lower case, upper case and digits."""
-    return len(_RUN.findall(word)) - 1
+class _Replacement(NamedTuple):
+    """The span of a secret, and the text that replaces it; None for a false match."""
+
+    start: int
+    end: int
+    text: Optional[str]
+
+
+def _looks_random(word: str) -> bool:
+    """Whether a word switches between lower case, upper case and digits more often than names do."""
+    switches = len(_RUN.findall(word)) - 1
+    return switches >= 0.6 * len(word)
 
 
 def _regions(text: str) -> List[Tuple[int, int]]:
@@ -195,41 +205,56 @@ def _regions(text: str) -> List[Tuple[int, int]]:
     if len(text) < 3:
         return []
     # U+0130 is the only character that lower() lengthens, which would shift the offsets.
-    low = text.replace("\u0130", "i").lower()
-    spans: List[Tuple[int, int]] = []
-    for word in _TRIGGERS:
-        place = low.find(word)
-        while place >= 0:
-            start, end = _around(low, place)
-            spans.append((start, end))
-            place = low.find(word, end)
-    place = low.find("://")
-    while place >= 0:
-        start, end = _around(low, place)
-        if low.find("@", place, end) >= 0:
-            spans.append((start, end))
-        place = low.find("://", end)
+    lowered = text.replace("\u0130", "i").lower()
     merged: List[Tuple[int, int]] = []
-    for start, end in sorted(spans):
-        reach = end
-        if low[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "=")):  # the value may be on the next line
-            reach = _line_end(low, min(end + 1, len(low)))
-        for word, far in _FAR:
-            if low.find(word, start, end) >= 0:
-                reach = max(reach, _line_end(low, min(end + far, len(low))))
-        if merged and start <= merged[-1][1]:
-            merged[-1] = (merged[-1][0], max(reach, merged[-1][1]))
-        else:
-            merged.append((start, reach))
+    for start, end in sorted(_triggered_lines(lowered)):
+        reach = _reach(lowered, start, end)
+        if merged:
+            previous_start, previous_end = merged[-1]
+            if start <= previous_end:
+                merged[-1] = (previous_start, max(reach, previous_end))
+                continue
+        merged.append((start, reach))
     return merged
 
 
-def _around(text: str, place: int) -> Tuple[int, int]:
+def _triggered_lines(lowered: str) -> Iterator[Tuple[int, int]]:
+    """The spans of the lines that contain a trigger, or a URL with credentials."""
+    for trigger in _TRIGGERS:
+        place = lowered.find(trigger)
+        while place >= 0:
+            start, end = _line_around(lowered, place)
+            yield start, end
+            place = lowered.find(trigger, end)
+    place = lowered.find("://")
+    while place >= 0:
+        start, end = _line_around(lowered, place)
+        if lowered.find("@", place, end) >= 0:
+            yield start, end
+        place = lowered.find("://", end)
+
+
+def _reach(lowered: str, start: int, end: int) -> int:
+    """How far a secret that is announced in this line can extend."""
+    reach = end
+    value_may_follow = lowered[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "="))
+    if value_may_follow:
+        reach = _line_end(lowered, min(end + 1, len(lowered)))
+    for trigger, distance in _FAR:
+        if lowered.find(trigger, start, end) >= 0:
+            reach = max(reach, _line_end(lowered, min(end + distance, len(lowered))))
+    return reach
+
+
+def _line_around(text: str, place: int) -> Tuple[int, int]:
     """The span of the line at this offset, or of a window around the offset if the line is very long."""
-    start, end = text.rfind("\n", max(0, place - _LONG), place) + 1, text.find("\n", place, place + _LONG)
+    start = text.rfind("\n", max(0, place - _LONG), place) + 1
     if not start and place > _LONG:
         start = place - _LONG // 10
-    return start, end if end >= 0 else min(place + _LONG, len(text))
+    end = text.find("\n", place, place + _LONG)
+    if end < 0:
+        end = min(place + _LONG, len(text))
+    return start, end
 
 
 def _line_end(text: str, place: int) -> int:
@@ -247,13 +272,64 @@ def _bytes(text: str) -> bytes:
 
 def _is_innocent(word: str, tail: str, value: str) -> bool:
     """Whether a value is harmless despite its key, which ends in the lower-case keyword `word` followed by `tail`."""
-    return bool(
-        MARK in value
-        or _INNOCENT_TAIL.match(tail)
-        or _INNOCENT_VALUE.fullmatch(value)
-        or (_NUMBER.fullmatch(value) and (tail[:1] in ("s", "S") or word in ("cookie", "community")))
-        or (word == "community" and _BGP_COMMUNITY.fullmatch(value))
-    )
+    if MARK in value or _INNOCENT_TAIL.match(tail) or _INNOCENT_VALUE.fullmatch(value):
+        return True
+    is_plural = tail.startswith(("s", "S"))
+    if _NUMBER.fullmatch(value) and (is_plural or word in ("cookie", "community")):
+        return True
+    return word == "community" and _BGP_COMMUNITY.fullmatch(value) is not None
+
+
+def _is_secret_member(key: str, value: str) -> bool:
+    """Whether the key of a JSON member marks its value as secret."""
+    keyword = _SECRET_KEY.search(key)
+    if keyword and not _is_innocent(keyword["word"].lower(), keyword["tail"], value):
+        return True
+    return key.lower().endswith("key") and _PATTERN.fullmatch(f"key={value}") is not None
+
+
+def _is_false_match(kind: str, value: str) -> bool:
+    """Whether the value that this group of a pattern matched is empty, already replaced or harmless."""
+    if not value.strip() or MARK in value:
+        return True
+    if kind == "snmp":
+        return _BGP_COMMUNITY.fullmatch(value) is not None
+    if kind == "option":
+        return _INNOCENT_VALUE.fullmatch(value) is not None
+    return False
+
+
+def _is_json(line: str) -> bool:
+    """Whether a line consists of JSON tokens, and does not leave a value to the next line."""
+    return _JSON_REST.fullmatch(_JSON_TOKEN.sub("", line)) is not None and not line.endswith(":")
+
+
+def _split_quotes(value: str) -> Tuple[str, str, str]:
+    """A value's opening quote with any prefix (u', b"), its content and its closing quote. The quotes may be empty."""
+    for quote in ('\\"', '"', "'"):
+        if value.endswith(quote) and len(value) >= 2 * len(quote):
+            content_start = value.index(quote) + len(quote)
+            return value[:content_start], value[content_start : -len(quote)], quote
+    return "", value, ""
+
+
+def _before_keyword(assignment: re.Match[str]) -> str:
+    """The text between the start of the line and the keyword of an assignment."""
+    text = assignment.string
+    earliest = max(0, assignment.start() - _LONG)
+    line_start = text.rfind("\n", earliest, assignment.start()) + 1
+    return text[max(line_start, earliest) : assignment.start()]
+
+
+def _rest_of_line(assignment: re.Match[str]) -> str:
+    """The value of an assignment up to the end of the line, or of the quotes that surround the assignment."""
+    rest = _REST.match(assignment.string, assignment.start("value"))
+    value = rest[0] if rest else assignment["value"]
+    before = _before_keyword(assignment)
+    for quote in "\"'":
+        if quote in before:
+            return value.partition(quote)[0].rstrip()
+    return value.rstrip()
 
 
 class Pseudonymiser:
@@ -274,85 +350,103 @@ class Pseudonymiser:
         """
         regions = _regions(text)
         if any(_PATTERN.search(text, start, end) for start, end in regions):
-            text = self._by_structure(text)
+            text = self._scrub_by_structure(text)
         if not prose:
             return text
+        if regions:
+            text = self._scrub_plain(text, _IN_PROSE)
         # This comes last, because the pattern would miss the rest of a partly replaced secret.
-        return _RANDOM.sub(self._unless_named, self._plain(text, _IN_PROSE) if regions else text)
+        return _RANDOM.sub(self._replace_if_random, text)
 
-    def _by_structure(self, text: str) -> str:
+    def _scrub_by_structure(self, text: str) -> str:
+        """Scrub structured lines value by value, and the text between them as it is."""
         parts: List[str] = []
         place = 0
         for line in _STRUCTURED.finditer(text):
-            if line["rule"]:
-                clean = _RULE_WORD.sub(self._value, line[0])
-            elif line["listed"]:
-                clean = "".join(map(self._plain, line.group("listed", "comment", "options")))
-            elif line["head"]:
-                clean = line["head"] + self._plain(line["name"]) + line["rest"]
-            elif not _regions(line[0]):
-                clean = line[0]
-            elif _JSON_REST.fullmatch(_JSON_TOKEN.sub("", line[0])) and not line[0].endswith(":"):
-                clean = self._json(line[0])
-            else:
-                continue
-            parts += (self._plain(text[place : line.start()]), clean)
-            place = line.end()
-        return "".join([*parts, self._plain(text[place:])])
+            clean = self._scrub_structured(line)
+            if clean is not None:
+                parts += (self._scrub_plain(text[place : line.start()]), clean)
+                place = line.end()
+        parts.append(self._scrub_plain(text[place:]))
+        return "".join(parts)
 
-    def _json(self, line: str) -> str:
+    def _scrub_structured(self, line: re.Match[str]) -> Optional[str]:
+        """Scrub a firewall rule, a row of midonet-cli or a line of JSON. None if the line only looked like JSON."""
+        if line["rule"]:
+            return _RULE_WORD.sub(self._scrub_token, line[0])
+        if line["listed"]:
+            return "".join(map(self._scrub_plain, line.group("listed", "comment", "options")))
+        if line["head"]:
+            return line["head"] + self._scrub_plain(line["name"]) + line["rest"]
+        if not _regions(line[0]):
+            return line[0]
+        if _is_json(line[0]):
+            return self._scrub_json(line[0])
+        return None
+
+    def _scrub_json(self, line: str) -> str:
         """Scrub a line of JSON. Values of secret keys are replaced, and other values are searched."""
         keys = ["", ""]  # the current key of each open object
         searched: Dict[Tuple[str, str], str] = {}
 
-        def clean(token: re.Match[str]) -> str:
+        def scrub_value(token: re.Match[str]) -> str:
+            outer_key, key = keys[-2:]
+            if outer_key and key in ("id", "value", "key", "data"):  # "token": {"id": "x"}
+                key = outer_key
+            if (key, token[0]) not in searched:
+                searched[key, token[0]] = self._scrub_token(token, key)
+            return searched[key, token[0]]
+
+        def visit(token: re.Match[str]) -> str:
             if token["colon"]:
                 keys[-1] = token["string"]
             elif token[0] == "{":
                 keys.append("")
-            elif token[0] == "}":
-                del keys[max(2, len(keys) - 1) :]
-            else:
-                key = keys[-2] if keys[-1] in ("id", "value", "key", "data") and keys[-2] else keys[-1]
-                if (key, token[0]) not in searched:
-                    searched[key, token[0]] = self._value(token, key)
-                return searched[key, token[0]]
+            elif token[0] != "}":
+                return scrub_value(token)
+            elif len(keys) > 2:
+                keys.pop()
             return token[0]
 
-        return _JSON_TOKEN.sub(clean, line)
+        return _JSON_TOKEN.sub(visit, line)
 
-    def _value(self, token: re.Match[str], key: str = "") -> str:
+    def _scrub_token(self, token: re.Match[str], key: str = "") -> str:
         """A string in double quotes, or a bare word, without secrets."""
-        value = token[0] if token["string"] is None else token["string"]
-        named = _SECRET_KEY.search(key)
-        if (named and not _is_innocent(named["word"].lower(), named["tail"], value)) or (
-            key.lower().endswith("key") and _PATTERN.fullmatch(f"key={value}")
-        ):
+        is_quoted = token["string"] is not None
+        value = token["string"] if is_quoted else token[0]
+        if _is_secret_member(key, value):
             return f'"{self.pseudonym(value)}"'
-        if token["string"] is None:
-            return self._plain(value)
-        with contextlib.suppress(ValueError):
-            value = json.loads(f'"{value}"', strict=False) if "\\" in value else value
-        clean = self._plain(value)
-        return token[0] if clean == value else json.dumps(clean)[:-1] + token["end"]
+        if not is_quoted:
+            return self._scrub_plain(value)
+        if "\\" in value:
+            with contextlib.suppress(ValueError):
+                value = json.loads(f'"{value}"', strict=False)
+        clean = self._scrub_plain(value)
+        if clean == value:
+            return token[0]
+        # A string that was cut off stays without its closing quote.
+        return json.dumps(clean)[:-1] + token["end"]
 
-    def _plain(self, text: str, pattern: re.Pattern[str] = _PATTERN) -> str:
+    def _scrub_plain(self, text: str, pattern: re.Pattern[str] = _PATTERN) -> str:
+        """Replace every secret that the pattern finds."""
         parts: List[str] = []
         place = 0
         for start, end in _regions(text):
             match = pattern.search(text, start, end)
             while match is not None:
-                begin, after, new = self._replacement(text, match)
-                if new is not None:
-                    parts += (text[place:begin], new)
-                    place = after
-                else:  # a harmless value may contain another match
-                    after = max(match.start() + 1, begin)
-                match = pattern.search(text, after, end)
-        return "".join([*parts, text[place:]]) if parts else text
+                replacement = self._replacement(match)
+                if replacement.text is None:  # a harmless value may contain another match
+                    resume = max(match.start() + 1, replacement.start)
+                else:
+                    parts += (text[place : replacement.start], replacement.text)
+                    place = replacement.end
+                    resume = place
+                match = pattern.search(text, resume, end)
+        parts.append(text[place:])
+        return "".join(parts)
 
-    def _unless_named(self, match: re.Match[str]) -> str:
-        return self.pseudonym(match[0]) if _changes(match[0]) >= 0.6 * len(match[0]) else match[0]
+    def _replace_if_random(self, match: re.Match[str]) -> str:
+        return self.pseudonym(match[0]) if _looks_random(match[0]) else match[0]
 
     def pseudonym(self, value: str) -> str:
         """The value's replacement: its length in bytes, and the first 32 bits of SHA-256 over host_key and the value."""
@@ -363,56 +457,55 @@ class Pseudonymiser:
         digest.update(data)
         return f"{MARK}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
 
-    def _replacement(self, text: str, match: re.Match[str]) -> Tuple[int, int, Optional[str]]:
-        """The secret's start, end and replacement. The replacement is None for a false match."""
+    def _replacement(self, match: re.Match[str]) -> _Replacement:
+        """The replacement for the last named group of a match."""
         kind = match.lastgroup or ""
-        start, end = match.span(kind)
-        value = text[start:end]
         if kind == "value":
-            return self._assigned(text, match)
+            return self._assignment_replacement(match)
+        start, end = match.span(kind)
+        return _Replacement(start, end, self._replace_value(kind, match[kind]))
+
+    def _replace_value(self, kind: str, value: str) -> Optional[str]:
         if kind == "pem":
-            return start, end, self._lines(value)
-        if kind == "md5keys":
-            new = re.sub(r"=([^,=]+)", lambda one: f"={self.pseudonym(one[1])}", value)
-            return start, end, None if MARK in value else new
-        if not value.strip() or MARK in value or (kind == "snmp" and _BGP_COMMUNITY.fullmatch(value)):
-            return start, end, None
-        if kind == "option" and _INNOCENT_VALUE.fullmatch(value):
-            return start, end, None
-        if value[0] == '"' and value[-1] == '"' and len(value) > 1:
-            return start, end, f'"{self._unless_done(value[1:-1])}"'
+            return self._replace_lines(value)
+        if _is_false_match(kind, value):
+            return None
+        if kind == "md5keys":  # ADDRESS=KEY,ADDRESS=KEY
+            return re.sub(r"=([^,=]+)", lambda key: f"={self.pseudonym(key[1])}", value)
+        is_quoted = len(value) > 1 and value.startswith('"') and value.endswith('"')
+        if is_quoted:
+            return f'"{self._replace_once(value[1:-1])}"'
         if "\n" in value:  # a multi-line XML value
-            return start, end, self._lines(value)
-        return start, end, self.pseudonym(value)
+            return self._replace_lines(value)
+        return self.pseudonym(value)
 
-    def _lines(self, value: str) -> str:
+    def _replace_lines(self, value: str) -> str:
         """Replace a multi-line secret line by line, to keep the line count."""
-        return "\n".join(line.replace(line.strip(), self._unless_done(line.strip()), 1) for line in value.split("\n"))
+        lines = []
+        for line in value.split("\n"):
+            secret = line.strip()
+            lines.append(line.replace(secret, self._replace_once(secret), 1))
+        return "\n".join(lines)
 
-    def _unless_done(self, value: str) -> str:
-        return value if value.startswith(MARK) or not value else self.pseudonym(value)
+    def _replace_once(self, value: str) -> str:
+        """The pseudonym of a value, unless it is empty or a pseudonym already."""
+        if not value or value.startswith(MARK):
+            return value
+        return self.pseudonym(value)
 
-    def _assigned(self, text: str, match: re.Match[str]) -> Tuple[int, int, Optional[str]]:
-        """Like _replacement, for "key = value", where false matches are common."""
+    def _assignment_replacement(self, match: re.Match[str]) -> _Replacement:
+        """The replacement for the value of "key = value", where false matches are common."""
         start, end = match.span("value")
-        word, tail, value = match["word"].lower(), match["tail"], match["value"]
-        quote = next((mark for mark in ('\\"', '"', "'") if value.endswith(mark) and len(value) >= 2 * len(mark)), "")
-        opening = value[: value.index(quote) + len(quote)] if quote else ""
-        inner = value[len(opening) : len(value) - len(quote)]
-        if _is_innocent(word, tail, inner):
-            return start, end, None
-        if not quote:
-            begin = max(text.rfind("\n", max(0, match.start() - _LONG), match.start()) + 1, match.start() - _LONG)
-            own_line = _OWN_LINE.fullmatch(text, begin, match.start()) is not None
-            if not match["close"] and (own_line or word == "authorization"):
-                # Take the rest of the line: passwords and headers may contain spaces.
-                rest = _REST.match(text, start)
-                end = rest.end() if rest else end
-                around = next((mark for mark in "\"'" if mark in text[begin : match.start()]), "")
-                closing = text.find(around, start, end) if around else -1
-                end = closing if closing >= 0 else end
-                inner = text[start:end].rstrip()
-                end = start + len(inner)
-            elif match["close"]:
-                opening = quote = match["close"]  # JSON stays JSON
-        return start, end, f"{opening}{self.pseudonym(inner)}{quote}"
+        keyword = match["word"].lower()
+        opening, secret, closing = _split_quotes(match["value"])
+        if _is_innocent(keyword, match["tail"], secret):
+            return _Replacement(start, end, None)
+        if closing:
+            return _Replacement(start, end, opening + self.pseudonym(secret) + closing)
+        key_quote = match["close"]
+        if key_quote:  # JSON stays JSON
+            return _Replacement(start, end, key_quote + self.pseudonym(secret) + key_quote)
+        if keyword == "authorization" or _OWN_LINE.fullmatch(_before_keyword(match)):
+            # Passwords and headers may contain spaces.
+            secret = _rest_of_line(match)
+        return _Replacement(start, start + len(secret), self.pseudonym(secret))

@@ -14,7 +14,7 @@ from functools import lru_cache
 from typing import Callable, NamedTuple
 
 from ..parsers import _errors, _signatures, kernel_log
-from .needed import HIDDEN
+from .allowlists import HIDDEN
 from .vocabulary import BASIC, WORDS
 
 _ENDING = re.compile(r"(?<=...)(?:e[sd]|ing|ly|e|(?<!s)s)$")
@@ -33,6 +33,7 @@ class Context(NamedTuple):
 
 
 _ALONE = Context()
+_LONGEST_WORD = 200
 _BASIC = frozenset(map(stem, BASIC.split()))
 _STEMS = _BASIC.union(WORDS.split())
 # Facts and fixes depend on these, so they stay in any line.
@@ -123,94 +124,141 @@ def log(text: str, context: Context = _ALONE) -> str:
     for line in text.split("\n"):
         head = _HEAD.match(line)
         start = head.end() if head else 0
-        known = _is_basic if _LOGIN.search(line, start) else _is_word if _SENSITIVE.search(line, start) else _is_compound
-        lines.append(line[:start] + _only(known, _QUERY.sub(HIDDEN, line[start:]), context))
+        message = _QUERY.sub(HIDDEN, line[start:])
+        lines.append(line[:start] + _keep_only(_vocabulary_for(line, start), message, context))
     return "\n".join(lines)
+
+
+def _vocabulary_for(line: str, start: int) -> Callable[[str], bool]:
+    """The test for the words that a message may keep. The likelier a password is, the stricter the test."""
+    if _LOGIN.search(line, start):
+        return _is_basic
+    if _SENSITIVE.search(line, start):
+        return _is_word
+    return _is_compound
 
 
 def comment(text: str) -> str:
     """Text that a person wrote, with only basic words."""
-    return _only(_is_basic, text)
+    return _keep_only(_is_basic, text)
 
 
 def remarks(text: str) -> str:
     """A tool's output with only basic words in its comments and descriptions."""
     if not any(word in text for word in _REMARK_WORDS):
         return text
-    return _REMARK.sub(lambda found: found["key"] + comment(found["text"]), text)
+    return _REMARK.sub(lambda match: match["key"] + comment(match["text"]), text)
 
 
 def firewall(text: str) -> str:
     """Firewall rules without free text."""
     # A saved rule is read option by option, so that nothing within quotes can start a comment.
     lines = (line if _SAVED_RULE.match(line) else remarks(line) for line in text.split("\n"))
-    return _RULE_OPTION.sub(lambda found: found[1] + comment(found[2]), "\n".join(lines))
+    return _RULE_OPTION.sub(lambda match: match[1] + comment(match[2]), "\n".join(lines))
 
 
 def sessions(text: str) -> str:
     """`show ip bgp neighbors` without free text."""
-    return _FROM_PEER.sub(lambda found: found[1] + log(found[2]), remarks(text))
+    return _FROM_PEER.sub(lambda match: match[1] + log(match[2]), remarks(text))
 
 
 def routing(text: str) -> str:
     """A routing daemon's configuration. Statements that are not about BGP or routes keep their keyword and basic words."""
 
-    def masked(line: str) -> str:
+    def mask_line(line: str) -> str:
+        if _ROUTING.fullmatch(line):
+            return line
         keyword = _STATEMENT.match(line)
-        return keyword[0] + comment(line[keyword.end() :]) if keyword and keyword[0] else comment(line) if line[:1] in "!#" else log(line)
+        if keyword and keyword[0]:
+            return keyword[0] + comment(line[keyword.end() :])
+        if line[:1] in "!#":
+            return comment(line)
+        return log(line)
 
-    return "\n".join(line if _ROUTING.fullmatch(line) else masked(line) for line in text.split("\n"))
+    return "\n".join(map(mask_line, text.split("\n")))
 
 
 def kernel(text: str, context: Context) -> str:
     """The kernel's log. Messages that facts recognise have a fixed form, and stay."""
-    return "\n".join(denials(line) if kernel_log.signature(line[:4096]) else log(line, context) for line in text.split("\n"))
+
+    def mask_line(line: str) -> str:
+        if kernel_log.signature(line[:4096]):
+            return denials(line)
+        return log(line, context)
+
+    return "\n".join(map(mask_line, text.split("\n")))
 
 
 def denials(text: str) -> str:
     """SELinux and AppArmor events with only ordinary file names."""
-    return _DENIED_FILE.sub(lambda found: found[1] + _path(found[2], _ALONE), text)
+    return _DENIED_FILE.sub(lambda match: match[1] + _mask_path(match[2], _ALONE), text)
 
 
 def tool(text: str, context: Context) -> str:
     """The output of a tool that mixes messages into its tables. The messages are treated like a log."""
-    return "\n".join(
-        log(line, context) if _CHATTER.search(line) or _LOGIN.search(line) or _errors.error_message(line) else line
-        for line in text.split("\n")
-    )
+
+    def mask_line(line: str) -> str:
+        is_message = _CHATTER.search(line) or _LOGIN.search(line) or _errors.error_message(line)
+        return log(line, context) if is_message else line
+
+    return "\n".join(map(mask_line, text.split("\n")))
 
 
-def _only(known: Callable[[str], bool], text: str, context: Context = _ALONE) -> str:
-    def shown(token: re.Match[str]) -> str:
-        word = token["word"]
-        if word is None:
-            return _path(token[0], context) if token["path"] else token[0]
-        if len(word) > 200 or (known is not _is_compound and context.is_secret(word)):
-            return HIDDEN
-        is_key = text.startswith(("=", "(", "{", '":'), token.end()) and not text.startswith("==", token.end()) and _is_compound(word)
-        is_known = _is_basic(word) if _VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word) else known(word)
-        if is_known or is_key or _BEFORE_ADDRESS.match(text, token.end()):
-            return word
-        # An ordinary word or a number occurs in other output by chance.
-        return word if not _is_word(word) and context.is_name(word) else HIDDEN
+def _keep_only(is_known: Callable[[str], bool], text: str, context: Context = _ALONE) -> str:
+    """Mask the unknown words of a text, and the odd names in its paths."""
 
-    return _TOKEN.sub(shown, text)
+    def mask_token(token: re.Match[str]) -> str:
+        if token["path"]:
+            return _mask_path(token[0], context)
+        if token["word"] is None or _may_stay(token, is_known, context):
+            return token[0]
+        return HIDDEN
+
+    return _TOKEN.sub(mask_token, text)
 
 
-def _path(path: str, context: Context) -> str:
+def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Context) -> bool:
+    """Whether a word is safe where it stands."""
+    word = token["word"]
+    text = token.string
+    if len(word) > _LONGEST_WORD:
+        return False
+    is_sensitive_line = is_known is not _is_compound
+    if is_sensitive_line and context.is_secret(word):
+        return False
+    if _VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word):
+        is_known = _is_basic
+    if is_known(word) or _is_key(token) or _BEFORE_ADDRESS.match(text, token.end()):
+        return True
+    # An ordinary word or a number occurs in other output by chance.
+    return not _is_word(word) and context.is_name(word)
+
+
+def _is_key(token: re.Match[str]) -> bool:
+    """Whether a word names the value that follows it. "==" is the padding of base64."""
+    text = token.string
+    has_value = text.startswith(("=", "(", "{", '":'), token.end()) and not text.startswith("==", token.end())
+    return has_value and _is_compound(token["word"])
+
+
+def _mask_path(path: str, context: Context) -> str:
     def is_ordinary(name: str) -> bool:
-        return len(name) <= 200 and (_is_compound(name) or not _ODD_FILE.search(name) or context.is_name(name))
+        if len(name) > _LONGEST_WORD:
+            return False
+        return _is_compound(name) or not _ODD_FILE.search(name) or context.is_name(name)
 
     return "/".join(name if is_ordinary(name.rstrip(".")) else HIDDEN for name in path.split("/"))
 
 
 @lru_cache(maxsize=8192)
 def _is_basic(word: str) -> bool:
+    """Whether a word may stay even where a password is likely."""
     return stem(word) in _BASIC or bool(_HARMLESS.fullmatch(word))
 
 
 @lru_cache(maxsize=8192)
 def _is_word(word: str) -> bool:
+    """Whether a word is in the vocabulary, is a technical value, or is a constant or setting made of known words."""
     if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS:
         return True
     return bool(re.fullmatch(r"[A-Z_]+|[a-z_.]+", word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
@@ -218,6 +266,7 @@ def _is_word(word: str) -> bool:
 
 @lru_cache(maxsize=8192)
 def _is_compound(word: str) -> bool:
+    """Whether a word is known, is an ID, or joins known words with at most two short unknown ones."""
     if _is_word(word) or _IDENTIFIER.fullmatch(word):
         return True
     unknown = [part for part in _PART.findall(word) if len(part) < 3 or stem(part) not in _STEMS]

@@ -12,8 +12,6 @@ import socket
 import struct
 import sys
 
-__metaclass__ = type
-
 NETLINK_GENERIC = 16
 REQUEST_DUMP = 0x301
 MESSAGE_ERROR = 2

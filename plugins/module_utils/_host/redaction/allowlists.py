@@ -51,18 +51,20 @@ def settings(text: str, names: Sequence[str]) -> str:
 
     Reads `name = value`, `name: value`, shell variables, YAML and HOCON, and XML; a list below a setting belongs to it.
     """
-    made: List[str] = []
-    kept, xml = False, None
+    lines: List[str] = []
+    in_allowed = False
+    xml = None
     for line in text.split("\n"):
-        if line.startswith("### "):
-            kept, xml = False, _Xml(names) if line.rstrip().endswith(".xml") else None
-            made.append(line)
+        if line.startswith("### "):  # the next file
+            in_allowed = False
+            xml = _Xml(names) if line.rstrip().endswith(".xml") else None
+            lines.append(line)
         elif xml is not None:
-            made.append(xml.line(line))
+            lines.append(xml.mask_line(line))
         else:
-            shown, kept = _setting(line, kept, names)
-            made.append(shown)
-    return without_logins("\n".join(made))
+            masked, in_allowed = _mask_line(line, in_allowed, names)
+            lines.append(masked)
+    return without_logins("\n".join(lines))
 
 
 def without_logins(text: str) -> str:
@@ -70,37 +72,52 @@ def without_logins(text: str) -> str:
     return _LOGIN.sub(HIDDEN, text) if "@" in text or "?" in text else text
 
 
-def _setting(line: str, kept: bool, names: Sequence[str]) -> Tuple[str, bool]:
+def _mask_line(line: str, in_allowed: bool, names: Sequence[str]) -> Tuple[str, bool]:
     """Return the masked line, and whether the following lines belong to an allowed setting."""
-    comment, setting = _COMMENT.match(line), _SETTING.fullmatch(line)
+    comment = _COMMENT.match(line)
     if comment is not None:
-        return comment.group(), kept
+        return comment.group(), in_allowed
+
+    setting = _SETTING.fullmatch(line)
     if setting is not None and not _PASTED.fullmatch(setting.group(2)):
-        kept = _is_wanted(setting.group(2), names)
-        return (_value_only(line) if kept or _is_harmless(*setting.group(2, 3)) else setting.group(1) + HIDDEN), kept
+        before_value, name, value = setting.groups()
+        is_allowed = _is_allowed(name, names)
+        if is_allowed or _is_harmless(name, value):
+            return _without_trailer(line), is_allowed
+        return before_value + HIDDEN, False
+
     if _STATEMENT.match(line):
-        kept = _is_wanted(line.split(maxsplit=1)[0], names)
+        in_allowed = _is_allowed(line.split(maxsplit=1)[0], names)
     elif not _CONTINUATION.match(line) and not _WORDLESS.fullmatch(line):
-        kept = False
-    whole = kept or _SECTION.fullmatch(line.strip()) or _OBJECT.fullmatch(line) or _WORDLESS.fullmatch(line)
-    return (_value_only(line) if whole else "#"), kept
+        in_allowed = False
+    if in_allowed or _is_structure(line):
+        return _without_trailer(line), in_allowed
+    return "#", False
+
+
+def _is_structure(line: str) -> bool:
+    """Whether a line only opens or closes a section or block."""
+    return bool(_SECTION.fullmatch(line.strip()) or _OBJECT.fullmatch(line) or _WORDLESS.fullmatch(line))
 
 
 def _is_harmless(name: str, value: str) -> bool:
-    return bool(_OPENING.fullmatch(value) or _SWITCH.fullmatch(value) or (_QUANTITY.fullmatch(value) and _QUANTITY_NAME.search(name)))
+    """Whether a value opens a block, or is a switch, a size or a timeout."""
+    if _OPENING.fullmatch(value) or _SWITCH.fullmatch(value):
+        return True
+    return bool(_QUANTITY.fullmatch(value) and _QUANTITY_NAME.search(name))
 
 
-def _value_only(line: str) -> str:
+def _without_trailer(line: str) -> str:
     """Without the text of a trailing comment, or a shell command after a quoted value."""
-    for found in _TRAILER.finditer(line):
-        if found["rest"]:
-            return line[: found.end()]
+    for match in _TRAILER.finditer(line):
+        if match["rest"]:
+            return line[: match.end()]
     return line
 
 
 def arguments(text: str, names: Sequence[str]) -> str:
     """Reduce a process list to program names and, for Java, the class, memory sizes, -XX switches and allowed -D properties."""
-    return "\n".join(_process(line, names) for line in text.split("\n"))
+    return "\n".join(_reduce_process(line, names) for line in text.split("\n"))
 
 
 def programs(text: str) -> str:
@@ -108,22 +125,31 @@ def programs(text: str) -> str:
     return re.sub(r"(?m)^(\d+ [^\s(]\S*) .*", r"\1", text)
 
 
-def _process(line: str, names: Sequence[str]) -> str:
+def _reduce_process(line: str, names: Sequence[str]) -> str:
     match = _PROCESS.fullmatch(line)
     if match is None:
         return line
-    words = match.group(2).split()
-    first = 2 if _INTERPRETER.fullmatch(words[0]) and "=" not in "".join(words[1:2]) else 1
-    return match.group(1) + " ".join([*words[:first], *(word for word in words[first:] if _is_wanted_argument(word, names))])
+    columns, command_line = match.groups()
+    program, *words = command_line.split()
+    kept = [program]
+    runs_script = _INTERPRETER.fullmatch(program) and words and "=" not in words[0]
+    if runs_script:
+        kept.append(words.pop(0))
+    kept += [word for word in words if _is_allowed_argument(word, names)]
+    return columns + " ".join(kept)
 
 
-def _is_wanted_argument(word: str, names: Sequence[str]) -> bool:
-    found = _PROPERTY.fullmatch(word)
-    return _is_wanted(found.group(1), names) if found else _ARGUMENT.fullmatch(word) is not None
+def _is_allowed_argument(word: str, names: Sequence[str]) -> bool:
+    java_property = _PROPERTY.fullmatch(word)
+    if java_property:
+        return _is_allowed(java_property.group(1), names)
+    return _ARGUMENT.fullmatch(word) is not None
 
 
-def _is_wanted(name: str, names: Sequence[str]) -> bool:
-    return any(fnmatchcase(part, pattern) for part in (name, name.rsplit(".", 1)[-1]) for pattern in names)
+def _is_allowed(name: str, names: Sequence[str]) -> bool:
+    """Whether a name, or its last component, matches one of the patterns."""
+    last_component = name.rsplit(".", 1)[-1]
+    return any(fnmatchcase(name, pattern) or fnmatchcase(last_component, pattern) for pattern in names)
 
 
 # Text between tags, or the value of an attribute.
@@ -144,23 +170,35 @@ class _Xml:
         self.tag = ""
         self.in_comment = False
 
-    def line(self, line: str) -> str:
+    def mask_line(self, line: str) -> str:
         pieces = []
         for piece in re.split(r"(<!--|-->)", _CDATA.sub("", line)):
             if piece in ("<!--", "-->"):
                 self.in_comment = piece == "<!--"
                 pieces.append(piece)
             elif not self.in_comment:
-                pieces.append(_XML_VALUE.sub(self._shown, piece))
+                pieces.append(_XML_VALUE.sub(self._mask, piece))
         return "".join(pieces)
 
-    def _shown(self, match: re.Match[str]) -> str:
-        before = _TAG.match(match.string, max(0, match.string.rfind("<", 0, match.start())), match.start())
-        self.tag = before.group(1) if before else self.tag
+    def _mask(self, match: re.Match[str]) -> str:
+        last_opening = max(0, match.string.rfind("<", 0, match.start()))
+        tag = _TAG.match(match.string, last_opening, match.start())
+        if tag:
+            self.tag = tag.group(1)
         if match["name"]:
-            name = match["name"] if match["name"] != "value" else self.tag
-            return match.group() if name in _ALWAYS else f'{match["name"]}{match["is"]}"{HIDDEN}"'
+            return self._mask_attribute(match)
+        return self._mask_text(match["text"])
+
+    def _mask_attribute(self, match: re.Match[str]) -> str:
+        name = self.tag if match["name"] == "value" else match["name"]
+        if name in _ALWAYS:
+            return match.group()
+        return f'{match["name"]}{match["is"]}"{HIDDEN}"'
+
+    def _mask_text(self, text: str) -> str:
         if self.tag == "param-name":
-            self.parameter = match["text"].strip()
+            self.parameter = text.strip()
         name = self.parameter if self.tag == "param-value" else self.tag
-        return match.group() if name in _ALWAYS or _is_wanted(name, self.names) else HIDDEN
+        if name in _ALWAYS or _is_allowed(name, self.names):
+            return text
+        return HIDDEN

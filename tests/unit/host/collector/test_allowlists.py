@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import needed
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import allowlists
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
@@ -18,7 +18,11 @@ RECORDS = {name: Record.open(str(ROOT / "inventories" / name)) for name in ("dem
 
 def cut(item: str, text: str) -> str:
     command = COMMANDS[item]
-    return needed.arguments(text, command.arguments) if command.arguments is not None else needed.settings(text, command.settings or ())
+    return (
+        allowlists.arguments(text, command.arguments)
+        if command.arguments is not None
+        else allowlists.settings(text, command.settings or ())
+    )
 
 
 @pytest.mark.parametrize(("name", "host"), [(name, host) for name, record in RECORDS.items() for host in record.hosts()])

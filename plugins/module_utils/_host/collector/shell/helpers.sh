@@ -1,0 +1,59 @@
+# shellcheck shell=sh
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# Small helpers for any command.
+
+#:: section
+# section NAME: start a named section of the output.
+section() {
+  printf '### %s\n' "$*"
+}
+
+#:: first_file
+# first_file A B…: print the first readable path, or print A and return 1.
+first_file() {
+  for c_file in "$@"; do
+    if [ -r "$c_file" ]; then
+      printf '%s\n' "$c_file"
+      return 0
+    fi
+  done
+  printf '%s\n' "$1"
+  return 1
+}
+
+#:: run_python
+# run_python PROGRAM: run the text of a program with the host's Python, 2.7 or 3. Returns 69 if there is none.
+run_python() {
+  for c_name in python3 python2 python python2.7 /usr/libexec/platform-python; do
+    command -v "$c_name" >/dev/null || continue
+    # Python imports from its working directory, which another user may own.
+    printf %s "$1" | (cd / && exec "$c_name" -E -S -)
+    return
+  done
+  echo 'Python is not installed' >&2
+  return 69
+}
+
+#:: probe
+# probe NAME COMMAND…: print "### NAME", the output and "rc=N" in one write, because probes run concurrently. Returns the exit code.
+probe() {
+  c_name=$1
+  shift
+  c_text=$("$@" 2>&1)
+  c_code=$?
+  printf '### %s\n%src=%s\n' "$c_name" "${c_text:+$c_text$nl}" "$c_code"
+  return "$c_code"
+}
+
+#:: together
+# together COMMAND…: run the commands concurrently and print their output in order.
+together() {
+  c_one=$1
+  shift
+  case $# in
+    0) eval "$c_one" </dev/null ;;
+    *) together "$@" | { eval "$c_one" </dev/null; cat; } ;;
+  esac
+}

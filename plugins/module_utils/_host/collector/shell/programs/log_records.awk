@@ -1,0 +1,81 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# Read the end of a log and print its newest errors and warnings; see log_records in logs.sh.
+#   file    the log's name
+#   limit   how many bytes were read at most
+#   since   the time of the oldest record to keep, or empty
+#   budget  how many bytes to print at most
+#   words   an extended regular expression for other records to keep, or empty
+
+# The timestamp near the start of a line, or empty.
+function time(text) {
+  if (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\/][0-9][0-9][-.\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9][0-9]/)) return ""
+  return substr(text, RSTART, RLENGTH)
+}
+
+# A timestamp without its separators, so that different formats can be compared as strings.
+function digits(text) {
+  gsub(/[^0-9]/, "", text)
+  return text ""
+}
+
+# Keep a line. `first` is true for the first line of a record.
+function keep(text, first) {
+  n++
+  line[n] = text
+  start[n] = first
+}
+
+BEGIN { oldest = digits(since) }
+
+{
+  size += length($0) + 1
+  text = substr($0, 1, 1000)
+  head = substr(text, 1, 90)
+  if (head ~ /^(SEVERE|WARNING): /) {
+    # java.util.logging prints the time on the line before.
+    if (before != "") keep(before, 1)
+    keep(text, before == "")
+    more = 1
+    wanted = 1
+  } else if (head ~ /^ ?\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] [0-9 ][0-9]?(, | [0-9][0-9]:))/) {
+    # A record starts. If the log was cut, the lines before the first such start are torn from their record.
+    if (NR > 1 && !whole) {
+      whole = NR
+      torn = n
+      from = time(text)
+    }
+    wanted = head ~ /(^|[ :\[])(ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)
+    if (wanted && oldest != "" && time(text) != "" && digits(time(text)) < oldest) wanted = 0
+    more = 0
+    if (wanted) keep(text, 1)
+  } else if (wanted && more < 5) {
+    # The top of a stack trace.
+    more++
+    keep(text, 0)
+  }
+  before = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""
+}
+
+END {
+  cut = size >= limit + 0
+  # Drop the partial record.
+  first = 0
+  if (cut) first = whole ? torn : n
+
+  # Go back as far as the budget allows, then forward to the start of a record.
+  i = n
+  while (i > first && (kept += length(line[i]) + 1) <= budget) i--
+  left = i > first
+  for (i++; i <= n && !start[i]; i++) ;
+
+  # From which time on nothing is missing.
+  if (left) from = i <= n ? time(line[i]) : "?"
+  else if (!cut) from = since
+  else if (from == "") from = "?"
+  else if (oldest != "" && digits(from) < oldest) from = since
+
+  printf "### %s%s\n", file, from == "" ? "" : " from " from
+  for (; i <= n; i++) print line[i]
+}

@@ -1,0 +1,61 @@
+# shellcheck shell=sh
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# Find the addresses and ports of the local servers.
+#
+# shellcheck disable=SC2086  # lists of words are split on purpose
+
+#:: listening
+# listening PORT…: print "ADDRESS PORT" for the first listening TCP port, preferring 127.0.0.1, or 127.0.0.1 and the first port if none is
+# listening. The kernel's table needs no root, and is hexadecimal in host byte order.
+listening() {
+  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v ports="$*" "$(include programs/listening.awk)"
+}
+
+#:: zookeeper_config
+# zookeeper_config: the file that the running server was started with, else the first of the usual ones.
+zookeeper_config() {
+  c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)
+  for c_file in $c_text; do
+    c_text=$(tr '\000' '\n' <"$c_file" | sed -n '/QuorumPeerMain$/{n;p;}')
+    [ -f "$c_text" ] && [ -r "$c_text" ] || continue
+    printf '%s\n' "$c_text"
+    return 0
+  done
+  first_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg
+}
+
+#:: zookeeper_port
+# zookeeper_port [FILE]: the configured client port, or 2181. Since 3.5 it can follow ";" in a server line.
+zookeeper_port() {
+  for c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do
+    [ -f "$c_file" ] && [ -r "$c_file" ] || continue
+    sed -n '
+      s/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\([0-9][0-9]*\).*/\1/p
+      s/^[[:space:]]*server\.[0-9][^;]*;\(.*:\)\{0,1\}\([0-9][0-9]*\)[[:space:]]*$/\2/p' "$c_file" | tail -n 1 | grep . && return
+    break
+  done
+  echo 2181
+}
+
+#:: zookeeper_at
+# zookeeper_at: the server's client address and port.
+zookeeper_at() {
+  listening "$(zookeeper_port "$(zookeeper_config)")"
+}
+
+#:: cassandra_at
+# cassandra_at: the server's client address and port.
+cassandra_at() {
+  c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)
+  c_text=$(sed -n 's/^native_transport_port:[[:space:]]*\([0-9][0-9]*\).*/\1/p' "$c_file" 2>/dev/null | tail -n 1)
+  listening "${c_text:-9042}"
+}
+
+#:: api_at
+# api_at PORT: the API's address and port. Uses the port in ~/.midonetrc if nothing listens on PORT.
+api_at() {
+  c_text=$(sed -n 's#^ *api_url *[=:] *[a-z]*://[^/]*:\([0-9][0-9]*\).*#\1#p' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)
+  listening "$1" $c_text
+}

@@ -1,0 +1,60 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the shell, awk and Python files that make up the collector's script. Only used on the controller.
+
+Nothing is copied to a host, so a shell file names another program as "$(include FILE)", and that word is replaced with the quoted text
+of the file. Comments are stripped on the way. PRIVATE to the collection: may change without notice.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from pathlib import Path
+
+_SHELL = Path(__file__).parent / "shell"
+_REDACTION = Path(__file__).parent.parent / "redaction"
+
+_SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
+_INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
+_DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
+
+
+def quote(text: str) -> str:
+    """Quote any text as one POSIX shell word."""
+    return "'" + text.replace("'", "'\\''") + "'"
+
+
+@lru_cache(maxsize=1)
+def sections() -> Mapping[str, str]:
+    """The collector's own shell code by name: its files, cut at their "#:: name" lines."""
+    by_name = {}
+    for path in [*sorted(_SHELL.glob("*.sh")), _REDACTION / "redact.sh"]:
+        _heading, *parts = _SECTION.split(path.read_text(encoding="utf-8"))
+        for name, text in zip(parts[::2], parts[1::2]):
+            by_name[name] = expand_includes(_strip_shell(text), path.parent)
+    return by_name
+
+
+def read_program(path: Path) -> str:
+    """The text of a shell, awk or Python program as it is sent to hosts."""
+    text = path.read_text(encoding="utf-8")
+    if path.suffix == ".py":
+        return _strip_comments(_DOCSTRING.sub("", text))
+    return expand_includes(_strip_shell(text), path.parent)
+
+
+def expand_includes(shell: str, directory: Path) -> str:
+    """Replace each "$(include FILE)" with the program in that file of the directory."""
+    return _INCLUDE.sub(lambda match: quote(read_program(directory / match[1])), shell)
+
+
+def _strip_shell(text: str) -> str:
+    """Remove comments and indentation from shell or awk code."""
+    return _strip_comments("\n".join(line.strip() for line in text.splitlines()))
+
+
+def _strip_comments(text: str) -> str:
+    """Remove blank lines, and lines that hold only a comment."""
+    return "".join(f"{line}\n" for line in text.splitlines() if line and not line.lstrip().startswith("#"))

@@ -1,0 +1,148 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reduce the responses of MidoNet's and Neutron's APIs to an allowlist. PRIVATE to the collection.
+
+JSON keeps its keys, numbers, IDs and addresses, and the text of the fields that facts read. Other text becomes ***. It is not decoded,
+because a list may be tens of megabytes long, or cut off.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from functools import lru_cache
+
+from . import free_text
+from .allowlists import HIDDEN
+from .pseudonyms import MARK, Pseudonymiser
+
+# In lower case, without separators: each client spells them differently.
+_FIELDS = frozenset(
+    """
+    action agenttype alive availability binary bindinghostid deviceowner devicetype direction endpoint ethertype fixedipaddresses fixedips
+    flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
+    remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
+    """.split()
+)
+_UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
+_ADDRESS = r"/?(?:\d+\.\d+\.\d+\.\d+|[0-9a-fA-F]{0,4}:[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]*(?:%[\w.-]+)?)(?:/\d+)?"
+_HARMLESS = re.compile(rf"|[A-Z_]*{_UUID}[A-Z_]*|{_ADDRESS}")
+# Skips a run of members that cannot be secret, which is nearly all of them, and stops at the next value. The bound limits memory.
+_VALUE = re.compile(
+    rf'(?P<skipped>(?:[^"]*"(?:\w+":(?:[tfn\[{{]|(?<=[iI]d":)"{_UUID}"|\d\d?,|"{_ADDRESS}")|(?:{_UUID}|{_ADDRESS})"(?=[,\]]))){{0,100}}[^"]*)'
+    r'(?P<member>"(?P<key>[^"\\]*(?:\\.[^"\\]*)*)" ?: ?)?(?P<value>"[^"\\]*(?:\\.?[^"\\]*)*"?|-?\d[\d.eE+-]*)?'
+)
+_CODE = re.compile(r"(?:pin|otp|(?<!tunnel)(?<!gre)key|token|secret|pass\w*|pwd?|psk)$")
+_MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")
+_JSON = re.compile(r'[\s\[\]{},]*(?:"|(?:-?\d+|true|false|null)?,?$)')
+_FRAME = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
+_HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
+_LONG_LIST = re.compile(r'^(\[\{".{2000,})', re.MULTILINE)
+# People keep notes in names.
+_NOTE = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
+_CLI_ROW = re.compile(rf"(?:midonet> |\x1b\[[?\d]+[a-z]|\r)*[a-z-]+ (?:{_UUID}|[a-z]+\d+)\b")
+_CLI_NAME = re.compile(r"(?<= name ).{1,255}(?= (?:state|alive|type) )")
+
+
+def responses(text: str, secrets: Pseudonymiser) -> str:
+    """HTTP responses or bare JSON, under "### PATH" lines, with the same lines and structure."""
+
+    @lru_cache(maxsize=4096)
+    def mask_value(key: str, literal: str) -> str:
+        if literal.startswith('"'):
+            return _mask_string(_field(key), literal, secrets)
+        return _mask_number(_field(key), literal)
+
+    def mask_member(match: re.Match[str]) -> str:
+        skipped, before, key, value = match.groups("")
+        if not value:
+            return match[0]
+        return skipped + before + mask_value(key, value)
+
+    def mask_line(line: str) -> str:
+        if _JSON.match(line):
+            return _VALUE.sub(mask_member, line)
+        if _FRAME.fullmatch(line):
+            return line
+        if line.endswith("\r"):
+            line = _HEADER.sub(rf"\1{HIDDEN}", line)
+        return free_text.log(line)
+
+    parts = []
+    for position, part in enumerate(_LONG_LIST.split(text)):
+        # Long lists skip the slow search for keywords. The values that they keep are searched one by one.
+        is_long_list = position % 2 == 1
+        searched = part if is_long_list else secrets.scrub_text(part)
+        parts.append("\n".join(map(mask_line, searched.split("\n"))))
+    return "".join(parts)
+
+
+def listing(text: str, context: free_text.Context) -> str:
+    """The output of midonet-cli. Lines that are not objects are treated like a log."""
+
+    def mask_line(line: str) -> str:
+        if _CLI_ROW.match(line):
+            return _CLI_NAME.sub(lambda name: _mask_notes(name[0]), line)
+        return free_text.log(line, context)
+
+    return "\n".join(map(mask_line, text.split("\n")))
+
+
+def _mask_notes(name: str) -> str:
+    """An object's name, in which anything after a word like "password" is treated like a comment."""
+    return _NOTE.sub(lambda match: match[1] + free_text.comment(match[2]), name)
+
+
+@lru_cache(maxsize=1024)
+def _field(key: str) -> str:
+    """A JSON key as _FIELDS spells it."""
+    return re.sub(r"[ _:-]", "", key.lower())
+
+
+def _mask_number(field: str, literal: str) -> str:
+    """A JSON number, unless its field suggests a PIN or key. Short codes, such as an HTTP status, stay."""
+    is_long_code = field.endswith("code") and len(literal) > 3
+    if is_long_code or _CODE.search(field):
+        return f'"{HIDDEN}"'
+    return literal
+
+
+def _mask_string(field: str, literal: str, secrets: Pseudonymiser) -> str:
+    """A JSON string with its quotes, masked according to its field. It may be cut off."""
+    try:
+        text = _decode_string(literal)
+    except ValueError:
+        is_closed = len(literal) > 1 and literal.endswith('"')
+        return f'"{HIDDEN}"' if is_closed else f'"{HIDDEN}'
+    if _is_harmless(field, text):
+        return literal
+    clean = _mask_text(field, text, secrets)
+    return literal if clean == text else json.dumps(clean)
+
+
+def _decode_string(literal: str) -> str:
+    """The text of a JSON string. Raises ValueError if it is malformed."""
+    if "\\" not in literal and literal.count('"') >= 2:
+        return literal[1:-1]
+    text: str = json.loads(literal, strict=False)
+    return text
+
+
+def _is_harmless(field: str, text: str) -> bool:
+    """Whether a text is empty, an ID or address in a field that is not for secrets, or already redacted."""
+    if not text:
+        return True
+    if _HARMLESS.fullmatch(text) and not _CODE.search(field):
+        return True
+    return text.startswith(MARK) and free_text.comment(text) == text
+
+
+def _mask_text(field: str, text: str, secrets: Pseudonymiser) -> str:
+    # A malformed ID is a finding, so it stays.
+    if field in _FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
+        return _mask_notes(secrets.scrub_text(text))
+    if field == "bgpstatus":
+        return free_text.sessions(secrets.scrub_text(text))
+    if field == "message":
+        return free_text.log(secrets.scrub_text(text, prose=True))
+    return HIDDEN

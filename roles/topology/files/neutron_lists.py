@@ -1,0 +1,106 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Print Neutron's lists as JSON, each under "### NAME", with one login for all. Runs on Python 2.7 and 3.
+
+Exits with 69 if this Python has no usable openstacksdk.
+"""
+
+from __future__ import absolute_import, division, print_function
+
+import collections
+import json
+import os
+import sys
+
+try:
+    from openstack import config, connect
+except ImportError:
+    sys.exit(69)
+
+FIELDS = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id
+provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id security_group_rules""".split()
+QUERY = "?fields=" + "&fields=".join(FIELDS)
+
+
+def log_in():
+    """A client for the cloud in OS_CLOUD, or else the one in the environment, or else preferably an administrator's."""
+    clouds = config.OpenStackConfig().get_cloud_names()
+    clouds = sorted(clouds, key=lambda name: (name != "envvars", "admin" not in name, name))
+    return connect(cloud=os.environ.get("OS_CLOUD") or clouds[0], api_timeout=15).network
+
+
+def get(neutron, url):
+    """The decoded response, or None if there is no such resource."""
+    response = neutron.get(url, raise_exc=False)
+    if response.status_code == 404:
+        return None
+    if response.status_code != 200:
+        sys.exit("Neutron answered HTTP %d" % response.status_code)
+    return response.json()
+
+
+def get_all(neutron, kind, filters=""):
+    """The objects on all pages of a list, or None if there is no such list."""
+    objects = []
+    url = "/" + kind.replace("_", "-") + QUERY + filters
+    while url:
+        page = get(neutron, url)
+        if page is None:
+            return None
+        objects += page[kind]
+        links = page.get(kind + "_links", [])
+        url = "".join(link["href"] for link in links if link["rel"] == "next")
+    return objects
+
+
+def groups_in_use(neutron, ports):
+    """The security groups of these ports.
+
+    Listing groups or rules creates the default group of the first project in the filter, else of our own. Fetching by ID creates
+    nothing, so do that until a default group turns up, then list the rest with its project first.
+    """
+    ports = [port for port in ports if port.get("security_groups")]
+    projects = sorted({port["tenant_id"] for port in ports})
+    uses = collections.Counter(group_id for port in ports for group_id in port["security_groups"])
+    groups = {}
+    for group_id, _count in uses.most_common():
+        if group_id in groups:
+            continue
+        page = get(neutron, "/security-groups/" + group_id + QUERY)
+        if not page:
+            continue
+        group = page["security_group"]
+        groups[group_id] = group
+        while projects and group["name"] == "default" and group["tenant_id"]:
+            filters = "&tenant_id=" + "&tenant_id=".join([group["tenant_id"]] + projects[:100])
+            for listed in get_all(neutron, "security_groups", filters) or []:
+                groups[listed["id"]] = listed
+            del projects[:100]
+    return list(groups.values())
+
+
+def show(name, objects):
+    if objects is not None:
+        print("### %s\n%s" % (name, json.dumps(objects, separators=(",", ":"))))
+
+
+def main():
+    neutron = log_in()
+    lists = {}
+    for name in ("networks", "ports", "floating_ips", "routers", "agents"):
+        lists[name] = get_all(neutron, name.replace("_", ""))
+        show(name, lists[name])
+    groups = groups_in_use(neutron, lists["ports"] or [])
+    rules = []
+    for group in groups:
+        rules += group.pop("security_group_rules")
+    show("security_group_rules", rules)
+    show("security_groups", groups)
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except Exception as error:
+        # Errors may quote credentials, so only their type is printed.
+        sys.exit("Neutron could not be asked: " + type(error).__name__)

@@ -1,0 +1,38 @@
+# shellcheck shell=sh
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# underlay.firewall: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
+
+asked=
+if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
+  asked=yes
+  echo 'only root can list the loaded iptables tables' >&2
+elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
+  asked=yes
+  if command -v iptables-legacy-save >/dev/null 2>&1
+  then iptables-legacy-save -c
+  elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
+  then echo 'legacy iptables tables are loaded, but iptables-legacy-save is not installed' >&2
+  elif command -v iptables-save >/dev/null 2>&1
+  then iptables-save -c
+  elif grep -qx filter /proc/net/ip_tables_names
+  then iptables -t filter -L -n -v -x
+  else asked=
+  fi
+fi
+# Even -V loads a module.
+case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
+  *nf_tables*)
+    asked=yes
+    # Without tables it prints nothing, and so it does for who is not root; the exit code tells.
+    tables=$(iptables-save -c) && printf '%s\n' "${tables:-# table filter is not loaded}"
+    ;;
+esac
+[ "$asked" ] || echo '# table filter is not loaded'
+section nft
+if ! is_loaded nf_tables
+then echo '# nf_tables is not loaded'
+elif command -v nft >/dev/null 2>&1
+then nft list ruleset && echo '# these are all rules'
+fi

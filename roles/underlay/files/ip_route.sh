@@ -1,0 +1,23 @@
+# shellcheck shell=sh
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# underlay.ip_route: The main IPv4 routing table, the policy rules, and the tables they refer to.
+
+# Very old hosts have no ip.
+if command -v ip >/dev/null 2>&1
+then ip -4 route show
+else netstat -rn
+fi || exit
+section rules
+command -v ip >/dev/null 2>&1 || exit 0
+ip -4 rule show
+for table in $(ip -4 rule show 2>/dev/null | sed -n 's/.* lookup \([^ ]*\).*/\1/p' | sort -u); do
+  case $table in
+    local | main | default | \[*) ;;
+    *)
+      section "table $table"
+      ip -4 route show table "$table" 2>/dev/null
+      ;;
+  esac
+done

@@ -1,0 +1,21 @@
+# shellcheck shell=sh
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+#
+# underlay.time_daemon: Whether a time daemon has selected a source, and how far off the clock is.
+
+answered=
+section chronyc
+command -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes
+section chronyc_sources
+command -v chronyc >/dev/null 2>&1 && chronyc -n sources
+section ntpq
+# ntpq exits with 0 even if no daemon answers.
+command -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '' && answered=yes
+section ntpctl
+command -v ntpctl >/dev/null 2>&1 && ntpctl -s status
+section running
+cat /proc/[0-9]*/comm 2>/dev/null | grep -x -E 'chronyd|ntpd|openntpd|phc2sys' | sort -u
+section timedatectl
+# It makes D-Bus start systemd-timedated, so it is the last resort.
+[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }
