@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ....module_utils._host.collector import script
+from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from .. import pipeline
@@ -38,7 +38,7 @@ with contextlib.suppress(CommandError):
     for _command in common.commands():
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
-script.sections()
+sources.sections()
 
 freeze_before_forking()
 
