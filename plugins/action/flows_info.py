@@ -12,11 +12,11 @@ from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 from ..plugin_utils._controller.actions.errors import UserError
 from ..plugin_utils._controller.actions.query import Query, documented
 
-# What a shell, sudo and busybox say of a program that is not there, or that may not be run.
+# The error of a shell, sudo or busybox for a program that is missing or not executable.
 _NO_PROGRAM = re.compile(
     r"(?:^|[\s'\"])(/?[^\s:'\"]*python[^\s:'\"]*)['\"]?: (?:No such file|not found|command not found|Permission denied)", re.MULTILINE
 )
-_NOT_STARTED = (126, 127)
+_NOT_STARTED = (126, 127)  # a shell's exit codes for the same
 
 
 class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no types
@@ -24,16 +24,16 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         arguments = dict(self._task.args)
-        text = arguments.pop("query", None)
+        expression = arguments.pop("query", None)
         try:
-            query = Query(str(text), documented("flows_info")) if text else None
+            query = Query(str(expression), documented("flows_info")) if expression else None
             self._task.args = arguments
             result: dict[str, Any] = super().run(tmp, task_vars)
             if query and not result.get("failed") and not result.get("unreachable"):
                 return {"changed": False, **query.result(result)}
         except UserError as error:
             return {"failed": True, "changed": False, "msg": str(error)}
-        program = without_python(result)
+        program = missing_python(result)
         if program:
             result.pop("exception", None)
             result["msg"] = (
@@ -44,12 +44,12 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         return result
 
 
-def without_python(result: dict[str, Any]) -> str:
-    """The Python that could not be started; empty when that is not what the module failed of."""
+def missing_python(result: dict[str, Any]) -> str:
+    """The Python that could not be started; empty if the module did not fail for that reason."""
     if not result.get("failed") or "module_stdout" not in result:
         return ""
-    said = f"{result.get('module_stderr') or ''}\n{result['module_stdout'] or ''}"
-    named = _NO_PROGRAM.search(said)
-    if named:
-        return named[1]
+    output = f"{result.get('module_stderr') or ''}\n{result['module_stdout'] or ''}"
+    match = _NO_PROGRAM.search(output)
+    if match:
+        return match[1]
     return "its interpreter" if result.get("rc") in _NOT_STARTED else ""

@@ -45,7 +45,12 @@ from ..plugin_utils._controller.texts import count, t
 _STATES = ("complete", "partial", "failed", "not_reached")
 
 
-def _parts(result: Any) -> tuple[dict[str, Any], str, Any]:
+def _runs(task: Any, *modules: str) -> bool:
+    """Whether a task runs one of these modules of ours."""
+    return str(task.action).endswith(tuple(f".{module}" for module in modules))
+
+
+def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
     """(data, host, task) of a result, in ansible-core 2.16 and in 2.21."""
     data = getattr(result, "result", None)
     if data is None:
@@ -66,71 +71,77 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         super().__init__()
         self._play = ""
         self._states: Counter[str] = Counter()
-        self._said: set[str] = set()
+        self._printed: set[str] = set()
         self._run: dict[str, Any] = {}  # result of the task that opened the record
         self._progress: Progress | None = None
         self._pid = os.getpid()
-        self._on_sigint: Any = None  # Ansible's own handler, while ours is installed
+        self._ansible_sigint_handler: Any = None  # kept while ours is installed
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        self._end_of_play()
+        self._end_play()
         self._play = play.get_name().strip()
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._end_of_play()
+        self._end_play()
 
     def v2_playbook_on_no_hosts_remaining(self) -> None:
-        self._end_of_play()
+        self._end_play()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        if str(task.action).endswith(".collect") and self._run:
-            self._progress = self._progress or Progress(self._run["hosts"], self._run["deadline"])
+        if _runs(task, "collect") and self._run:
+            if self._progress is None:
+                self._progress = Progress(self._run["hosts"], self._run["deadline"])
             self._progress.asked(host.get_name(), time.monotonic())
-        elif str(task.action).endswith((".diagnose", ".verdict")):
+        elif _runs(task, "diagnose", "verdict"):
             self._run = {}
             self._release_sigint()
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        data, host, task = self._received(result)
-        if str(task.action).endswith(".record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather"):
-            self._opened(dict(data))
-        if str(task.action).endswith(".collect") and data.get("state") in _STATES and data.get("asked"):
+        data, host, task = self._receive(result)
+        if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather"):
+            self._begin_run(dict(data))
+        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked"):
             self._states[data["state"]] += 1
         if data.get("verdict"):
-            self._once(data["msg"], "green" if data["verdict"] == "healthy" else "yellow")
+            colour = "green" if data["verdict"] == "healthy" else "yellow"
+            self._say_once(data["msg"], colour)
         if self._display.verbosity:
             self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        data, host, task = self._received(result)
+        data, host, task = self._receive(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
-        if str(task.action).endswith(".verdict") or task.name == "Set the exit code":
-            self._once(message, "red")
+        if _runs(task, "verdict") or task.name == "Set the exit code":
+            self._say_once(message, "red")
         else:
-            self._once(f"{t('word.ignored' if ignore_errors else 'word.error')}: {host}: {message}", "red")
+            label = t("word.ignored" if ignore_errors else "word.error")
+            self._say_once(f"{label}: {host}: {message}", "red")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        data, host, _task = self._received(result)
+        data, host, _task = self._receive(result)
         message = str(data.get("msg") or _json(data))
         # Our own errors apply to the whole run, not to the host that happened to run the task.
-        self._once(f"{t('word.error')}: " + (message if "midonet_error" in data else f"{host}: {message}"), "bright red")
+        if "midonet_error" not in data:
+            message = f"{host}: {message}"
+        self._say_once(f"{t('word.error')}: {message}", "bright red")
 
-    def _received(self, result: Any) -> tuple[dict[str, Any], str, Any]:
-        data, host, task = _parts(result)
+    def _receive(self, result: Any) -> tuple[dict[str, Any], str, Any]:
+        data, host, task = _unpack(result)
         if self._progress:
             self._progress.done(host, data.get("state") in ("complete", "partial"))
         return data, host, task
 
-    def _opened(self, run: dict[str, Any]) -> None:
+    def _begin_run(self, run: dict[str, Any]) -> None:
         self._run = run
-        if run["kind"] != "gather" and self._on_sigint is None:
-            self._on_sigint = signal.signal(signal.SIGINT, self._interrupted)
-        self._say(f"{t('progress.asking'):<10} {count(run['hosts'], 'host'):>10}  {t('progress.deadline', seconds=round(run['deadline']))}")
+        if run["kind"] != "gather" and self._ansible_sigint_handler is None:
+            self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._interrupted)
+        deadline = t("progress.deadline", seconds=round(run["deadline"]))
+        self._say(_progress_line(t("progress.asking"), run["hosts"], deadline))
 
     def _release_sigint(self) -> None:
-        if self._on_sigint is not None:
-            signal.signal(signal.SIGINT, self._on_sigint)
-            self._on_sigint = None
+        if self._ansible_sigint_handler is not None:
+            signal.signal(signal.SIGINT, self._ansible_sigint_handler)
+            self._ansible_sigint_handler = None
 
     def _interrupted(self, _signal: int, _frame: Any) -> None:
         """Stop the workers and exec the analyse playbook. This process may be in any state, even halfway through a fork."""
@@ -153,24 +164,34 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._progress.erase()
         self._display.display(line, color=colour)
 
-    def _end_of_play(self) -> None:
+    def _end_play(self) -> None:
         """Print the summary of a collection round."""
         if self._progress:
             self._progress.stop()
             self._progress = None
         if self._states:
             hosts = sum(self._states.values())
-            told = ", ".join(t(f"coverage.{state}", n=self._states[state]) for state in _STATES if self._states[state])
-            name = t("progress.round", n=self._play.rpartition(" ")[2]) if self._play.startswith("Collect") else self._play
-            self._display.display(f"{name:<10} {count(hosts, 'host'):>10}  {told}")
+            coverage = ", ".join(t(f"coverage.{state}", n=self._states[state]) for state in _STATES if self._states[state])
+            self._display.display(_progress_line(self._play_label(), hosts, coverage))
         self._states.clear()
 
-    def _once(self, text: str, colour: str) -> None:
+    def _play_label(self) -> str:
+        """The play's name, shortened to its round if it is a collection round."""
+        if not self._play.startswith("Collect"):
+            return self._play
+        round_number = self._play.rpartition(" ")[2]
+        return t("progress.round", n=round_number)
+
+    def _say_once(self, text: str, colour: str) -> None:
         """Print a message only once, however many hosts report it."""
         line = plain(" ".join(text.split()))
-        if line not in self._said:
-            self._said.add(line)
+        if line not in self._printed:
+            self._printed.add(line)
             self._say(line, colour)
+
+
+def _progress_line(label: str, hosts: int, text: str) -> str:
+    return f"{label:<10} {count(hosts, 'host'):>10}  {text}"
 
 
 def _json(data: Any) -> str:

@@ -35,7 +35,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def __init__(self) -> None:
         super().__init__()
-        self._screen = ""
+        self._screen_file = ""
 
     def v2_runner_on_ok(self, result: Any) -> None:
         data = getattr(result, "result", None)
@@ -43,12 +43,13 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             data = result._result
         task = getattr(result, "task", None) or result._task
         if str(task.action).endswith(".diagnose") and data.get("screen"):
-            self._screen = str(data["screen"])
+            self._screen_file = str(data["screen"])
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        if self._screen:
-            try:
-                text = Path(self._screen).read_text("utf-8", "replace")
-            except OSError as error:
-                text = f"the diagnosis cannot be shown: {error}"
-            self._display.display("\n" + text.rstrip("\n"))
+        if not self._screen_file:
+            return
+        try:
+            text = Path(self._screen_file).read_text("utf-8", "replace")
+        except OSError as error:
+            text = f"the diagnosis cannot be shown: {error}"
+        self._display.display("\n" + text.rstrip("\n"))

@@ -444,19 +444,19 @@ def arguments():
     return spec
 
 
-def command_for(params, find):
-    """The command that dumps, after asking for the number of flows. SourceError when there is none, or too much to dump."""
-    program = find(source.TOOL)
+def command_for(params, find_program):
+    """The command that dumps the flows. Raises SourceError if none works, or if there are too many flows."""
+    program = find_program(source.TOOL)
     if not program:
         raise source.SourceError("%s is not on this host" % source.TOOL)
     if not source.module_is_loaded("openvswitch"):
         # mm-dpctl would load the module, and connection tracking with it.
         raise source.SourceError("the openvswitch kernel module is not loaded, so there are no flows")
-    said = []
+    failures = []
     for show, dump in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
         show[0] = dump[0] = program
-        code, answer, complaint = source.show(show, params["timeout"])
-        flows = source.number_of_flows(answer)
+        code, stdout, error = source.show(show, params["timeout"])
+        flows = source.number_of_flows(stdout)
         if code == 0 and flows is not None:
             if flows > params["limit_flows"] and not params["force"]:
                 raise source.SourceError(
@@ -464,59 +464,62 @@ def command_for(params, find):
                     % (params["datapath"], flows, params["limit_flows"])
                 )
             return dump
-        said.append("%s: %s" % (" ".join(show), complaint))
-    raise source.SourceError("; ".join(said))
+        failures.append("%s: %s" % (" ".join(show), error))
+    raise source.SourceError("; ".join(failures))
 
 
-def from_command(params, find, wanted):
+def from_command(params, find_program, matching):
     """Run the tool and reduce what it dumps."""
-    command = source.Command(command_for(params, find), params["timeout"])
+    command = source.Command(command_for(params, find_program), params["timeout"])
     try:
-        result = summary.reduce(command, top=params["top"], match=wanted, keep=params["entries"])
+        result = summary.reduce(command, top=params["top"], match=matching, keep=params["entries"])
     finally:
         code = command.close()
     result["source"] = " ".join(command.argv)
     if command.reason:
-        result.update(complete=False, note=_joined(command.reason, result["note"]))
+        _mark_incomplete(result, command.reason)
     elif code != 0:
-        reason = "the tool ended with code %d: %s" % (code, command.errors() or " ".join(result["unknown"][-1:]) or "it said nothing")
+        last_unknown_line = " ".join(result["unknown"][-1:])
+        message = command.errors() or last_unknown_line or "it said nothing"
+        reason = "the tool ended with code %d: %s" % (code, message)
         if not result["flows"]:
             raise source.SourceError(reason)
-        result.update(complete=False, note=_joined(reason, result["note"]))
+        _mark_incomplete(result, reason)
     elif result["complete"] is None:
         result["complete"] = True
     return result
 
 
-def from_file(params, wanted):
-    """Reduce a dump that was kept."""
+def from_file(params, matching):
+    """Reduce a saved dump."""
     stream = source.File(params["path"])
     try:
-        result = summary.reduce(stream, top=params["top"], match=wanted, keep=params["entries"])
+        result = summary.reduce(stream, top=params["top"], match=matching, keep=params["entries"])
     finally:
         stream.close()
     result["source"] = params["path"]
     if stream.reason:
-        result.update(complete=False, note=_joined(stream.reason, result["note"]))
+        _mark_incomplete(result, stream.reason)
     return result
 
 
-def _joined(*notes):
-    return "; ".join(note for note in notes if note)
+def _mark_incomplete(result, reason):
+    notes = [note for note in (reason, result["note"]) if note]
+    result.update(complete=False, note="; ".join(notes))
 
 
 def main():
     """Run the module."""
     module = AnsibleModule(argument_spec=arguments(), supports_check_mode=True)
     params = module.params
-    for name in ("timeout", "top", "entries", "limit_flows"):
-        if params[name] < (1 if name == "timeout" else 0):
+    for name, minimum in (("timeout", 1), ("top", 0), ("entries", 0), ("limit_flows", 0)):
+        if params[name] < minimum:
             module.fail_json(msg="%s is too small: %d" % (name, params[name]))
     try:
-        wanted = Matching(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
-        result = from_file(params, wanted) if params["path"] else from_command(params, module.get_bin_path, wanted)
-    except (source.SourceError, ValueError) as problem:
-        module.fail_json(msg=str(problem))
+        matching = Matching(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
+        result = from_file(params, matching) if params["path"] else from_command(params, module.get_bin_path, matching)
+    except (source.SourceError, ValueError) as error:
+        module.fail_json(msg=str(error))
     module.exit_json(changed=False, dump=result)
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from accuracy_harness import Record, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.record import slice_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.inventory import slice_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from simulator.simulate import World

@@ -24,7 +24,7 @@ from . import display as terminal
 from . import errors
 
 _HERE = __name__.rpartition(".")[0]
-_RECORD = f"{_HERE.rpartition('.')[0]}.record.record"
+_RECORD_MODULE = f"{_HERE.rpartition('.')[0]}.record.record"
 
 display = Display()
 
@@ -65,13 +65,13 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
         """Result of the task when the user has to fix something."""
-        return self._once(errors.refused(error))
+        return self._defer_if_run_once(errors.refused(error))
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Result of the task when our own code failed."""
-        return self._once(errors.crashed(error))
+        return self._defer_if_run_once(errors.crashed(error))
 
-    def _once(self, result: dict[str, Any]) -> dict[str, Any]:
+    def _defer_if_run_once(self, result: dict[str, Any]) -> dict[str, Any]:
         """A task that runs once for all hosts cannot end with 4: it passes its problem to the next task, which can."""
         if self._task.run_once or self.BYPASS_HOST_LOOP:
             return {"changed": False, "record": "", "problem": result["msg"]}
@@ -86,7 +86,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         display.display(text)
 
     def note(self, text: str, label: str = "note") -> None:
-        """Print one labelled line in the current language."""
+        """Print one labelled line."""
         self.say(f"{t(f'word.{label}'):<7} {text}")
 
     @property
@@ -117,9 +117,10 @@ class HostAction(FleetAction):
 
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
         with contextlib.suppress(Exception):
-            module = importlib.import_module(_RECORD)
-            number = int(self._task.args.get("round") or 1)
-            module.Record.for_writing(record).write_answer(task_vars["inventory_hostname"], (), number, "failed", reason, ())
+            record_module = importlib.import_module(_RECORD_MODULE)
+            host = task_vars["inventory_hostname"]
+            round_number = int(self._task.args.get("round") or 1)
+            record_module.Record.for_writing(record).write_answer(host, (), round_number, "failed", reason, ())
 
 
 class InfoAction(BaseAction):
@@ -143,12 +144,12 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
     """
     try:
         with cached_bytecode():
-            found: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
+            action_class: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
     except (Exception, SystemExit) as error:
         failure = error
 
         def act(_self: BaseAction, _arguments: dict[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
             raise failure
 
-        found = type("ActionModule", (base,), {"act": act})
-    return type("ActionModule", (found,), attributes)
+        action_class = type("ActionModule", (base,), {"act": act})
+    return type("ActionModule", (action_class,), attributes)

@@ -43,7 +43,12 @@ sources.sections()
 freeze_before_forking()
 
 # An API is slow if its lists take longer than this, and a further second for each megabyte.
-_SLOW_API_MS, _BYTES_PER_MS = 5000, 1000
+_SLOW_API_MS = 5000
+_BYTES_PER_MS = 1000
+
+# The states of a command that ran to its end.
+_FINISHED = ("ok", "failed")
+_COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
@@ -77,6 +82,10 @@ class HostAnswer:
     clock: Mapping[str, Any] | None = None
     generation: str | None = None  # as the collector saw it; "legacy" or "v5"
 
+    def count_finished(self) -> int:
+        """How many commands ran to their end."""
+        return sum(output.state in _FINISHED for output in self.outputs)
+
 
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
@@ -84,129 +93,171 @@ class ActionModule(HostAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if arguments.get("problem"):
             raise UserError(str(arguments["problem"]))
-        path, number = str(arguments.get("record") or ""), int(arguments.get("round") or 1)
-        if not path:
+        round_number = int(arguments.get("round") or 1)
+        if not arguments.get("record"):
             raise UserError("collect: record is empty: open one with midonet.diagnostics.record first")
         options = public.read(task_vars, self.template, _OPTIONS)
         host = str(task_vars["inventory_hostname"])
-        groups = common.groups_of(task_vars.get("group_names", ()), common.group_names(options)) or common.groups_without_inventory(
-            arguments
-        )
-        record = Record.for_writing(path)
-        if number > 1 and not (before := record.host(host)).rounds:
-            # Don't wait for its deadline a second time.
-            return {"state": before.state, "reason": before.reason, "asked": 0, "answered": 0}
-        params = record.read_json(f"plan/params/{safe_name(host)}.json") if number > 1 else None
-        params = arguments.get("params") or params
-        commands = [one for one in common.commands_of_run(options) if one.effect == "reads" or not self._task.check_mode]
-        only = arguments.get("commands")
-        if only:
-            wanted = [one for one in commands if one.id in only and set(one.groups) & set(groups)]
-        else:
-            wanted = adapted(select(commands, groups, number, params=params or {}), arguments.get("kind") or "")
-        listing = record.outputs(host).get(("topology.rest", 1)) if number > 1 and "api" in groups else None
-        wanted, spared = sparing_the_api(wanted, listing)
-        pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
-        answer = ask(self, task_vars, host, wanted, number, params or {}, options) if wanted else HostAnswer("complete")
-        state, reason = answer.state, pseudonymiser.scrub_text(answer.reason)
-        if wanted or spared:
-            clean = pseudonymiser.scrub_all(answer.outputs, wanted, options["host_deadline"])
-            if any(output.reason == TOO_MUCH for output in clean):
-                state, reason = "partial", unanswered(clean)
+        groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
+        record = Record.for_writing(str(arguments["record"]))
+
+        if round_number > 1:
+            earlier = record.host(host)
+            if not earlier.rounds:
+                # It did not answer in round 1: don't wait for its deadline a second time.
+                return _task_result(earlier.state, earlier.reason)
+
+        params = arguments.get("params") or _planned_params(record, host, round_number)
+        commands = self._choose_commands(arguments, options, groups, round_number, params)
+        skipped: list[Output] = []
+        if round_number > 1 and "api" in groups:
+            commands, skipped = spare_the_api(commands, record.outputs(host).get(("topology.rest", 1)))
+
+        answer = HostAnswer("complete")
+        if commands:
+            answer = ask(self, task_vars, host, commands, round_number, params, options)
+        redacted = _redact(answer, commands, options)
+        if commands or skipped:
+            outputs = [*redacted.outputs, *skipped]
             try:
-                record.write_answer(host, groups, number, state, reason, [*clean, *spared], answer.clock, answer.generation)
+                record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
-                return {
-                    "state": "failed",
-                    "reason": one_line(f"its output could not be saved: {error}"),
-                    "asked": len(wanted),
-                    "answered": 0,
-                }
-        if len(task_vars.get("ansible_play_hosts_all") or ()) > LARGE_FLEET:
-            with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
-                parts = pipeline.parts_of(pipeline.collection_checks())
-                prepare(record.path, host, parts, common.prepared_facts(number), alone="api" in groups)
-        return {
-            "state": state,
-            "reason": reason,
-            "asked": len(wanted),
-            "answered": sum(output.state in ("ok", "failed") for output in answer.outputs),
-        }
+                return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
+        if len(common.play_hosts(task_vars)) > LARGE_FLEET:
+            _prepare_facts(record, host, groups, round_number)
+        return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
+
+    def _choose_commands(
+        self, arguments: Mapping[str, Any], options: Mapping[str, Any], groups: list[str], round_number: int, params: Mapping[str, Any]
+    ) -> list[Command]:
+        """The commands that the task names, or else those of the round. In check mode, only commands that read."""
+        commands = common.commands_of_run(options)
+        if self._task.check_mode:
+            commands = [command for command in commands if command.effect == "reads"]
+        named_ids = arguments.get("commands")
+        if named_ids:
+            return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
+        return adapt_to_playbook(select(commands, groups, round_number, params=params), arguments.get("kind") or "")
 
 
-def adapted(wanted: list[Command], kind: str) -> list[Command]:
+def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> dict[str, Any]:
+    return {"state": state, "reason": reason, "asked": asked, "answered": answered}
+
+
+def _planned_params(record: Record, host: str, round_number: int) -> Mapping[str, Any]:
+    """The parameters that were planned for this host after round 1."""
+    if round_number <= 1:
+        return {}
+    return record.read_json(f"plan/params/{safe_name(host)}.json") or {}
+
+
+def _redact(answer: HostAnswer, commands: list[Command], options: Mapping[str, Any]) -> HostAnswer:
+    """The answer without secrets. It becomes partial if there was too much output to redact."""
+    pseudonymiser = Pseudonymiser(key_of(options["pseudonym_key"]))
+    reason = pseudonymiser.scrub_text(answer.reason)
+    outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, options["host_deadline"]))
+    if any(output.reason == TOO_MUCH for output in outputs):
+        return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
+    return replace(answer, reason=reason, outputs=outputs)
+
+
+def _prepare_facts(record: Record, host: str, groups: list[str], round_number: int) -> None:
+    """Build the host's facts in this worker, ahead of the analysis."""
+    with contextlib.suppress(Exception):  # the analysis makes whatever is missing, and reports errors
+        parts = pipeline.parts_of(pipeline.collection_checks())
+        prepare(record.path, host, parts, common.prepared_facts(round_number), alone="api" in groups)
+
+
+def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
-    changes = _ADAPTED.get(kind)
-    if not changes:
-        return wanted
-    kept = [replace(one, **change) for one in wanted if (change := changes.get(one.id, {})) is not None]
-    return sorted(kept, key=lambda one: one.id != "overlay.path")
+    changes_by_id = _ADAPTED.get(kind)
+    if not changes_by_id:
+        return commands
+    adapted = []
+    for command in commands:
+        changes = changes_by_id.get(command.id, {})
+        if changes is not None:
+            adapted.append(replace(command, **changes))
+    return sorted(adapted, key=lambda command: command.id != "overlay.path")
 
 
-def sparing_the_api(wanted: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:
+def spare_the_api(commands: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:
     """The commands of round 2, without those that would log in again to an API whose `listing` in round 1 failed or was slow.
 
     Also returns an output for each command that is left out, which says why.
     """
-    if listing is None or (listing.state == "ok" and listing.duration_ms <= _SLOW_API_MS + len(listing.stdout) / _BYTES_PER_MS):
-        return wanted, []
-    spared = [one for one in wanted if any("rest_login" in text for text in one.commands.values())]
+    if listing is None or _answered_promptly(listing):
+        return commands, []
     reason = "MidoNet's API failed or was slow, so it was not asked again for the comparison with Neutron"
-    return [one for one in wanted if one not in spared], [Output(one.id, 2, "not_run", reason=reason) for one in spared]
+    kept = [command for command in commands if not _logs_in_to_api(command)]
+    skipped = [Output(command.id, 2, "not_run", reason=reason) for command in commands if _logs_in_to_api(command)]
+    return kept, skipped
 
 
-def key_of(given: str) -> bytes:
+def _answered_promptly(listing: Output) -> bool:
+    allowed_ms = _SLOW_API_MS + len(listing.stdout) / _BYTES_PER_MS
+    return listing.state == "ok" and listing.duration_ms <= allowed_ms
+
+
+def _logs_in_to_api(command: Command) -> bool:
+    return any("rest_login" in text for text in command.commands.values())
+
+
+def key_of(user_key: str) -> bytes:
     """The pseudonym key: the user's, or a random one for this run."""
-    return given.encode() if given else _RUN_KEY
+    return user_key.encode() if user_key else _RUN_KEY
 
 
 def ask(
     action: BaseAction,
     task_vars: Mapping[str, Any],
     host: str,
-    wanted: list[Command],
-    number: int,
+    commands: list[Command],
+    round_number: int,
     params: Mapping[str, Any],
     options: Mapping[str, Any],
 ) -> HostAnswer:
     """The host's answer, over its connection or from the record that midonet_replay names."""
     if options["replay"]:
-        return replay(options["replay"], host, wanted, number)
-    params = {**params, **{name: options[name] for name in script.OPTIONAL if options[name] is not None}}
+        return replay(options["replay"], host, commands, round_number)
+    optional_params = {name: options[name] for name in script.OPTIONAL if options[name] is not None}
+    token_key = Pseudonymiser(key_of(options["pseudonym_key"])).host_key
+    transport = Transport(action, task_vars)
     try:
-        token_key = Pseudonymiser(key_of(options["pseudonym_key"])).host_key
-        answer = Transport(action, task_vars).run(wanted, params, options["host_deadline"], number, token_key)
+        answer = transport.run(commands, {**params, **optional_params}, options["host_deadline"], round_number, token_key)
     except NotReached as error:
         return HostAnswer("not_reached", one_line(error))
     except HostSlow as error:
         return HostAnswer("failed", one_line(error))
-    reason = one_line(answer.reason) if not answer.complete else unanswered(answer.outputs)
-    return HostAnswer(
-        "partial" if reason or not answer.complete else "complete", reason, tuple(answer.outputs), answer.clock, answer.generation
-    )
+    reason = unanswered(answer.outputs) if answer.complete else one_line(answer.reason)
+    state: AnswerState = "complete" if answer.complete and not reason else "partial"
+    return HostAnswer(state, reason, tuple(answer.outputs), answer.clock, answer.generation)
 
 
 def unanswered(outputs: Iterable[Output]) -> str:
     """List the unfinished commands in one line; empty if all finished."""
     outputs = list(outputs)
-    wanting = sorted((output.state == "not_run", output.item) for output in outputs if output.state not in ("ok", "failed"))
-    if not wanting:
+    unfinished = [output for output in outputs if output.state not in _FINISHED]
+    if not unfinished:
         return ""
-    names = [item for _never_run, item in wanting]
-    more = f" and {len(names) - 3} more" if len(names) > 3 else ""
-    return f"{len(names)} of {len(outputs)} commands timed out or were not run: {', '.join(names[:3])}{more}"
+    unfinished.sort(key=lambda output: (output.state == "not_run", output.item))  # those that started come first
+    names = ", ".join(output.item for output in unfinished[:_COMMANDS_NAMED])
+    if len(unfinished) > _COMMANDS_NAMED:
+        names += f" and {len(unfinished) - _COMMANDS_NAMED} more"
+    return f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {names}"
 
 
-def replay(source: str, host: str, wanted: Iterable[Command], number: int) -> HostAnswer:
+def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostAnswer:
     """Read the host's answer from an earlier record, with its original status and clock."""
     record = common.open_record(source)
     if host not in record.hosts():
         return HostAnswer("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
     recorded = record.outputs(host)
-    outputs = tuple(recorded[item.id, number] for item in wanted if (item.id, number) in recorded)
+    outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: AnswerState = entry.state
-    reason = entry.rounds.get(number, entry.reason)
-    if state == "partial" and number in entry.rounds and not reason:
+    reason = entry.rounds.get(round_number, entry.reason)
+    round_was_complete = round_number in entry.rounds and not reason
+    if state == "partial" and round_was_complete:
         state = "complete"
     return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import lru_cache
@@ -40,12 +40,20 @@ def commands() -> tuple[Command, ...]:
 
 def commands_of_run(options: Mapping[str, Any]) -> list[Command]:
     """All commands except those in midonet_skip_evidence. Raises UserError if a pattern matches nothing."""
-    known, skip = as_user_error(commands), options["skip_evidence"]
-    for pattern in skip:
-        if not any(fnmatchcase(command.id, pattern) for command in known):
-            near = did_you_mean(pattern, [command.id for command in known])
-            raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{near}")
-    return [with_limits(command, options) for command in known if not any(fnmatchcase(command.id, pattern) for pattern in skip)]
+    all_commands = as_user_error(commands)
+    known_ids = [command.id for command in all_commands]
+    skipped_ids: set[str] = set()
+    for pattern in options["skip_evidence"]:
+        matching = {command_id for command_id in known_ids if fnmatchcase(command_id, pattern)}
+        if not matching:
+            raise UserError(f"midonet_skip_evidence={pattern}: there is no such command{did_you_mean(pattern, known_ids)}")
+        skipped_ids |= matching
+    return [with_limits(command, options) for command in all_commands if command.id not in skipped_ids]
+
+
+def runs_on(command: Command, groups: Iterable[str]) -> bool:
+    """Whether a command is meant for a host in these groups."""
+    return not set(command.groups).isdisjoint(groups)
 
 
 def with_limits(command: Command, options: Mapping[str, Any]) -> Command:
@@ -68,16 +76,23 @@ def group_names(options: Mapping[str, Any]) -> dict[str, str]:
     return {group: str(options[f"{group}_group"]) for group in layers.GROUPS}
 
 
-def groups_of(member_of: Iterable[str], names: Mapping[str, str]) -> list[str]:
-    """Map a host's inventory groups to the five standard groups."""
-    inside = set(member_of)
-    return [group for group, name in names.items() if name in inside]
+def groups_of_host(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> list[str]:
+    """Map the inventory groups of the task's host to the five standard groups."""
+    inventory_groups = set(task_vars.get("group_names", ()))
+    return [group for group, name in group_names(options).items() if name in inventory_groups]
+
+
+def play_hosts(task_vars: Mapping[str, Any]) -> Sequence[str]:
+    """All hosts of the current play, including those that have failed."""
+    return task_vars.get("ansible_play_hosts_all") or ()
 
 
 def groups_without_inventory(arguments: Mapping[str, Any]) -> list[str]:
     """The default groups of a host when a role is used alone: the role's first group."""
-    roles = [arguments["role"]] if arguments.get("role") else list(arguments.get("roles") or ())
-    return [group for role in roles[:1] for group in layers.ROLES.get(role, ())[:1]]
+    role = arguments.get("role")
+    if not role:
+        role = next(iter(arguments.get("roles") or ()), "")
+    return list(layers.ROLES.get(role, ())[:1])
 
 
 def file_option(name: str, value: str) -> Path:
@@ -88,6 +103,6 @@ def file_option(name: str, value: str) -> Path:
     return path
 
 
-def prepared_facts(number: int) -> Path:
+def prepared_facts(round_number: int) -> Path:
     """Where workers leave the facts of a round: in Ansible's private directory for this run, which it removes on exit."""
-    return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-facts-{number}"
+    return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-facts-{round_number}"

@@ -23,7 +23,8 @@ class ActionModule(BaseAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         settings = Settings(self, task_vars)
         options = settings.options
-        before, after = (_opened(arguments, options, name) for name in ("before", "after"))
+        before = _open_side("before", arguments, options)
+        after = _open_side("after", arguments, options)
         if before.path.resolve() == after.path.resolve():
             raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
         for record in (before, after):
@@ -31,20 +32,26 @@ class ActionModule(BaseAction):
             record.manifest["judged_by"] = rules
             if note:
                 self.note(f"{display.short_path(record.path)}: {note}")
-        compared = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"]))
-        text = comparison_screen(compared, display.width(), display.coloured(options["color"]))
-        where = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
-        self.say(f"\n{text}\n{where}")
-        causes, exceeded = compared["causes"], compared["verdict"]["exceeded"]
+        comparison = common.as_user_error(lambda: pipeline.compare(before, after, options["fail_on"]))
+        text = comparison_screen(comparison, display.width(), display.coloured(options["color"]))
+        report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
+        self.say(f"\n{text}\n{report_line}")
+        causes = comparison["causes"]
+        exceeded = comparison["verdict"]["exceeded"]
+        titles = {change: [cause["title"] for cause in causes[change]] for change in ("new", "still", "gone")}
+        summary = ""
+        if exceeded:
+            summary = t("compare.verdict", n=len(causes["new"]), when=moment(comparison["before"]["started"]))
         return {
             "comparison": str(after.path / "comparison.json"),
-            **{name: [cause["title"] for cause in causes[name]] for name in ("new", "still", "gone")},
-            "summary": t("compare.verdict", n=len(causes["new"]), when=moment(compared["before"]["started"])) if exceeded else "",
+            **titles,
+            "summary": summary,
             "exceeded": exceeded,
         }
 
 
-def _opened(arguments: Mapping[str, Any], options: Mapping[str, Any], name: str) -> Record:
+def _open_side(name: str, arguments: Mapping[str, Any], options: Mapping[str, Any]) -> Record:
+    """Open the record "before" or "after". The task's argument takes precedence over the option."""
     path = arguments.get(name) or options[name]
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"

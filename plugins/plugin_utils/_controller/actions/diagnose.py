@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from .. import pipeline
@@ -33,21 +33,23 @@ class ActionModule(FleetAction):
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
             self.note(note)
-        told = summary(diagnosis)
+        verdict_line = summary(diagnosis)
         if record.manifest.get("recheck"):
             try:
-                told = f"{self._since(record)} ({told})"
+                verdict_line = f"{self._report_fixes(record)} ({verdict_line})"
             except UserError as error:
                 self.note(f"not compared with the earlier run: {one_line(error)}")
+
         # Write files after printing, so that a full or slow disk does not delay the result.
-        failed = list(diagnosis["tool_errors"])
+        tool_errors = list(diagnosis["tool_errors"])
         try:
-            failed += pipeline.render(record, diagnosis)
+            tool_errors += pipeline.render(record, diagnosis)
         except RecordError as error:
             self.note(f"there is no report: {error}")
         # Going back to a record must not delete its neighbours: other slices, or the one that is being rechecked.
         if not options["record"] and record.path.parent == public.record_dir(options["record_dir"]):
             prune(record.path, options["keep_records"])
+
         result = {
             "record": str(record.path),
             "report": str(record.path / "report.html"),
@@ -56,41 +58,47 @@ class ActionModule(FleetAction):
             "worst": diagnosis["verdict"]["worst"],
             "exceeded": diagnosis["verdict"]["exceeded"],
             "outcome": diagnosis["verdict"]["outcome"],
-            "summary": told,
-            "tool_errors": failed,
+            "summary": verdict_line,
+            "tool_errors": tool_errors,
         }
-        of_run = task_vars.get("ansible_play_hosts_all") or ()
-        # The first host of the play that sets the exit code, which Ansible marks as failed.
-        blamed = next((host for host in ("localhost", *concerned(diagnosis)) if host in of_run), "localhost")
+        blamed = _host_to_blame(diagnosis, common.play_hosts(task_vars))
         return {
             **result,
             "ansible_facts": {"midonet_run": {"record": str(record.path), "diagnosed": result, "blamed": blamed}},
             # As set_stats does: AWX keeps these for the next job of a workflow.
-            "ansible_stats": {"data": _artifacts(record, diagnosis, told), "per_host": False, "aggregate": False},
+            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict_line), "per_host": False, "aggregate": False},
         }
 
-    def _since(self, record: Record) -> str:
+    def _report_fixes(self, record: Record) -> str:
         """Print the causes fixed since the rechecked record, and return a one-line summary."""
         before = common.open_record(record.manifest["recheck"]["record"])
         before.manifest["judged_by"] = record.manifest["judged_by"]
-        fixed, told = changes(common.as_user_error(lambda: pipeline.compare(before, record)))
+        fixed, changes_line = changes(common.as_user_error(lambda: pipeline.compare(before, record)))
         self.say("".join(f"{t('word.fixed'):<7} {title}\n" for title in fixed))
-        return told
+        return changes_line
 
 
-def concerned(diagnosis: Mapping[str, Any]) -> Iterator[str]:
+def _host_to_blame(diagnosis: Mapping[str, Any], play_hosts: Collection[str]) -> str:
+    """The first host of the play that sets the exit code, which Ansible marks as failed."""
+    candidates = ("localhost", *_affected_hosts(diagnosis))
+    return next((host for host in candidates if host in play_hosts), "localhost")
+
+
+def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
     """The hosts that a verdict is about, those at fault first."""
     for cause in diagnosis["causes"]:
         yield from sorted(hosts_at_fault(cause["findings"]))
-    for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"], *(cause["explains"] for cause in diagnosis["causes"])):
+    for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"]):
         yield from group["hosts"]
+    for cause in diagnosis["causes"]:
+        yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Mapping[str, Any], told: str) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict_line: str) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     return {
         "midonet_outcome": diagnosis["verdict"]["outcome"],
-        "midonet_summary": told,
+        "midonet_summary": verdict_line,
         "midonet_causes": causes,
         "midonet_report": str(record.path / "report.html"),
     }

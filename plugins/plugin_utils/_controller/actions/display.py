@@ -20,7 +20,8 @@ _WIDTH = shutil.get_terminal_size((100, 24)).columns
 _COLOURED = bool(color.ANSIBLE_COLOR)
 
 # The range of readable widths.
-_NARROWEST, _WIDEST = 60, 160
+_NARROWEST = 60
+_WIDEST = 160
 
 
 def width() -> int:
@@ -28,11 +29,11 @@ def width() -> int:
     return max(_NARROWEST, min(_WIDTH, _WIDEST))
 
 
-def coloured(wanted: str) -> bool:
+def coloured(setting: str) -> bool:
     """Whether to print colours: always, never, or as Ansible does (auto). NO_COLOR counts for auto."""
-    if wanted == "auto":
+    if setting == "auto":
         return _COLOURED and not os.environ.get("NO_COLOR")
-    return wanted == "always"
+    return setting == "always"
 
 
 def short_path(path: Path) -> str:
@@ -56,7 +57,7 @@ class _BrokenPipeSafe:
         try:
             self._stream.write(text)
         except OSError:
-            self._let_go()
+            self._redirect_to_devnull()
         return len(text)
 
     def flush(self) -> None:
@@ -64,12 +65,12 @@ class _BrokenPipeSafe:
         try:
             self._stream.flush()
         except OSError:
-            self._let_go()
+            self._redirect_to_devnull()
 
-    def _let_go(self) -> None:
-        nowhere = os.open(os.devnull, os.O_WRONLY)
-        os.dup2(nowhere, self._stream.fileno())
-        os.close(nowhere)
+    def _redirect_to_devnull(self) -> None:
+        devnull = os.open(os.devnull, os.O_WRONLY)
+        os.dup2(devnull, self._stream.fileno())
+        os.close(devnull)
 
 
 def ignore_broken_pipes() -> None:

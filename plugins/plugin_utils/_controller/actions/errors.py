@@ -19,9 +19,9 @@ NAME = "midonet.diagnostics"
 # The file in a record that holds tracebacks of internal errors.
 ERRORS = "errors.log"
 
-_HEAD = "==== "
-_LONGEST = 300
-_LOG_CAP = 16 * 1024 * 1024
+_ENTRY_PREFIX = "==== "
+_MAX_LINE_LENGTH = 300
+_MAX_LOG_BYTES = 16 * 1024 * 1024
 
 
 class UserError(Exception):
@@ -30,8 +30,15 @@ class UserError(Exception):
 
 def one_line(text: object) -> str:
     """Any text as one readable line, without escape codes."""
-    line = "".join(char if char.isprintable() else "?" for char in " ".join(str(text).split()))
-    return line if len(line) <= _LONGEST else line[: _LONGEST - 1] + "…"
+    line = printable(" ".join(str(text).split()))
+    if len(line) > _MAX_LINE_LENGTH:
+        return line[: _MAX_LINE_LENGTH - 1] + "…"
+    return line
+
+
+def printable(text: str) -> str:
+    """Replace control characters with question marks."""
+    return "".join(char if char.isprintable() else "?" for char in text)
 
 
 def without_secrets(text: str) -> str:
@@ -48,11 +55,12 @@ def without_secrets(text: str) -> str:
 def reason_of(error: BaseException) -> str:
     """What failed and where, in one line: "ValueError: … (checks/evaluate.py line 12)"."""
     frames = traceback.extract_tb(error.__traceback__)
-    own = [frame for frame in frames if "midonet" in frame.filename] or frames
+    own_frames = [frame for frame in frames if "midonet" in frame.filename] or frames
     place = ""
-    if own:
-        file = Path(own[-1].filename)
-        place = f" ({file.parent.name}/{file.name} line {own[-1].lineno})"
+    if own_frames:
+        innermost = own_frames[-1]
+        file = Path(innermost.filename)
+        place = f" ({file.parent.name}/{file.name} line {innermost.lineno})"
     return one_line(f"{type(error).__name__}: {without_secrets(str(error))}") + place
 
 
@@ -73,7 +81,12 @@ def refused(error: UserError) -> dict[str, Any]:
 
 def crashed(error: BaseException) -> dict[str, Any]:
     """Task result for an internal error that prevents a report."""
-    return internal_error_result(f"{NAME} hit an internal error: {reason_of(error)}", midonet_error="crashed")
+    return crash_result(reason_of(error))
+
+
+def crash_result(reason: str) -> dict[str, Any]:
+    """Task result that reports an internal error with this reason."""
+    return internal_error_result(f"{NAME} hit an internal error: {reason}", midonet_error="crashed")
 
 
 def log_internal_error(record: str, where: str, error: BaseException) -> None:
@@ -83,12 +96,12 @@ def log_internal_error(record: str, where: str, error: BaseException) -> None:
     """
     try:
         now = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        entry = f"{_HEAD}{now} {one_line(where)}: {reason_of(error)}\n{full_text(error)}\n"
-        handle = os.open(Path(record) / ERRORS, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
+        entry = f"{_ENTRY_PREFIX}{now} {one_line(where)}: {reason_of(error)}\n{full_text(error)}\n"
+        descriptor = os.open(Path(record) / ERRORS, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
         try:
-            os.write(handle, entry.encode("utf-8", "backslashreplace"))
+            os.write(descriptor, entry.encode("utf-8", "backslashreplace"))
         finally:
-            os.close(handle)
+            os.close(descriptor)
     except OSError:
         pass
 
@@ -98,7 +111,12 @@ def logged_internal_errors(record: str) -> list[str]:
     try:
         from ..record.files import Directory  # noqa: PLC0415 (as above)
 
-        lines = Directory(Path(record)).read(ERRORS, cap=_LOG_CAP)[0].decode("utf-8", "replace").splitlines()
+        content, _truncated = Directory(Path(record)).read(ERRORS, cap=_MAX_LOG_BYTES)
     except OSError:
         return []
-    return [line[len(_HEAD) :].partition(" ")[2] for line in lines if line.startswith(_HEAD)]
+    messages = []
+    for line in content.decode("utf-8", "replace").splitlines():
+        if line.startswith(_ENTRY_PREFIX):
+            _timestamp, _space, message = line.removeprefix(_ENTRY_PREFIX).partition(" ")
+            messages.append(message)
+    return messages

@@ -5,21 +5,20 @@
 Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one.
 
 To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_modules.py), document it in plugins/modules, and run
-`make generate`. Most facts need no module of their own,
-because midonet_facts returns them all.
+`make generate`. Most facts need no module of their own, because midonet_facts returns them all.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from ansible.errors import AnsibleError
 
 from ....module_utils._host import facts as host_facts
-from ....module_utils._host.collector.command import Command
+from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.facts.probes import PING_HEADERS
 from ....module_utils._host.facts.topology import Host, ZoneMember
@@ -40,7 +39,7 @@ _OPTIONS = (
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
 
-# Commands that a subsystem reads in addition to its ITEMS.
+# Commands that a subsystem reads in addition to its COMMANDS.
 ALSO: dict[str, tuple[str, ...]] = {
     "api": ("agent.processes",),
     "cassandra": ("agent.processes",),
@@ -72,46 +71,64 @@ class InfoQuery:
     learns_from: tuple[str, ...] = ()
 
 
-def _bindings(facts: HostFacts) -> dict[str, Any]:
+def _bindings_view(facts: HostFacts) -> dict[str, Any]:
     """This host's bindings and the state of their interfaces; all bindings if it has no host ID."""
-    agent, links, datapath, topology = facts["agent"], facts["links"], facts["datapath"], facts["topology"]
-    host_id, bindings = agent and agent["host_id"], topology and topology["bindings"]
-    up = None if links is None else {link["name"]: link["admin_up"] for link in links}
-    ports = None if datapath is None or datapath["ports"] is None else {port["name"] for port in datapath["ports"]}
+    host_id = facts["agent"]["host_id"] if facts["agent"] else None
+    datapath_ports = _datapath_port_names(facts)
     return {
         "host_id": host_id,
-        "bindings": None
-        if bindings is None
-        else [
-            {**binding, **_attached(binding["interface"], up, ports, binding["host_id"] == host_id)}
-            for binding in bindings
-            if host_id is None or binding["host_id"] == host_id
-        ],
-        "ports": None if ports is None else sorted(ports),
+        "bindings": _bindings_of(facts, host_id),
+        "ports": None if datapath_ports is None else sorted(datapath_ports),
     }
 
 
-def _attached(interface: str | None, up: Mapping[str, bool] | None, ports: set[str] | None, own: bool) -> dict[str, bool | None]:
+def _bindings_of(facts: HostFacts, host_id: str | None) -> list[dict[str, Any]] | None:
+    topology = facts["topology"]
+    if topology is None or topology["bindings"] is None:
+        return None
+    admin_up = None if facts["links"] is None else {link["name"]: link["admin_up"] for link in facts["links"]}
+    datapath_ports = _datapath_port_names(facts)
+    bindings: list[dict[str, Any]] = []
+    for binding in topology["bindings"]:
+        if binding["host_id"] == host_id:
+            bindings.append({**binding, **_interface_state(binding["interface"], admin_up, datapath_ports)})
+        elif host_id is None:
+            # It may belong to another host, so this host's interfaces say nothing about it.
+            bindings.append({**binding, **_interface_state(binding["interface"], None, None)})
+    return bindings
+
+
+def _datapath_port_names(facts: HostFacts) -> set[str] | None:
+    datapath = facts["datapath"]
+    if datapath is None or datapath["ports"] is None:
+        return None
+    return {port["name"] for port in datapath["ports"]}
+
+
+def _interface_state(interface: str | None, admin_up: Mapping[str, bool] | None, datapath_ports: set[str] | None) -> dict[str, bool | None]:
     """Whether an interface exists, is up and is in the datapath; None where unknown."""
-    return {
-        "link_exists": interface in up if own and up is not None else None,
-        "link_up": up.get(interface or "") if own and up is not None else None,
-        "in_datapath": interface in ports if own and ports is not None else None,
-    }
+    state: dict[str, bool | None] = {"link_exists": None, "link_up": None, "in_datapath": None}
+    if admin_up is not None:
+        state["link_exists"] = interface in admin_up
+        state["link_up"] = admin_up.get(interface or "")
+    if datapath_ports is not None:
+        state["in_datapath"] = interface in datapath_ports
+    return state
 
 
-def _zones(facts: HostFacts) -> dict[str, Any]:
+def _zones_view(facts: HostFacts) -> dict[str, Any]:
     """Tunnel zones with member details."""
     topology = facts["topology"]
     if topology is None or topology["zones"] is None:
         return {"tunnel_zones": None}
-    members, hosts = topology["members"], {host["id"]: host for host in topology["hosts"] or ()}
-    return {
-        "tunnel_zones": [
-            {**zone, "members": None if members is None else [_member(one, hosts) for one in members if one["zone"] == zone["id"]]}
-            for zone in topology["zones"]
-        ]
-    }
+    hosts = {host["id"]: host for host in topology["hosts"] or ()}
+    zones = []
+    for zone in topology["zones"]:
+        members = None
+        if topology["members"] is not None:
+            members = [_member(member, hosts) for member in topology["members"] if member["zone"] == zone["id"]]
+        zones.append({**zone, "members": members})
+    return {"tunnel_zones": zones}
 
 
 def _member(member: ZoneMember, hosts: Mapping[str, Host]) -> dict[str, Any]:
@@ -119,7 +136,7 @@ def _member(member: ZoneMember, hosts: Mapping[str, Host]) -> dict[str, Any]:
     return {"host_id": member["host_id"], "host": host["name"], "alive": host["alive"], "address": member["address"]}
 
 
-def _prefix(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
+def _prefix_params(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
     """The requested prefix, if any."""
     text = str(arguments.get("prefix") or "").strip()
     if not text:
@@ -131,78 +148,107 @@ def _prefix(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
     return {"bgp_prefix": [str(network.network_address), str(network.prefixlen)]}
 
 
-def _servers(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
+def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
     """The servers in this host's configuration. Raises Missing if there are none."""
-    config = facts["agent"] and facts["agent"]["config"]
-    servers = {key: config[key] for key in ("zookeeper_servers", "cassandra_servers")} if config else {}
-    named = {name: addresses for name, addresses in servers.items() if addresses}
-    if not named:
-        why = next((reason for reason in facts["about"]["agent"]["reason"].split("; ") if reason.startswith("agent.config")), "")
-        raise host_facts.Missing("no servers to test" + (f": {why}" if why else ": the MidoNet configuration lists none"))
-    return named
+    config = facts["agent"]["config"] if facts["agent"] else None
+    if config:
+        servers = {"zookeeper_servers": config["zookeeper_servers"], "cassandra_servers": config["cassandra_servers"]}
+        listed = {name: addresses for name, addresses in servers.items() if addresses}
+        if listed:
+            return listed
+    for reason in facts["about"]["agent"]["reason"].split("; "):
+        if reason.startswith("agent.config"):
+            raise host_facts.Missing(f"no servers to test: {reason}")
+    raise host_facts.Missing("no servers to test: the MidoNet configuration lists none")
 
 
-def _probes(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
+def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
     """The peers, source address and payload size for pings. Raises Missing if they cannot be determined."""
-    peers = [_address("peers", peer) for peer in arguments["peers"]]
+    peers = [_parse_address("peers", peer) for peer in arguments["peers"]]
     if not peers:
         raise UserError("ping_info: peers is empty")
-    source = _address("source", arguments["source"]) if arguments.get("source") else _source(facts, peers[0])
+    source = _parse_address("source", arguments["source"]) if arguments.get("source") else _source_address(facts, peers[0])
     if source is None:
         raise host_facts.Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
-    size = arguments.get("payload_bytes") or _payload(facts, source)
+    payload_bytes = arguments.get("payload_bytes") or _full_size_payload(facts, source)
     params: dict[str, Any] = {"tunnel_address": str(source), "tunnel_peers": [str(peer) for peer in peers]}
-    return {**params, "tunnel_payload": str(size)} if size else params
+    if payload_bytes:
+        params["tunnel_payload"] = str(payload_bytes)
+    return params
 
 
-def _address(option: str, text: str) -> IPv4Address:
+def _parse_address(option: str, text: str) -> IPv4Address:
     try:
         return IPv4Address(str(text).strip())
     except ValueError:
         raise UserError(f"ping_info: {option}: {text!r} is not an IPv4 address") from None
 
 
-def _source(facts: HostFacts, peer: IPv4Address) -> IPv4Address | None:
+def _source_address(facts: HostFacts, peer: IPv4Address) -> IPv4Address | None:
     """The source address of the route to the peer."""
-    ways = [
-        (network.prefixlen, -route["metric"], route)
-        for route in facts["routes"] or ()
-        if route["type"] == "unicast" and not route["linkdown"] and peer in (network := _network(route["destination"]))
-    ]
-    if not ways:
+    usable = [route for route in facts["routes"] or () if route["type"] == "unicast" and not route["linkdown"]]
+    matching = [route for route in usable if peer in _network(route["destination"])]
+    if not matching:
         return None
-    route = max(ways, key=lambda way: way[:2])[2]
-    own = [one["address"] for one in facts["addresses"] or () if one["link"] == route["link"] and one["family"] == "inet"]
-    return next((IPv4Address(one) for one in (route["source"], *own) if one), None)
+    # The longest prefix wins, then the lowest metric.
+    best = max(matching, key=lambda route: (_network(route["destination"]).prefixlen, -route["metric"]))
+    if best["source"]:
+        return IPv4Address(best["source"])
+    for address in facts["addresses"] or ():
+        if address["link"] == best["link"] and address["family"] == "inet" and address["address"]:
+            return IPv4Address(address["address"])
+    return None
 
 
 def _network(destination: str) -> IPv4Network:
     return IPv4Network("0.0.0.0/0" if destination == "default" else destination, strict=False)
 
 
-def _payload(facts: HostFacts, source: IPv4Address) -> int | None:
+def _full_size_payload(facts: HostFacts, source: IPv4Address) -> int | None:
     """The ping payload, in bytes, that fills the MTU of the interface with this address."""
-    links = {one["link"] for one in facts["addresses"] or () if one["address"] == str(source)}
-    sizes = [link["mtu"] for link in facts["links"] or () if link["name"] in links and link["mtu"]]
-    return min(sizes) - PING_HEADERS if sizes and min(sizes) > PING_HEADERS else None
+    link_names = {address["link"] for address in facts["addresses"] or () if address["address"] == str(source)}
+    mtus = [link["mtu"] for link in facts["links"] or () if link["name"] in link_names and link["mtu"]]
+    payload_bytes = min(mtus, default=0) - PING_HEADERS
+    return payload_bytes if payload_bytes > 0 else None
 
+
+# Commands that neither the bindings nor the tunnel zones need.
+_TOPOLOGY_DETAILS = (
+    "topology.routers",
+    "topology.host_bindings",
+    "topology.subnets",
+    "topology.machines",
+    "topology.neutron",
+    "topology.neutron_copy",
+    "topology.rest_details",
+)
 
 QUERIES: dict[str, InfoQuery] = {
-    "bgp_info": InfoQuery(("bgp",), arguments={"prefix": {"type": "str"}}, second_round=_prefix),
+    "bgp_info": InfoQuery(("bgp",), arguments={"prefix": {"type": "str"}}, second_round=_prefix_params),
     "cassandra_info": InfoQuery(("cassandra",)),
     "datapath_info": InfoQuery(("datapath", "upcalls", "tunnels")),
     "firewall_info": InfoQuery(("firewall",)),
     "host_bindings_info": InfoQuery(
         ("agent", "links", "datapath", "topology"),
         leaves_out=(
-            "agent.processes", "agent.packages", "agent.config", "agent.settings", "agent.watchdog_log", "agent.log", "agent.metrics",
-            "agent.tracers", "agent.meters", "agent.hosts", "overlay.open_vswitch", "overlay.hosts", "overlay.tunnel_zones",
-            "topology.routers", "topology.host_bindings", "topology.subnets", "topology.machines", "topology.neutron",
-            "topology.neutron_copy", "topology.rest_details",
+            "agent.processes",
+            "agent.packages",
+            "agent.config",
+            "agent.settings",
+            "agent.watchdog_log",
+            "agent.log",
+            "agent.metrics",
+            "agent.tracers",
+            "agent.meters",
+            "agent.hosts",
+            "overlay.open_vswitch",
+            "overlay.hosts",
+            "overlay.tunnel_zones",
+            *_TOPOLOGY_DETAILS,
         ),
-        view=_bindings,
+        view=_bindings_view,
     ),
-    "nsdb_info": InfoQuery(("nsdb",), second_round=_servers),
+    "nsdb_info": InfoQuery(("nsdb",), second_round=_server_params),
     "ping_info": InfoQuery(
         ("probes",),
         arguments={
@@ -210,20 +256,17 @@ QUERIES: dict[str, InfoQuery] = {
             "source": {"type": "str"},
             "payload_bytes": {"type": "int"},
         },
-        second_round=_probes,
+        second_round=_ping_params,
         learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
     "topology_info": InfoQuery(("topology",)),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
-        leaves_out=(
-            "overlay.bindings", "topology.routers", "topology.host_bindings", "topology.subnets", "topology.machines", "topology.neutron",
-            "topology.neutron_copy", "topology.rest_details",
-        ),
-        view=_zones,
+        leaves_out=("overlay.bindings", *_TOPOLOGY_DETAILS),
+        view=_zones_view,
     ),
     "zookeeper_info": InfoQuery(("zookeeper",)),
-}  # fmt: skip
+}
 
 
 class ActionModule(InfoAction):
@@ -232,10 +275,12 @@ class ActionModule(InfoAction):
     module = ""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        given = validated(self, self.module, arguments, QUERIES[self.module].arguments)
-        query = Query(given["query"], documented(self.module)) if given["query"] else None
-        result = answer(self, self.module, given, task_vars)
-        return query.result(result) if query and "unreachable" not in result else result
+        arguments = validated(self, self.module, arguments, QUERIES[self.module].arguments)
+        query = Query(arguments["query"], documented(self.module)) if arguments["query"] else None
+        result = answer(self, self.module, arguments, task_vars)
+        if query is None or "unreachable" in result:
+            return result
+        return query.result(result)
 
 
 def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -244,16 +289,19 @@ def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_var
     facts = host_facts_of(action, task_vars, query, arguments)
     if isinstance(facts, str):
         return internal_error_result(facts)
-    found = query.view(facts) if query.view else {name: value for name, value in facts.items() if name in query.subsystems}
-    about = {one: facts["about"][one] for one in query.subsystems}
-    return {**found, "about": about if len(about) > 1 else about[query.subsystems[0]]}
+    subsystems = {subsystem: value for subsystem, value in facts.items() if subsystem in query.subsystems}
+    result = query.view(facts) if query.view else subsystems
+    if len(query.subsystems) == 1:
+        return {**result, "about": facts["about"][query.subsystems[0]]}
+    return {**result, "about": {subsystem: facts["about"][subsystem] for subsystem in query.subsystems}}
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
     """Validate the arguments, including `query`, and apply defaults. Raises UserError."""
     spec = {**spec, "query": {"type": "str"}}
-    for given in sorted(set(arguments) - set(spec)):
-        raise UserError(f"{given} is not an option of {name}{public.did_you_mean(given, spec)}")
+    unknown = sorted(set(arguments) - set(spec))
+    if unknown:
+        raise UserError(f"{unknown[0]} is not an option of {name}{public.did_you_mean(unknown[0], spec)}")
     try:
         _result, valid = action.validate_argument_spec(spec)
     except AnsibleError as error:
@@ -268,88 +316,131 @@ def host_facts_of(
 
     named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
     """
-    options = public.read(task_vars, action.template, _OPTIONS)
-    host = str(task_vars["inventory_hostname"])
-    inside = common.groups_of(task_vars.get("group_names", ()), common.group_names(options))
-    address = str(action.template(task_vars.get("ansible_host") or "")) or None
-    ids = commands_of(query)
-    commands = [
-        common.with_limits(one, options) for one in common.as_user_error(common.commands) if one.id in ids and one.effect == "reads"
-    ]
-    if named:
-        groups = _groups_asked(inside, commands)
-    else:
-        groups = inside
-        commands = [
-            one
-            for one in commands
-            if one.cost == "light" and (1 in one.rounds or one.needs) and (not inside or set(one.groups) & set(inside))
-        ]
-    outputs: dict[tuple[str, int], Any] = {}
-    pseudonymiser = Pseudonymiser(collect.key_of(options["pseudonym_key"]))
-
-    def ask(number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
-        # The second call runs only the commands that needed the first one.
-        wanted = {
-            one.id: one
-            for one in commands
-            if (number in one.rounds or not one.needs) and set(one.needs) <= set(params) and bool(one.needs) == (number > 1)
-        }
-        if not wanted:
-            return collect.HostAnswer("complete")
-        answer = collect.ask(action, task_vars, host, list(wanted.values()), number, params, options)
-        clean = pseudonymiser.scrub_all(answer.outputs, wanted.values(), options["host_deadline"])
-        outputs.update(((output.item, output.round), output) for output in clean)
-        return answer
-
-    def build(answer: collect.HostAnswer) -> HostFacts:
-        about = {"name": host, "groups": groups, "address": address, "state": answer.state, "reason": reason, "clock": answer.clock or {}}
-        facts = host_facts.build(outputs, {**about, "generation": answer.generation})
-        if facts["host"]:
-            facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in inside]
-        return facts
-
-    answer = ask(1, {})
-    reason = pseudonymiser.scrub_text(answer.reason)
+    run = _QueryRun(action, task_vars, query, named)
+    answer = run.ask_first_round()
     if answer.state in ("not_reached", "failed"):
-        return reason
-    facts = build(answer)
-    why = ""
+        return answer.reason
+    facts = run.build_facts(answer)
+    why_no_second_round = ""
     try:
-        if query.second_round and (params := query.second_round(facts, arguments)):
-            ask(2, params)
-            facts = build(answer)
+        params = query.second_round(facts, arguments) if query.second_round else None
+        if params:
+            run.ask_second_round(params)
+            facts = run.build_facts(answer)
     except host_facts.Missing as missing:
-        why = str(missing)
+        why_no_second_round = str(missing)
     for name in query.subsystems:
         about = facts["about"][name]
         if about["crash"]:
             raise RuntimeError(about["crash"])
-        facts["about"][name] = about = _without(about, query.leaves_out)
-        if why:
-            about["state"], about["reason"] = "unknown" if facts.get(name) is None else "partial", why
+        about = _ignore_left_out(about, query.leaves_out)
+        if why_no_second_round:
+            about["state"] = "unknown" if facts.get(name) is None else "partial"
+            about["reason"] = why_no_second_round
+        facts["about"][name] = about
     return facts
 
 
-def _groups_asked(inside: list[str], commands: Iterable[Command]) -> list[str]:
+class _QueryRun:
+    """Runs a query's commands on the task's host, and keeps their redacted output."""
+
+    def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, named: bool) -> None:
+        self._action = action
+        self._task_vars = task_vars
+        self._options = public.read(task_vars, action.template, _OPTIONS)
+        self._host = str(task_vars["inventory_hostname"])
+        self._host_groups = common.groups_of_host(task_vars, self._options)
+        self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
+        self._pseudonymiser = Pseudonymiser(collect.key_of(self._options["pseudonym_key"]))
+        self._outputs: dict[tuple[str, int], Output] = {}
+        commands = _read_only_commands(query, self._options)
+        if named:
+            self._groups = _groups_asked(self._host_groups, commands)
+            self._commands = commands
+        else:
+            self._groups = self._host_groups
+            self._commands = [command for command in commands if _runs_by_default(command, self._host_groups)]
+
+    def ask_first_round(self) -> collect.HostAnswer:
+        """Run all commands that need no parameters."""
+        answer = self._run([command for command in self._commands if not command.needs], 1, {})
+        return replace(answer, reason=self._pseudonymiser.scrub_text(answer.reason))
+
+    def ask_second_round(self, params: Mapping[str, Any]) -> None:
+        """Run the commands that were waiting for these parameters."""
+        waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
+        self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
+
+    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
+        if not commands:
+            return collect.HostAnswer("complete")
+        answer = collect.ask(self._action, self._task_vars, self._host, commands, round_number, params, self._options)
+        for output in self._pseudonymiser.scrub_all(answer.outputs, commands, self._options["host_deadline"]):
+            self._outputs[output.item, output.round] = output
+        return answer
+
+    def build_facts(self, first_answer: collect.HostAnswer) -> HostFacts:
+        """The facts from all output so far."""
+        host = {
+            "name": self._host,
+            "groups": self._groups,
+            "address": self._address,
+            "state": first_answer.state,
+            "reason": first_answer.reason,
+            "clock": first_answer.clock or {},
+            "generation": first_answer.generation,
+        }
+        facts = host_facts.build(self._outputs, host)
+        if facts["host"]:
+            # Report only the host's real groups, not those that were added for the query.
+            facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host_groups]
+        return facts
+
+
+def _read_only_commands(query: InfoQuery, options: Mapping[str, Any]) -> list[Command]:
+    command_ids = commands_of(query)
+    all_commands = common.as_user_error(common.commands)
+    return [common.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
+
+
+def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
+    """Whether a command runs although the user did not name its subsystem. A host without groups counts as a member of all."""
+    if command.cost != "light":
+        return False
+    if 1 not in command.rounds and not command.needs:
+        return False
+    return not host_groups or common.runs_on(command, host_groups)
+
+
+def _groups_asked(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
     """The host's groups, plus any others that the commands require. Empty means all groups."""
-    others = {group for one in commands if not set(one.groups) & set(inside) for group in one.groups}
-    return sorted({*inside, *others}) if inside else []
+    if not host_groups:
+        return []
+    groups = set(host_groups)
+    for command in commands:
+        if not common.runs_on(command, host_groups):
+            groups.update(command.groups)
+    return sorted(groups)
 
 
 def commands_of(query: InfoQuery) -> set[str]:
     """Ids of the commands that a query runs."""
-    ids = {item for name in query.subsystems for item in (*host_facts.SUBSYSTEMS[name].COMMANDS, *ALSO.get(name, ()))}
-    return {*ids, *query.learns_from} - set(query.leaves_out)
+    command_ids = set(query.learns_from)
+    for name in query.subsystems:
+        command_ids.update(host_facts.SUBSYSTEMS[name].COMMANDS, ALSO.get(name, ()))
+    return command_ids - set(query.leaves_out)
 
 
-def _without(about: About, left_out: Iterable[str]) -> About:
+def _ignore_left_out(about: About, left_out: tuple[str, ...]) -> About:
     """`about` as if these commands did not exist: the module left them out on purpose."""
-    wished = {host_facts.not_collected(item) for item in left_out}
-    reasons = [reason for reason in about["reason"].split("; ") if reason not in wished]
+    expected_reasons = {host_facts.not_collected(command_id) for command_id in left_out}
+    reasons = [reason for reason in about["reason"].split("; ") if reason not in expected_reasons]
+    state = about["state"]
+    if state == "partial" and not any(reasons) and not about["unread"]:
+        state = "known"
     return {
         **about,
-        "state": "known" if about["state"] == "partial" and not any(reasons) and not about["unread"] else about["state"],
+        "state": state,
         "reason": "; ".join(reasons),
-        "evidence": [item for item in about["evidence"] if item not in set(left_out)],
+        "evidence": [command_id for command_id in about["evidence"] if command_id not in left_out],
     }

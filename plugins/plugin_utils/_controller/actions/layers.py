@@ -40,4 +40,5 @@ def role_file(role: str, *parts: str) -> Path:
 
 def role_files(*parts: str) -> list[Path]:
     """That file from every role that has it, in layer order."""
-    return [path for path in (role_file(role, *parts) for role in ROLES) if path.exists()]
+    paths = (role_file(role, *parts) for role in ROLES)
+    return [path for path in paths if path.exists()]

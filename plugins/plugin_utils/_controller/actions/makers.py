@@ -7,25 +7,33 @@ from __future__ import annotations
 import json
 from typing import Any
 
-_MISSING = "install the Python package netaddr to see who made the network card {}"
+_NETADDR_MISSING = "install the Python package netaddr to see who made the network card {}"
 
 
 def with_makers(diagnosis: dict[str, Any]) -> tuple[dict[str, Any], str]:
     """The diagnosis with the maker after each unknown card ("00:1b:21:3c:4d:5e (Intel)"), and a note when netaddr is missing."""
-    findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
-    cards = sorted({card for finding in findings if (card := finding["values"].get("card"))})
+    cards = _unknown_cards(diagnosis)
     if not cards:
         return diagnosis, ""
     try:
         # Imported only when needed: it reads a large list.
         from netaddr import EUI, AddrFormatError, NotRegisteredError  # noqa: PLC0415
     except ImportError:
-        return diagnosis, _MISSING.format(cards[0])
-    causes = json.dumps(diagnosis["causes"])
+        return diagnosis, _NETADDR_MISSING.format(cards[0])
+    # The address may appear in any text of a cause, so it is replaced in their JSON.
+    causes_json = json.dumps(diagnosis["causes"])
     for card in cards:
         try:
             maker = str(EUI(card).oui.registration().org)
         except (AddrFormatError, NotRegisteredError):
             continue
-        causes = causes.replace(card, f"{card} ({json.dumps(maker)[1:-1]})")
-    return {**diagnosis, "causes": json.loads(causes)}, ""
+        escaped_maker = json.dumps(maker)[1:-1]
+        causes_json = causes_json.replace(card, f"{card} ({escaped_maker})")
+    return {**diagnosis, "causes": json.loads(causes_json)}, ""
+
+
+def _unknown_cards(diagnosis: dict[str, Any]) -> list[str]:
+    """The MAC addresses that the causes' findings report as `card`."""
+    findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
+    cards = [finding["values"].get("card") for finding in findings]
+    return sorted({card for card in cards if card})

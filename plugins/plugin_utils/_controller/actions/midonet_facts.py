@@ -20,19 +20,22 @@ class ActionModule(InfoAction):
     """Asks from the controller; gather_facts runs the module on the host instead."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        given = validated(self, "midonet_facts", arguments, ARGUMENTS)
-        query = Query(given["query"], schema_of(HostFacts)) if given["query"] else None
-        result = answer(self, given, task_vars)
-        return query.result(result["ansible_facts"]["midonet"]) if query and "unreachable" not in result else result
+        arguments = validated(self, "midonet_facts", arguments, ARGUMENTS)
+        query = Query(arguments["query"], schema_of(HostFacts)) if arguments["query"] else None
+        task_result = answer(self, arguments, task_vars)
+        if query is None or "unreachable" in task_result:
+            return task_result
+        return query.result(task_result["ansible_facts"]["midonet"])
 
 
 def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Result of the module."""
     try:
-        wanted = wanted_subsystems(arguments["gather_subset"], SUBSYSTEMS)
+        subsystems = wanted_subsystems(arguments["gather_subset"], SUBSYSTEMS)
     except ValueError as error:
         raise UserError(str(error)) from error
-    facts = host_facts_of(action, task_vars, InfoQuery(tuple(wanted)), {}, named=names_subsystems(arguments["gather_subset"]))
+    named = names_subsystems(arguments["gather_subset"])
+    facts = host_facts_of(action, task_vars, InfoQuery(tuple(subsystems)), {}, named=named)
     if isinstance(facts, str):
         return internal_error_result(facts)
-    return {"ansible_facts": {"midonet": result(facts, wanted)}}
+    return {"ansible_facts": {"midonet": result(facts, subsystems)}}

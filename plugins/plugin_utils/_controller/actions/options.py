@@ -22,14 +22,16 @@ from .layers import GROUPS, LAYERS, ROLES
 
 PREFIX = "midonet_"
 
+_IP_PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17, "sctp": 132}
 
-class _Wrong(ValueError):
+
+class _InvalidValue(ValueError):
     """An invalid value. The message completes the sentence "… is not …"."""
 
 
 @dataclass(frozen=True)
 class Option:
-    """One public variable. `read` turns a value from anywhere (YAML, -e key=value) into its type or raises _Wrong."""
+    """One public variable. `read` turns a value from anywhere (YAML, -e key=value) into its type or raises _InvalidValue."""
 
     name: str
     read: Callable[[Any], Any]
@@ -39,21 +41,21 @@ class Option:
 
 def _text(value: Any) -> str:
     if isinstance(value, bool) or not isinstance(value, str | int | float):
-        raise _Wrong("a text")
+        raise _InvalidValue("a text")
     return str(value)
 
 
-def _name(value: Any) -> str:
+def _group_name(value: Any) -> str:
     text = _text(value).strip()
-    if not text or any(sign in text for sign in ":,&!*[]~ "):
-        raise _Wrong("the name of one inventory group")
+    if not text or any(char in text for char in ":,&!*[]~ "):
+        raise _InvalidValue("the name of one inventory group")
     return text
 
 
 def _path(value: Any) -> str:
     text = _text(value).strip()
     if "\0" in text or "\n" in text:
-        raise _Wrong("a path")
+        raise _InvalidValue("a path")
     return str(Path(text).expanduser()) if text else ""
 
 
@@ -63,19 +65,19 @@ def _list(value: Any) -> list[str]:
     if isinstance(value, str):
         value = [part.strip() for part in value.split(",")]
     if not isinstance(value, list | tuple):
-        raise _Wrong("a list, or names separated by commas")
-    return [_text(one) for one in value if one != ""]
+        raise _InvalidValue("a list, or names separated by commas")
+    return [_text(entry) for entry in value if entry != ""]
 
 
 def _paths(value: Any) -> list[str]:
-    return [_path(one) for one in _list(value)]
+    return [_path(entry) for entry in _list(value)]
 
 
 def _layers(value: Any) -> list[str]:
     names = _list(value)
     for name in names:
         if name not in LAYERS:
-            raise _Wrong(f"a list of layers: {name!r} is not one of {', '.join(LAYERS)}{did_you_mean(name, LAYERS)}")
+            raise _InvalidValue(f"a list of layers: {name!r} is not one of {', '.join(LAYERS)}{did_you_mean(name, LAYERS)}")
     return names
 
 
@@ -85,54 +87,71 @@ def _seconds(value: Any) -> float:
     except ValueError:
         number = math.nan
     if not 1 <= number <= 3600:
-        raise _Wrong("a number of seconds from 1 to 3600")
+        raise _InvalidValue("a number of seconds from 1 to 3600")
     return number
 
 
-def _maybe_whole(low: int, high: int, what: str) -> Callable[[Any], int | None]:
+def _optional_integer(low: int, high: int, what: str) -> Callable[[Any], int | None]:
+    """A reader for a whole number from `low` to `high`; an empty value becomes None."""
+
     def read(value: Any) -> int | None:
         text = _text(value).strip() if value is not None else ""
         if not text:
             return None
         if not (text.isascii() and text.isdigit() and low <= int(text) <= high):
-            raise _Wrong(f"{what} from {low} to {high}")
+            raise _InvalidValue(f"{what} from {low} to {high}")
         return int(text)
 
     return read
 
 
 def _one_of(*words: str, **aliases: str) -> Callable[[Any], str]:
+    """A reader for one of these words, or an alias of one."""
+
     def read(value: Any) -> str:
-        # YAML reads the bare words on/off/yes/no as booleans.
-        text = {True: "always", False: "never"}.get(value, "") if isinstance(value, bool) else _text(value).strip().lower()
-        text = aliases.get(text, text)
-        if text not in words:
-            raise _Wrong(f"one of {', '.join(words)}{did_you_mean(text, words)}")
-        return text
+        word = _word(value)
+        word = aliases.get(word, word)
+        if word not in words:
+            raise _InvalidValue(f"one of {', '.join(words)}{did_you_mean(word, words)}")
+        return word
 
     return read
+
+
+def _word(value: Any) -> str:
+    if isinstance(value, bool):  # YAML reads the bare words on/off/yes/no as booleans
+        return "always" if value else "never"
+    return _text(value).strip().lower()
 
 
 def _service(value: Any) -> tuple[int, int | None] | None:
     """ "icmp", "udp", "tcp/22": the number of the protocol and the port."""
     text = _text(value).strip().lower()
-    name, _slash, port = text.partition("/")
-    numbers = {"icmp": 1, "tcp": 6, "udp": 17, "sctp": 132}
-    if text and (name not in numbers or (port and not (port.isdigit() and 0 < int(port) < 65536))):
-        raise _Wrong("a protocol such as icmp, or a port such as tcp/22")
-    return (numbers[name], int(port) if port else None) if text else None
+    if not text:
+        return None
+    protocol, _slash, port = text.partition("/")
+    if protocol not in _IP_PROTOCOLS or (port and not _is_port(port)):
+        raise _InvalidValue("a protocol such as icmp, or a port such as tcp/22")
+    return _IP_PROTOCOLS[protocol], int(port) if port else None
+
+
+def _is_port(text: str) -> bool:
+    return text.isdigit() and 0 < int(text) < 65536
 
 
 def _slice(value: Any) -> tuple[int, int]:
     """ "2/7" is the second of seven slices."""
     match = re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", _text(value).strip())
-    if not match or not 1 <= int(match[1]) <= int(match[2]):
-        raise _Wrong("a slice such as 2/7, the second of seven")
-    return int(match[1]), int(match[2])
+    if match:
+        number, total = map(int, match.groups())
+        if 1 <= number <= total:
+            return number, total
+    raise _InvalidValue("a slice such as 2/7, the second of seven")
 
 
 def _switch(value: Any) -> bool:
-    return _one_of("always", "never", true="always", yes="always", false="never", no="never")(value) == "always"
+    read_word = _one_of("always", "never", true="always", yes="always", false="never", no="never")
+    return read_word(value) == "always"
 
 
 # Options whose values are never shown.
@@ -151,11 +170,13 @@ OPTIONS: dict[str, Option] = {
     option.name: option
     for option in (
         *(
-            Option(f"midonet_{group}_group", _name, group, f"The inventory group of the {group} hosts. Pass it with -e.")
+            Option(f"midonet_{group}_group", _group_name, group, f"The inventory group of the {group} hosts. Pass it with -e.")
             for group in GROUPS
         ),
         Option("midonet_record_dir", _path, "", "Where records are written, one directory per run."),
-        Option("midonet_keep_records", _maybe_whole(1, 100_000, "a number of records"), None, "How many records to keep; all when empty."),
+        Option(
+            "midonet_keep_records", _optional_integer(1, 100_000, "a number of records"), None, "How many records to keep; all when empty."
+        ),
         Option("midonet_slice", _slice, None, "The slice of the fleet to gather, such as 2/7."),
         Option("midonet_plan", _path, "", "A record of the servers, from which a slice without an API host plans its probes."),
         Option("midonet_record", _path, "", "The record to analyse or recheck."),
@@ -169,7 +190,9 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_probe", _switch, False, "Let trace send test packets between the two VMs, and between their hosts."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),
         Option("midonet_mm_trace", _switch, False, "Let trace add a tracer to the sender's agent, and explain its log."),
-        Option("midonet_debug_minutes", _maybe_whole(1, 60, "a number of minutes"), None, "Minutes of DEBUG logging on the VM's agent."),
+        Option(
+            "midonet_debug_minutes", _optional_integer(1, 60, "a number of minutes"), None, "Minutes of DEBUG logging on the VM's agent."
+        ),
         Option(OF_HOST, _path, "", "Read this host's evidence from a record instead of connecting to it."),
         Option(
             "midonet_fail_on",
@@ -195,9 +218,11 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_check_paths", _paths, [], "Files or directories with your own checks."),
         Option("midonet_host_deadline", _seconds, 30.0, "Seconds to wait for a host in each round."),
         Option("midonet_skip_evidence", _list, [], "Commands to skip: IDs, or patterns such as cassandra.*."),
-        Option("midonet_api_bytes", _maybe_whole(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."),
-        Option("midonet_log_bytes", _maybe_whole(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
-        Option("midonet_log_age_s", _maybe_whole(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
+        Option(
+            "midonet_api_bytes", _optional_integer(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."
+        ),
+        Option("midonet_log_bytes", _optional_integer(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
+        Option("midonet_log_age_s", _optional_integer(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),
         Option("midonet_color", _one_of("auto", "always", "never"), "auto", "Whether to use colours."),
         Option(SECRET, _text, "", "Keeps pseudonyms stable across runs; random by default."),
     )
@@ -216,23 +241,23 @@ def read(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: It
     Raises UserError for an invalid value.
     """
     wanted = list(names) or [name for name in OPTIONS if name != OF_HOST]
-    return {name[len(PREFIX) :]: _value(OPTIONS[name], task_vars, template) for name in wanted}
+    return {name.removeprefix(PREFIX): _value(OPTIONS[name], task_vars, template) for name in wanted}
 
 
 def _value(option: Option, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
     if option.name not in task_vars:
         return option.default
-    value = _worked_out(option.name, task_vars, template)
+    value = _evaluate(option.name, task_vars, template)
     if value is None:
         return option.default
     try:
         return option.read(value)
-    except _Wrong as error:
+    except _InvalidValue as error:
         shown = "…" if option.name == SECRET else value
         raise UserError(f"{option.name}={shown} is not {error}") from None
 
 
-def _worked_out(name: str, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
+def _evaluate(name: str, task_vars: Mapping[str, Any], template: Callable[[Any], Any]) -> Any:
     try:
         return template(task_vars[name])
     except Exception as error:  # the exception for undefined variables varies
@@ -247,14 +272,14 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
         if role in ROLES and name not in known_limits and name != fail_on_of(role):
-            near = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
-            if near:
-                raise UserError(f"{name} is not a threshold of role {role}; did you mean {near[0]}?")
+            close_matches = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
+            if close_matches:
+                raise UserError(f"{name} is not a threshold of role {role}; did you mean {close_matches[0]}?")
 
 
 def given(task_vars: Mapping[str, Any], template: Callable[[Any], Any], names: Iterable[str]) -> dict[str, Any]:
     """The templated values of the variables that are set. Raises UserError if templating fails."""
-    return {name: _worked_out(name, task_vars, template) for name in names if name in task_vars}
+    return {name: _evaluate(name, task_vars, template) for name in names if name in task_vars}
 
 
 def fail_on_of(role: str) -> str:
@@ -262,7 +287,7 @@ def fail_on_of(role: str) -> str:
     return f"{role}_fail_on"
 
 
-def look_at_fail_on(task_vars: Mapping[str, Any], template: Callable[[Any], Any], roles: Iterable[str]) -> None:
+def validate_fail_on(task_vars: Mapping[str, Any], template: Callable[[Any], Any], roles: Iterable[str]) -> None:
     """Raise UserError if a role's fail_on value is invalid.
 
     argument_specs cannot do this: its errors exit with 2, which means that faults were found.
@@ -271,12 +296,13 @@ def look_at_fail_on(task_vars: Mapping[str, Any], template: Callable[[Any], Any]
         _value(Option(name, OPTIONS["midonet_fail_on"].read, "never", ""), task_vars, template)
 
 
-def record_dir(wanted: str) -> Path:
+def record_dir(configured: str) -> Path:
     """The directory for records: the given one, ./records, or the user's state directory."""
-    if wanted:
-        return Path(wanted).absolute()
-    here = Path.cwd() / "records"
-    if os.access(here if here.exists() else here.parent, os.W_OK):
-        return here
-    state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local" / "state")
-    return Path(state) / "midonet" / "records"
+    if configured:
+        return Path(configured).absolute()
+    local = Path.cwd() / "records"
+    nearest_existing = local if local.exists() else local.parent
+    if os.access(nearest_existing, os.W_OK):
+        return local
+    state_home = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local" / "state")
+    return Path(state_home) / "midonet" / "records"

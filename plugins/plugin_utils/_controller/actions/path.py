@@ -7,8 +7,10 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import chain
+from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.collector.command import is_word
@@ -30,10 +32,13 @@ _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "mido
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
 # Mapping addresses to ports takes hundreds of requests, and the result rarely changes. Bindings and rules are always read again.
-_DIRECTORY = ("topology.subnets", "topology.machines")
-_FIREWALL, _SYNC = "underlay.firewall.ports", "topology.sync"
+_ADDRESS_COMMANDS = ("topology.subnets", "topology.machines")
+_FIREWALL_CHECK = "underlay.firewall.ports"
+_NEUTRON_SYNC_CHECK = "topology.sync"
 _REUSE_S = 180
+_RECORDS_SEARCHED = 10  # for addresses to reuse
 _ANSWERED = ("complete", "partial")
+_OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
 
 class ActionModule(FleetAction):
@@ -42,60 +47,56 @@ class ActionModule(FleetAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
         record = common.open_record(arguments.get("record"))
-        asked = named("locate" if options["vm"] else "trace", options)
-        if arguments.get("state") == "reuse":
-            return _run(record, reused=self._reuse(record, asked))
+        kind = "locate" if options["vm"] else "trace"
+        names = vm_names(kind, options)
+        state = arguments.get("state", "find")
+        if state == "reuse":
+            return _pass_on(record, reused=self._reuse(record, names))
         topology = _topology(record)
-        try:
-            ends = [paths.find(topology, text) for text in asked]
-        except paths.NotFound as error:
-            raise UserError(str(error)) from None
-        if len(ends) == 2 and ends[0]["port"] == ends[1]["port"]:
-            raise UserError(f"{' and '.join(asked)} are {'both outside the cloud' if ends[0]['outside'] else 'the same VM'}")
-        places = {name: record.host(name).address for name in record.hosts()}
-        hosts = [paths.inventory_name(end, topology, places) for end in ends]
-        if arguments.get("state", "find") == "find":
-            sites = [
-                [
-                    replace(site, host=paths.inventory_name(site.end, topology, places) or "")
-                    for site in paths.sites(topology, {}, end, None)
-                ]
-                for end in ends
-            ]
-            wanted = _find(record, ends, [site for some in sites for site in some])
-            if options["probe"] and len(ends) == 2:
-                self._announce(", ".join(wanted), t("tool.ping"))
-                record.update_manifest({"probe": not self._task.check_mode})
-            return _run(record, hosts=wanted, tools=self._tools(sites, options))
-        if len(ends) == 1:
+        ends = _find_ends(topology, names)
+        addresses = {host: record.host(host).address for host in record.hosts()}
+        if state == "find":
+            sites = [_sites_in_inventory(topology, end, addresses) for end in ends]
+            return self._plan(record, ends, sites, options)
+        hosts = [paths.inventory_name(end, topology, addresses) for end in ends]
+        if kind == "locate":
             return self._locate(record, ends[0], hosts[0], options)
         return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
 
-    def _reuse(self, record: Record, asked: Sequence[str]) -> list[str]:
+    def _plan(
+        self, record: Record, ends: Sequence[paths.End], sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Choose the hosts to query next and the opt-in tools to run on them. `sites` has a list for each end."""
+        hosts = _narrow_run(record, ends, list(chain.from_iterable(sites)))
+        if options["probe"] and len(ends) == 2:
+            self._announce(", ".join(hosts), t("tool.ping"))
+            record.update_manifest({"probe": not self._task.check_mode})
+        return _pass_on(record, hosts=hosts, tools=self._plan_tools(sites, options))
+
+    def _reuse(self, record: Record, names: Sequence[str]) -> list[str]:
         """Copy VM addresses from a recent record that has these VMs. Returns the commands that can then be skipped."""
-        for path in sorted(record.path.parent.iterdir(), reverse=True)[:10]:
+        newest_first = sorted(record.path.parent.iterdir(), reverse=True)
+        for path in newest_first[:_RECORDS_SEARCHED]:
             with contextlib.suppress(OSError, RecordError, UserError, paths.NotFound):
-                if path == record.path or time.time() - (path / "hosts").stat().st_mtime > _REUSE_S:
+                earlier = _open_if_reusable(path, record)
+                if earlier is None:
                     continue
-                old = Record.open(path)
-                if "path" not in old.manifest or old.manifest.get("reused") or _api_hosts(old) != _api_hosts(record):
-                    continue
-                topology = _topology(old)
-                ends = [paths.find(topology, text) for text in asked]
-                if any(end["troubles"] or not (end["outside"] or end["mac"]) for end in ends):
+                topology = _topology(earlier)
+                ends = [paths.find(topology, name) for name in names]
+                if any(_needs_fresh_lookup(end) for end in ends):
                     return []
-                for host in _api_hosts(old):
-                    outputs = [output for output in old.outputs(host).values() if output.item in _DIRECTORY]
-                    record.write_answer(host, old.host(host).groups, 1, "complete", "", outputs)
+                for host in _api_hosts(earlier):
+                    outputs = [output for output in earlier.outputs(host).values() if output.item in _ADDRESS_COMMANDS]
+                    record.write_answer(host, earlier.host(host).groups, 1, "complete", "", outputs)
                 record.update_manifest({"reused": path.name})
                 self.note(f"VM addresses are reused from {display.short_path(path)}")
-                return list(_DIRECTORY)
+                return list(_ADDRESS_COMMANDS)
         return []
 
-    def _tools(self, sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
+    def _plan_tools(self, sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         try:
-            steps = paths.tools.plan(sites, paths.Service(*(options["service"] or ())), options)
+            steps = paths.tools.plan(sites, _service(options), options)
         except ValueError as error:
             raise UserError(str(error)) from None
         by_host: dict[str, Any] = {}
@@ -111,56 +112,72 @@ class ActionModule(FleetAction):
 
     def _locate(self, record: Record, end: paths.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
-        has_host = host in record.hosts() and record.host(str(host)).state in _ANSWERED
+        host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
-        found = _about(diagnosis, end, host)
-        notes = _notes({str(host): paths.tools.read(record.outputs(str(host)), [end], {})} if has_host else {}, diagnosis)
-        self.say("\n" + machine_screen(end, found, has_host, notes, display.width(), display.coloured(options["color"])))
-        failures, warnings = ([one["message"] for one in found if one["status"] == status] for status in ("fail", "warn"))
-        faulty = failures or end["troubles"] or (warnings and options["fail_on"] == "warn")
-        outcome = "faults" if faulty else "healthy" if has_host or end["outside"] else "incomplete"
-        said = [*failures, *end["troubles"], *warnings, t("locate.summary", vm=end["asked"], host=end["host"])]
-        return _result(record, diagnosis, outcome, said[0], options, machine=end)
+        findings = _findings_about_vm(diagnosis, end, host)
+        tool_results = {}
+        if host_answered:
+            tool_results[str(host)] = paths.tools.read(record.outputs(str(host)), [end], {})
+        notes = _notes(tool_results, diagnosis)
+        self.say("\n" + machine_screen(end, findings, host_answered, notes, display.width(), display.coloured(options["color"])))
+
+        failures = [finding["message"] for finding in findings if finding["status"] == "fail"]
+        warnings = [finding["message"] for finding in findings if finding["status"] == "warn"]
+        if failures or end["troubles"] or (warnings and options["fail_on"] == "warn"):
+            outcome = "faults"
+        elif host_answered or end["outside"]:
+            outcome = "healthy"
+        else:
+            outcome = "incomplete"
+        problems = [*failures, *end["troubles"], *warnings]
+        summary = problems[0] if problems else t("locate.summary", vm=end["asked"], host=end["host"])
+        return _result(record, diagnosis, outcome, summary, options, machine=end)
 
     def _trace(
-        self, record: Record, topology: Topology, ends: Sequence[tuple[paths.End, str | None]], options: Mapping[str, Any]
+        self, record: Record, topology: Topology, ends_with_hosts: Sequence[tuple[paths.End, str | None]], options: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if record.host(host).state in _ANSWERED}
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
-        start, goal = ends
-        both, service = [start[0], goal[0]], paths.Service(*(options["service"] or ()))
-        tools = {host: paths.tools.read(record.outputs(host), both, paths.names_by_id(topology)) for host in facts}
-        path = paths.follow(topology, facts, start, goal, service, tools, link_rule)
-        if record.manifest.get("probe") and not paths.tools.can_probe(start[0], goal[0], service):
+        start, goal = ends_with_hosts
+        ends = [end for end, _host in ends_with_hosts]
+        source, destination = ends
+        service = _service(options)
+        tool_results = {host: paths.tools.read(record.outputs(host), ends, paths.names_by_id(topology)) for host in facts}
+
+        path = paths.follow(topology, facts, start, goal, service, tool_results, link_rule)
+        if record.manifest.get("probe") and not paths.tools.can_probe(source, destination, service):
             path = paths.without_probes(path)
-        path, causes = paths.explained(path, both, diagnosis["causes"])
-        notes = _notes(tools, diagnosis)
-        if not any(one["check"] == _FIREWALL for cause in causes for one in cause["findings"]):
-            sites = [paths.sites(topology, facts, *end) for end in ends]
-            path = paths.with_tunnel_rule(path, sites, pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL), host_rule)
+        path, causes = paths.explained(path, ends, diagnosis["causes"])
+        firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
+        if not firewall_is_a_cause:
+            sites = [paths.sites(topology, facts, end, host) for end, host in ends_with_hosts]
+            firewall_findings = pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL_CHECK)
+            path = paths.with_tunnel_rule(path, sites, firewall_findings, host_rule)
+        notes = _notes(tool_results, diagnosis)
         if service.protocol:
-            notes.append((t("groups.title"), paths.security.verdict(topology, start[0], goal[0], service)[1]))
-        self.say("\n" + path_screen(both, path, causes, notes, display.width(), display.coloured(options["color"])))
+            _allowed, explanation = paths.security.verdict(topology, source, destination, service)
+            notes.append((t("groups.title"), explanation))
+
+        self.say("\n" + path_screen(ends, path, causes, notes, display.width(), display.coloured(options["color"])))
         try:
-            record.write_text("trace.html", path_html(both, path, causes, notes))
+            record.write_text("trace.html", path_html(ends, path, causes, notes))
             self.note(display.short_path(record.path / "trace.html"), "report")
         except RecordError as error:
             self.note(f"there is no report: {error}")
-        outcome = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}[path["outcome"]]
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
-        return _result(record, diagnosis, outcome, summary, options, path=path)
+        return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
 
 
-def named(kind: str, options: Mapping[str, Any]) -> list[str]:
+def vm_names(kind: str, options: Mapping[str, Any]) -> list[str]:
     """The VM names given by the user: one for locate, two for trace. Raises UserError if one is missing."""
-    wanted = ["vm"] if kind == "locate" else ["from", "to"]
-    missing = [f"-e midonet_{name}=…" for name in wanted if not options[name]]
+    required = ["vm"] if kind == "locate" else ["from", "to"]
+    missing = [f"-e midonet_{name}=…" for name in required if not options[name]]
     if missing:
         raise UserError(f"{' '.join(missing)} is missing: name a VM by address, port, MAC address, tap or name")
     if kind != "locate" and options["from"] == options["to"]:
         raise UserError(f"midonet_from and midonet_to are both {options['to']}")
-    return [options[name] for name in wanted]
+    return [options[name] for name in required]
 
 
 def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Collection[str]) -> None:
@@ -170,79 +187,156 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
-def _run(record: Record, **facts: Any) -> dict[str, Any]:
+def _service(options: Mapping[str, Any]) -> paths.Service:
+    """The protocol and port to follow; all traffic if midonet_service is not set."""
+    return paths.Service(*(options["service"] or ()))
+
+
+def _find_ends(topology: Topology, names: Sequence[str]) -> list[paths.End]:
+    """Look up the VMs. Raises UserError if one is unknown, or if both ends of a trace are the same."""
+    try:
+        ends = [paths.find(topology, name) for name in names]
+    except paths.NotFound as error:
+        raise UserError(str(error)) from None
+    if len(ends) == 2:
+        source, destination = ends
+        if source["port"] == destination["port"]:
+            problem = "both outside the cloud" if source["outside"] else "the same VM"
+            raise UserError(f"{' and '.join(names)} are {problem}")
+    return ends
+
+
+def _sites_in_inventory(topology: Topology, end: paths.End, addresses: Mapping[str, str | None]) -> list[paths.Site]:
+    """The sites of an end, each with its host's name in the inventory."""
+    sites = paths.sites(topology, {}, end, None)
+    return [replace(site, host=paths.inventory_name(site.end, topology, addresses) or "") for site in sites]
+
+
+def _open_if_reusable(path: Path, current: Record) -> Record | None:
+    """The record at `path`, if it is a recent locate or trace that looked up the addresses itself, on the same API hosts."""
+    if path == current.path:
+        return None
+    age_s = time.time() - (path / "hosts").stat().st_mtime
+    if age_s > _REUSE_S:
+        return None
+    earlier = Record.open(path)
+    if "path" not in earlier.manifest or earlier.manifest.get("reused"):
+        return None
+    return earlier if _api_hosts(earlier) == _api_hosts(current) else None
+
+
+def _needs_fresh_lookup(end: paths.End) -> bool:
+    """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
+    return bool(end["troubles"]) or not (end["outside"] or end["mac"])
+
+
+def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     """A result that passes facts on to the next plays."""
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
 
 
-def _notes(tools: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _notes(tool_results: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
-    unchecked = [("Neutron", t("trace.not_compared", why=one["reason"])) for one in diagnosis["unknown"] if one["checks"] == [_SYNC]]
-    return [*((f"{host} {tool}", text) for host, results in tools.items() for tool, text in results.lines), *unchecked[:1]]
+    notes = []
+    for host, results in tool_results.items():
+        notes += [(f"{host} {tool}", text) for tool, text in results.lines]
+    for unknown in diagnosis["unknown"]:
+        if unknown["checks"] == [_NEUTRON_SYNC_CHECK]:
+            notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
+            break
+    return notes
 
 
 def _api_hosts(record: Record) -> dict[str, str | None]:
+    """The addresses of the API hosts, by name."""
     return {host: record.host(host).address for host in record.hosts() if "api" in record.host(host).groups}
 
 
 def _topology(record: Record) -> Topology:
     """The virtual topology from the first API host that returned one. Raises UserError if none did."""
     reasons = []
-    for host in record.hosts():
-        if "api" in record.host(host).groups:
-            facts = facts_of(record, host)
-            if facts["topology"] and facts["topology"]["all_ports"] is not None:
-                return facts["topology"]
-            reasons.append(f"{host}: {facts['about']['topology']['reason']}")
-    raise UserError(f"the API returned no virtual ports ({'; '.join(reasons[:3]) or 'no API host is in the inventory and within --limit'})")
+    for host in _api_hosts(record):
+        facts = facts_of(record, host)
+        if facts["topology"] and facts["topology"]["all_ports"] is not None:
+            return facts["topology"]
+        reasons.append(f"{host}: {facts['about']['topology']['reason']}")
+    why = "; ".join(reasons[:3]) or "no API host is in the inventory and within --limit"
+    raise UserError(f"the API returned no virtual ports ({why})")
 
 
-def _find(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> list[str]:
+def _narrow_run(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
-    outside = any(end["outside"] for end in ends)
-    known = {name: record.host(name) for name in record.hosts()}
-    wanted = {site.host for site in sites if site.host} | {name for name, entry in known.items() if outside and "gateway" in entry.groups}
-    kept = wanted | {name for name, entry in known.items() if "api" in entry.groups}
+    hosts_to_ask = {site.host for site in sites if site.host}
+    if any(end["outside"] for end in ends):
+        hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
+    kept = hosts_to_ask | set(_api_hosts(record))
     planned = record.manifest.get("hosts", {})
-    words = [[word for word in (*end["addresses"], *end["floating"], end["mac"]) if word and is_word(word)] for end in ends]
-    # Any address outside: all flows of the VM.
-    words = [some or words[1 - place] for place, some in enumerate(words)] if len(words) == 2 else words
-    peers = sorted({address for site in sites for address in site.tunnel_addresses if is_word(address)}) or ["none"]
+    left_out_before = int(record.manifest.get("left_out") or 0)
     record.update_manifest(
         {
-            "hosts": {name: planned[name] for name in sorted(kept) if name in planned},
-            "left_out": int(record.manifest.get("left_out") or 0) + len(known) - len(kept),
-            "path": {"path_from": words[0], "path_to": words[1], "path_peers": peers} if len(words) == 2 else {},
+            "hosts": {host: planned[host] for host in sorted(kept) if host in planned},
+            "left_out": left_out_before + len(record.hosts()) - len(kept),
+            "path": _flow_search_params(ends, sites),
         }
     )
-    return sorted(wanted)
+    return sorted(hosts_to_ask)
 
 
-def _about(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> list[dict[str, Any]]:
+def _flow_search_params(ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> dict[str, list[str]]:
+    """The addresses that hosts search their flows for. Only a trace has any."""
+    if len(ends) != 2:
+        return {}
+    source_terms, destination_terms = map(_search_terms, ends)
+    tunnel_addresses = chain.from_iterable(site.tunnel_addresses for site in sites)
+    peers = sorted({address for address in tunnel_addresses if is_word(address)})
+    return {
+        # An end outside the cloud may have any address, so all flows of the VM are wanted.
+        "path_from": source_terms or destination_terms,
+        "path_to": destination_terms or source_terms,
+        "path_peers": peers or ["none"],
+    }
+
+
+def _search_terms(end: paths.End) -> list[str]:
+    addresses = (*end["addresses"], *end["floating"], end["mac"])
+    return [address for address in addresses if address and is_word(address)]
+
+
+def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """All findings of these causes, warnings or symptoms."""
+    return [finding for group in groups for finding in group["findings"]]
+
+
+def _findings_about_vm(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> list[dict[str, Any]]:
     """Findings about a VM's port, tap, floating addresses and security groups, and its host's agent, worst first."""
-    groups = [*diagnosis["causes"], *diagnosis["warnings"], *(group for cause in diagnosis["causes"] for group in cause["symptoms"])]
-    found = [one for group in groups for one in group["findings"]]
-    names = {end["port"], end["interface"]} - {"", None}
-    on_host = [
-        one
-        for cause in diagnosis["causes"]
-        for one in cause["findings"]
-        if one["subject"]["host"] == host and one["check"].startswith(paths.AGENT_CHECKS) and not _is_of_one_port(one)
-    ]
-    words = {*end["floating"], *(end["security_groups"] or ()), *end["security_group_names"]}
-    on_port = [
-        one
-        for one in found
-        if one["status"] in ("fail", "warn")
-        and (
-            names & {one["subject"]["key"], one["subject"]["name"]}
-            or (one["check"] == _SYNC and one["subject"]["name"].split()[-1] in words)
-        )
-    ]
-    return sorted([*on_host, *(one for one in on_port if one not in on_host)], key=lambda one: one["status"])
+    causes = diagnosis["causes"]
+    symptoms = chain.from_iterable(cause["symptoms"] for cause in causes)
+    all_findings = _findings_of([*causes, *diagnosis["warnings"], *symptoms])
+    about_agent = [finding for finding in _findings_of(causes) if _is_about_agent(finding, host)]
+    about_vm = [finding for finding in all_findings if _is_problem_of_vm(finding, end) and finding not in about_agent]
+    return sorted([*about_agent, *about_vm], key=lambda finding: finding["status"])  # "fail" sorts before "warn"
 
 
-def _is_of_one_port(finding: Mapping[str, Any]) -> bool:
+def _is_about_agent(finding: Mapping[str, Any], host: str | None) -> bool:
+    """Whether a finding is about the agent of this host as a whole."""
+    return finding["subject"]["host"] == host and finding["check"].startswith(paths.AGENT_CHECKS) and not _is_about_one_port(finding)
+
+
+def _is_problem_of_vm(finding: Mapping[str, Any], end: paths.End) -> bool:
+    """Whether a finding is a failure or warning about the VM's port or tap, or about its objects in Neutron."""
+    if finding["status"] not in ("fail", "warn"):
+        return False
+    subject = finding["subject"]
+    port_names = {end["port"], end["interface"]} - {"", None}
+    if subject["key"] in port_names or subject["name"] in port_names:
+        return True
+    if finding["check"] != _NEUTRON_SYNC_CHECK:
+        return False
+    neutron_objects = {*end["floating"], *(end["security_groups"] or ()), *end["security_group_names"]}
+    return subject["name"].split()[-1] in neutron_objects
+
+
+def _is_about_one_port(finding: Mapping[str, Any]) -> bool:
     """Whether a finding is about one virtual port. The datapath's tunnel ports serve all VMs, and have no key."""
     return finding["subject"]["kind"] == "port" and bool(finding["subject"]["key"])
 
@@ -251,11 +345,11 @@ def _result(
     record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Mapping[str, Any], **more: Any
 ) -> dict[str, Any]:
     """As diagnose returns it, for the task that sets the exit code."""
-    counts = outcome == "faults" or (outcome == "incomplete" and not options["accept_incomplete"])
+    is_failure = outcome == "faults" or (outcome == "incomplete" and not options["accept_incomplete"])
     return {
         "record": str(record.path),
         "outcome": outcome,
-        "exceeded": counts and options["fail_on"] != "never",
+        "exceeded": is_failure and options["fail_on"] != "never",
         "summary": summary,
         "tool_errors": diagnosis["tool_errors"],
         **more,

@@ -14,8 +14,10 @@ from ..report.plain import plain
 from ..texts import t
 
 _ERASE = "\r\x1b[K"
-_NAMED = 3  # hosts that a line names
-_TERMINAL_S, _LOG_S = 0.2, 10.0  # between two updates
+_HOSTS_NAMED = 3
+# Seconds between two updates.
+_TERMINAL_S = 0.2
+_LOG_S = 10.0
 
 
 class Progress:
@@ -25,10 +27,13 @@ class Progress:
     """
 
     def __init__(self, hosts: int, deadline_s: float, output: int = 1) -> None:
-        self._hosts, self._deadline_s, self._output = hosts, deadline_s, output
+        self._hosts = hosts
+        self._deadline_s = deadline_s
+        self._output = output
         self._terminal = os.isatty(output) and os.environ.get("TERM") != "dumb"
-        self._waiting: dict[str, float] = {}
-        self._answered = self._done = 0
+        self._waiting: dict[str, float] = {}  # by host, when it was asked
+        self._answered = 0
+        self._done = 0
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
@@ -45,12 +50,15 @@ class Progress:
 
     def line(self, now: float) -> str:
         """ "812 of 1,000 answered, waiting for compute7, compute8, 21 s left". The time is known once the last host has been asked."""
-        waiting = dict(self._waiting)
+        waiting = dict(self._waiting)  # a copy, because the main thread changes it
         parts = [t("progress.answered", n=self._answered, hosts=self._hosts)]
         if waiting:
-            parts.append(t("progress.waiting", hosts=", ".join(list(waiting)[:_NAMED]), more=max(0, len(waiting) - _NAMED)))
-        if waiting and self._done + len(waiting) >= self._hosts:
-            parts.append(t("progress.left", n=max(0, round(max(waiting.values()) + self._deadline_s - now))))
+            names = list(waiting)
+            parts.append(t("progress.waiting", hosts=", ".join(names[:_HOSTS_NAMED]), more=len(names[_HOSTS_NAMED:])))
+            all_asked = self._done + len(waiting) >= self._hosts
+            if all_asked:
+                last_deadline = max(waiting.values()) + self._deadline_s
+                parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
         return plain(", ".join(parts))
 
     def erase(self) -> None:
@@ -65,9 +73,14 @@ class Progress:
         self.erase()
 
     def _run(self) -> None:
-        while not self._stopped.wait(_TERMINAL_S if self._terminal else _LOG_S):
+        interval_s = _TERMINAL_S if self._terminal else _LOG_S
+        while not self._stopped.wait(interval_s):
             line = self.line(time.monotonic())
-            self._write(_ERASE + line[: shutil.get_terminal_size().columns - 1] if self._terminal else line + "\n")
+            if self._terminal:
+                columns = shutil.get_terminal_size().columns
+                self._write(_ERASE + line[: columns - 1])
+            else:
+                self._write(line + "\n")
 
     def _write(self, text: str) -> None:
         with contextlib.suppress(OSError):

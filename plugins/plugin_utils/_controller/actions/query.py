@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Mapping
-from functools import reduce
 from typing import Any
 
 import yaml
@@ -36,56 +35,59 @@ class Query:
         try:
             self._expression = jmespath.compile(text)
         except ValueError as error:
-            place = getattr(error, "lex_position", None)
-            where = f" at character {place + 1}" if place is not None else ""
+            position = getattr(error, "lex_position", None)
+            where = f" at character {position + 1}" if position is not None else ""
             raise UserError(f"query: syntax error{where} of {text!r}; see https://jmespath.org") from error
         _schema_of(self._expression.parsed, schema)
 
     def result(self, facts: Mapping[str, Any]) -> dict[str, Any]:
         """The task result: the expression's value, and `about` for incomplete subsystems."""
         try:
-            found: dict[str, Any] = {"result": self._expression.search(facts)}
+            result: dict[str, Any] = {"result": self._expression.search(facts)}
         except ValueError as error:
             raise UserError(f"query: {one_line(error)}") from error
-        about = facts.get("about") or {}
-        if "state" in about:
-            return {**found, "about": about} if about["state"] != "known" else found
-        unsure = {name: one for name, one in about.items() if one["state"] != "known"}
-        return {**found, "about": unsure} if unsure else found
+        incomplete = _incomplete(facts.get("about") or {})
+        if incomplete:
+            result["about"] = incomplete
+        return result
+
+
+def _incomplete(about: Mapping[str, Any]) -> Mapping[str, Any]:
+    """`about` without the subsystems that are fully known. It describes a single subsystem, or has an entry for each."""
+    if "state" in about:
+        return {} if about["state"] == "known" else about
+    return {name: subsystem for name, subsystem in about.items() if subsystem["state"] != "known"}
 
 
 def documented(module: str) -> Schema:
     """The schema of a module's result, from its documentation."""
     returned = yaml.safe_load(importlib.import_module(f"{_MODULES}.{module}").RETURN)
-    return _documented({"type": "dict", "contains": returned})
+    return _schema_of_return_value({"type": "dict", "contains": returned})
 
 
-def _documented(value: Mapping[str, Any]) -> Schema:
+def _schema_of_return_value(value: Mapping[str, Any]) -> Schema:
     inner: Schema = _ANY
     if "contains" in value:
-        inner = {"type": "object", "properties": {name: _documented(part) for name, part in value["contains"].items()}}
+        inner = {"type": "object", "properties": {name: _schema_of_return_value(part) for name, part in value["contains"].items()}}
     return {"type": "array", "items": inner} if value["type"] == "list" else inner
 
 
 def _schema_of(node: Mapping[str, Any], schema: Schema) -> Schema:
     """Infer the result schema of an expression node. Raises UserError for an unknown field."""
-    kind, children = node["type"], node["children"]
+    kind = node["type"]
+    children = node["children"]
     if kind == "field":
         return _field(node["value"], schema)
     if kind in ("subexpression", "index_expression", "pipe"):
-        return reduce(lambda found, child: _schema_of(child, found), children, schema)
+        for child in children:  # each works on the result of the one before
+            schema = _schema_of(child, schema)
+        return schema
     if kind == "index":
         return _items(schema)
     if kind in ("projection", "filter_projection", "value_projection"):
-        left, right, *condition = children
-        found = _schema_of(left, schema)
-        inner = _ANY if kind == "value_projection" else _items(found)
-        for one in condition:
-            _schema_of(one, inner)
-        return {"type": "array", "items": _schema_of(right, inner)}
+        return _projection(kind, children, schema)
     if kind == "flatten":
-        inner = _items(_schema_of(children[0], schema))
-        return {"type": "array", "items": _items(inner) if "array" in types_of(inner) else inner}
+        return _flattened(_schema_of(children[0], schema))
     if kind == "multi_select_dict":
         return {"type": "object", "properties": {child["value"]: _schema_of(child["children"][0], schema) for child in children}}
     if kind == "function_expression":
@@ -97,15 +99,35 @@ def _schema_of(node: Mapping[str, Any], schema: Schema) -> Schema:
     return _ANY
 
 
+def _projection(kind: str, children: list[Mapping[str, Any]], schema: Schema) -> Schema:
+    """A projection evaluates its right side, and its filter if it has one, on each entry of its left side."""
+    left, right, *filters = children
+    collection = _schema_of(left, schema)
+    entry = _ANY if kind == "value_projection" else _items(collection)
+    for condition in filters:
+        _schema_of(condition, entry)
+    return {"type": "array", "items": _schema_of(right, entry)}
+
+
+def _flattened(schema: Schema) -> Schema:
+    entry = _items(schema)
+    if "array" in types_of(entry):
+        entry = _items(entry)
+    return {"type": "array", "items": entry}
+
+
 def _function(name: str, arguments: list[Mapping[str, Any]], schema: Schema) -> Schema:
     """Functions such as sort_by(list, &field) evaluate the field on each entry."""
-    given = [_schema_of(one, schema) for one in arguments if one["type"] != "expref"]
-    for one in arguments:
-        if one["type"] == "expref":
-            _schema_of(one["children"][0], _items(given[0]) if given else _ANY)
+    value_schemas = [_schema_of(argument, schema) for argument in arguments if argument["type"] != "expref"]
+    first = value_schemas[0] if value_schemas else _ANY
+    for argument in arguments:
+        if argument["type"] == "expref":
+            _schema_of(argument["children"][0], _items(first))
     if name in ("sort", "sort_by", "reverse"):
-        return given[0] if given else _ANY
-    return _items(given[0]) if name in ("max_by", "min_by") and given else _ANY
+        return first
+    if name in ("max_by", "min_by"):
+        return _items(first)
+    return _ANY
 
 
 def _field(name: str, schema: Schema) -> Schema:
@@ -116,10 +138,10 @@ def _field(name: str, schema: Schema) -> Schema:
         return _ANY
     if name not in fields:
         raise UserError(f"query: there is no field {name}{did_you_mean(name, fields)}")
-    found: Schema = fields[name]
-    return found
+    field: Schema = fields[name]
+    return field
 
 
 def _items(schema: Schema) -> Schema:
-    found: Schema = schema.get("items", _ANY)
-    return found
+    entry: Schema = schema.get("items", _ANY)
+    return entry

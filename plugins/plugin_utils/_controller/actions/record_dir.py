@@ -17,12 +17,13 @@ from ..record.record import JSON_CAP, Record, RecordError
 from .errors import NAME, UserError
 
 # A generous estimate of a record's size.
-_BYTES_OF_RUN, _BYTES_OF_HOST = 2_000_000, 400_000
+_BYTES_PER_RUN = 2_000_000
+_BYTES_PER_HOST = 400_000
 
-_LOOKED_AT = 20  # records searched for a healthy one
+_RECORDS_SEARCHED = 20  # for a healthy one
 
 # Record names: a timestamp, plus a number if several runs started in the same second.
-_NAME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)(?:-(\d+))?")
+_RECORD_NAME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)(?:-(\d+))?")
 _ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
 
 
@@ -30,21 +31,27 @@ def has_room(directory: Path, hosts: int) -> bool:
     """Whether `directory`, which need not exist yet, has room for a record of this size. True if it is not on a disk."""
     existing = next(path for path in (directory, *directory.parents) if path.exists())
     disk = shutil.disk_usage(existing)
-    return not disk.total or (os.access(existing, os.W_OK) and disk.free >= _BYTES_OF_RUN + hosts * _BYTES_OF_HOST)
+    if not disk.total:
+        return True
+    needed = _BYTES_PER_RUN + hosts * _BYTES_PER_HOST
+    return os.access(existing, os.W_OK) and disk.free >= needed
 
 
 def last_healthy(directory: Path) -> str:
     """The newest healthy record in `directory`; empty if there is none."""
-    newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_LOOKED_AT]
+    newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_RECORDS_SEARCHED]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-            told = json.loads(Directory(file.parent).read(file.name, cap=JSON_CAP)[0])
-            if told["verdict"]["outcome"] == "healthy" and told["verdict"]["scope"] == "":
+            content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
+            verdict = json.loads(content)["verdict"]
+            if verdict["outcome"] == "healthy" and verdict["scope"] == "":
                 return str(file.parent)
     # After a long outage, an earlier run still knows it.
     with contextlib.suppress(RecordError, OSError, LookupError, TypeError):
-        earlier = directory / Path(Record.open(newest[0].parent).manifest["last_healthy"]).name
-        return str(earlier) if earlier in records_in(directory) else ""
+        manifest = Record.open(newest[0].parent).manifest
+        remembered = directory / Path(manifest["last_healthy"]).name
+        if remembered in records_in(directory):
+            return str(remembered)
     return ""
 
 
@@ -69,8 +76,14 @@ def unused_path(directory: Path, name: str) -> Path:
 
 def records_in(directory: Path) -> list[Path]:
     """The records that runs have left in a directory, oldest first. Renamed ones and links don't count."""
-    named = ((_NAME.fullmatch(file.parent.name), file.parent) for file in directory.glob("*/manifest.json"))
-    return [path for *_order, path in sorted((name[1], int(name[2] or 1), path) for name, path in named if name and not path.is_symlink())]
+    records = []
+    for manifest in directory.glob("*/manifest.json"):
+        path = manifest.parent
+        match = _RECORD_NAME.fullmatch(path.name)
+        if match and not path.is_symlink():
+            timestamp, number = match.groups(default="1")
+            records.append((timestamp, int(number), path))
+    return [path for _timestamp, _number, path in sorted(records)]
 
 
 def prune(latest: Path, keep: int | None) -> None:
@@ -78,8 +91,20 @@ def prune(latest: Path, keep: int | None) -> None:
     records = records_in(latest.parent)
     if not keep or latest not in records:
         return
-    for path in set(records[: records.index(latest) + 1][:-keep]) - {Path(last_healthy(latest.parent))}:
+    up_to_latest = records[: records.index(latest) + 1]
+    healthy = Path(last_healthy(latest.parent))
+    for path in up_to_latest[:-keep]:
         with contextlib.suppress(RecordError, OSError, KeyError, TypeError):
-            manifest = Record.open(path).manifest
-            if manifest["tool"]["name"] == NAME and (manifest["finished"] or latest.stat().st_mtime - path.stat().st_mtime > _ABANDONED_S):
+            if path != healthy and _may_delete(path, latest):
                 shutil.rmtree(path)
+
+
+def _may_delete(path: Path, latest: Path) -> bool:
+    """Whether this collection wrote the record, and has finished or abandoned it."""
+    manifest = Record.open(path).manifest
+    if manifest["tool"]["name"] != NAME:
+        return False
+    if manifest["finished"]:
+        return True
+    age_s = latest.stat().st_mtime - path.stat().st_mtime
+    return age_s > _ABANDONED_S

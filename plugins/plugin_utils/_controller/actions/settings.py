@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -24,35 +24,45 @@ from . import options as public
 from .base import BaseAction
 from .errors import UserError
 
-_TAGS_OF_ANSIBLE = {"all", "always", "never", "tagged", "untagged"}
+_BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
 
 
 def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> list[str]:
     """The roles selected by midonet_layers, --tags and --skip-tags. The report role is always included."""
-    chosen = set(options["layers"] or layers.LAYERS)
-    given = set(task_vars.get("ansible_run_tags") or ())
-    for tag in sorted(given - set(layers.LAYERS) - _TAGS_OF_ANSIBLE):
+    tags = set(task_vars.get("ansible_run_tags") or ())
+    for tag in sorted(tags - set(layers.LAYERS) - _BUILTIN_TAGS):
         # Unknown tags may belong to an importing playbook, so only likely typos are rejected.
-        if near := public.did_you_mean(tag, layers.LAYERS):
-            raise UserError(f"--tags {tag}: there is no such layer{near}")
-    tags = given & set(layers.LAYERS)
-    if tags:
-        chosen &= tags
+        suggestion = public.did_you_mean(tag, layers.LAYERS)
+        if suggestion:
+            raise UserError(f"--tags {tag}: there is no such layer{suggestion}")
+    chosen = set(options["layers"] or layers.LAYERS)
+    tagged_layers = tags & set(layers.LAYERS)
+    if tagged_layers:
+        chosen &= tagged_layers
     chosen -= set(task_vars.get("ansible_skip_tags") or ())
     return [role for role in layers.ROLES if role in chosen or role == "report"]
 
 
 # Options that select records and only apply to one run.
-_OF_ONE_RUN = (*(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan")), public.SECRET)
+_SINGLE_RUN_OPTIONS = (
+    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan")),
+    public.SECRET,
+)
 
 
-def given(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
+def command_line_options(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
     """The Ansible connection options and collection options that this run was started with."""
-    found = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
-    files = found["inventory"] if found["inventory"] != C.DEFAULT_HOST_LIST else ()
-    found["inventory"] = [one if "," in one else display.short_path(Path(one)) for one in files or ()]
-    ours = {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _OF_ONE_RUN}
-    return {name: value for name, value in {**found, **ours}.items() if value}
+    options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
+    options["inventory"] = _inventory_sources(options["inventory"])
+    options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
+    return {name: value for name, value in options.items() if value}
+
+
+def _inventory_sources(sources: Sequence[str] | None) -> list[str]:
+    """The values of -i with short paths; empty for the default inventory. A source with a comma is a list of hosts."""
+    if not sources or sources == C.DEFAULT_HOST_LIST:
+        return []
+    return [source if "," in source else display.short_path(Path(source)) for source in sources]
 
 
 class Settings:
@@ -82,37 +92,47 @@ class Settings:
         if not self.options["waivers"]:
             return []
         path = common.file_option("midonet_waivers", self.options["waivers"])
-        known = [check.id for check in self.load_own_checks(self._own_check_files())]
-        for number, rule in enumerate(common.as_user_error(lambda: load_waivers(path)), 1):
-            if not any(fnmatchcase(check, rule.check) for check in known):
-                near = public.did_you_mean(rule.check, known)
-                raise UserError(f"{path}: waiver {number}: there is no check {rule.check}{near}")
-        data: Any = yaml.safe_load(path.read_text("utf-8"))
-        raw: list[dict[str, Any]] = data["waivers"] if isinstance(data, dict) else data
-        return [{key: value if isinstance(value, str) else str(value) for key, value in entry.items()} for entry in raw]
+        self._validate_waivers(path)
+        document: Any = yaml.safe_load(path.read_text("utf-8"))
+        waivers: list[dict[str, Any]] = document["waivers"] if isinstance(document, dict) else document
+        return [{key: str(value) for key, value in waiver.items()} for waiver in waivers]
+
+    def _validate_waivers(self, path: Path) -> None:
+        """Raise UserError if the file is invalid, or if a waiver matches no check."""
+        check_ids = [check.id for check in self._load_checks(self._custom_check_files())]
+        waivers = common.as_user_error(lambda: load_waivers(path))
+        for number, waiver in enumerate(waivers, 1):
+            if not any(fnmatchcase(check_id, waiver.check) for check_id in check_ids):
+                suggestion = public.did_you_mean(waiver.check, check_ids)
+                raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
 
     def checks(self) -> list[dict[str, Any]]:
         """The custom checks as written, validated before the run."""
-        files = self._own_check_files()
-        self.load_own_checks(files)
-        found: list[dict[str, Any]] = []
+        files = self._custom_check_files()
+        self._load_checks(files)
+        documents: list[dict[str, Any]] = []
         for file in files:
-            data = yaml.safe_load(file.read_text("utf-8"))
-            found.append({"file": file.name, **data} if isinstance(data, dict) else {"file": file.name, "checks": data})
-        return found
+            document = yaml.safe_load(file.read_text("utf-8"))
+            if not isinstance(document, dict):
+                document = {"checks": document}
+            documents.append({"file": file.name, **document})
+        return documents
 
-    def _own_check_files(self) -> list[Path]:
+    def _custom_check_files(self) -> list[Path]:
         files: list[Path] = []
         for name in self.options["check_paths"]:
             path = common.file_option("midonet_check_paths", name)
-            files += sorted([*path.glob("*.yml"), *path.glob("*.yaml")]) if path.is_dir() else [path]
+            if path.is_dir():
+                files += sorted([*path.glob("*.yml"), *path.glob("*.yaml")])
+            else:
+                files.append(path)
         return files
 
-    def load_own_checks(self, more: Iterable[Path] = ()) -> Sequence[Check]:
+    def _load_checks(self, custom_files: Sequence[Path]) -> Sequence[Check]:
         """Load the roles' checks and the given files. Raises UserError at the first error."""
-        files = list(more)
-        own = layers.role_files("checks.yml")
-        return common.as_user_error(lambda: load_checks([*own, *files]) if files else pipeline.collection_checks())
+        if not custom_files:
+            return common.as_user_error(pipeline.collection_checks)
+        return common.as_user_error(lambda: load_checks([*layers.role_files("checks.yml"), *custom_files]))
 
     def rules(self) -> dict[str, Any]:
         """This run's rules, in manifest format."""
@@ -122,7 +142,7 @@ class Settings:
             "checks": self.checks(),
             "roles": layers_of_run(self._vars, self.options),
             "options": {"layers": self.options["layers"]},
-            **self._of_the_exit_code(),
+            **self._exit_code_rules(),
         }
 
     def rules_for(self, record: Record) -> tuple[dict[str, Any], str]:
@@ -130,33 +150,53 @@ class Settings:
 
         A record's own waivers could hide findings, so its rules only apply with midonet_rules=record. Explicit options still override them.
         """
-        then, ours = record.manifest, self.rules()
-        own = _own_rules(then, ours)
+        current = self.rules()
+        differences = _describe_differences(record.manifest, current)
         if self.options["rules"] == "record":
-            limits = then.get("limits")
-            given = {**(limits if isinstance(limits, dict) else {}), **self.given_limits()}
-            rules = {"limits": common.as_user_error(lambda: with_given(self.default_limits(), given)), **self._of_the_exit_code()}
-            rules.update({name: ours[name] for name in ("waivers", "checks") if ours[name]})
-            if ours["roles"] != list(layers.ROLES):
-                rules.update({name: ours[name] for name in ("roles", "options")})
-            return rules, f"used: {own} that came with the record" if own else ""
-        return ours, f"not used: {own} that came with the record; -e midonet_rules=record uses them" if own else ""
+            rules = self._overrides(record.manifest, current)
+            note = f"used: {differences} that came with the record"
+        else:
+            rules = current
+            note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
+        return rules, note if differences else ""
 
-    def _of_the_exit_code(self) -> dict[str, Any]:
+    def _overrides(self, manifest: Mapping[str, Any], current: Mapping[str, Any]) -> dict[str, Any]:
+        """The rules to apply on top of a record's own: only what the user has set for this run."""
+        limits = {**_recorded_limits(manifest), **self.given_limits()}
+        rules = {"limits": common.as_user_error(lambda: with_given(self.default_limits(), limits)), **self._exit_code_rules()}
+        for name in ("waivers", "checks"):
+            if current[name]:
+                rules[name] = current[name]
+        layers_were_chosen = current["roles"] != list(layers.ROLES)
+        if layers_were_chosen:
+            rules["roles"] = current["roles"]
+            rules["options"] = current["options"]
+        return rules
+
+    def _exit_code_rules(self) -> dict[str, Any]:
         """Exit code options, which are never taken from a record."""
         return {"threshold": self.options["fail_on"], "accept_incomplete": self.options["accept_incomplete"]}
 
 
-def _list(value: Any) -> list[Any]:
-    return value if isinstance(value, list) else []
+def _recorded_limits(manifest: Mapping[str, Any]) -> dict[str, Any]:
+    limits = manifest.get("limits")
+    return limits if isinstance(limits, dict) else {}
 
 
-def _own_rules(then: Mapping[str, Any], ours: Mapping[str, Any]) -> str:
-    limits = then.get("limits")
-    theirs = {name: value for name, value in (limits if isinstance(limits, dict) else {}).items() if name in ours["limits"]}
-    several = {
-        "waiver": len([one for one in _list(then.get("waivers")) if one not in ours["waivers"]]),
-        "check": len([one for one in _list(then.get("checks")) if one not in ours["checks"]]),
-        "threshold": len([name for name, value in theirs.items() if value != ours["limits"][name]]),
+def _count_only_recorded(recorded: Any, current: list[Any]) -> int:
+    """How many of a record's waivers or checks this run does not have."""
+    if not isinstance(recorded, list):
+        return 0
+    return sum(entry not in current for entry in recorded)
+
+
+def _describe_differences(manifest: Mapping[str, Any], current: Mapping[str, Any]) -> str:
+    """The record's rules that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
+    limits = current["limits"]
+    changed_limits = [name for name, value in _recorded_limits(manifest).items() if name in limits and value != limits[name]]
+    differences = {
+        "waiver": _count_only_recorded(manifest.get("waivers"), current["waivers"]),
+        "check": _count_only_recorded(manifest.get("checks"), current["checks"]),
+        "threshold": len(changed_limits),
     }
-    return ", ".join(count(number, word) for word, number in several.items() if number)
+    return ", ".join(count(number, noun) for noun, number in differences.items() if number)

@@ -26,17 +26,17 @@ from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailur
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Params
 from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
-from .errors import UserError
+from .errors import UserError, printable
 
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
 
 # The collector measures its own time in hundredths of a second, at both ends.
-_GRAIN_S = 0.01
+_CLOCK_RESOLUTION_S = 0.01
 
 _NEEDS_TERMINAL = re.compile(r"must have a tty|no tty present|must be run from a terminal|you must have a terminal", re.IGNORECASE)
-_AFTER_PREAMBLE = re.compile(r"^.*(?:reached over ssh|to the host via ssh): ?", re.DOTALL)
-_OF_SSH_ITSELF = re.compile(
+_ANSIBLE_PREAMBLE = re.compile(r"^.*(?:reached over ssh|to the host via ssh): ?", re.DOTALL)
+_SSH_NOISE = re.compile(
     r"^(debug\d:|OpenSSH_|Warning: Permanently added|Pseudo-terminal|Connection to \S+ closed|Shared connection|"
     r"Transferred: |Bytes per|Authenticated to|#\d+ )"
 )
@@ -84,90 +84,102 @@ class Transport:
         self._action = action
         self._task_vars = task_vars
 
-    def run(self, items: Sequence[Command], params: Params | None, deadline_s: float, round: int = 1, token_key: str = "") -> Answer:
+    def run(
+        self, commands: Sequence[Command], params: Params | None, deadline_s: float, round_number: int = 1, token_key: str = ""
+    ) -> Answer:
         """Run these commands on the host.
 
         token_key   the pseudonym key; only ever sent on standard input
         The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
         Raises NotReached, HostSlow (also HostFailed); UserError for a task that cannot be run so.
         """
-        self._refuse()
+        self._refuse_unsupported()
         nonce = secrets.token_hex(16)
-        with self._unseen(), self._alarm(deadline_s):
-            if self._takes_input():
-                text = script.compile_script(items, nonce, deadline_s, params, token_key=token_key)
-                reply = self._call(script.invocation(nonce), text.encode("utf-8", "surrogateescape"))
-                if isinstance(reply, HostFailed):
-                    if not _NEEDS_TERMINAL.search(str(reply)):
-                        raise reply
-                elif not self._wants_terminal(reply, nonce):
-                    return self._answer([reply], nonce, items, round)
-            return self._by_argument(items, nonce, params, deadline_s, round)
+        with self._hidden_from_logs(), self._alarm(deadline_s):
+            if self._supports_stdin():
+                text = script.compile_script(commands, nonce, deadline_s, params, token_key=token_key)
+                reply = self._run_from_stdin(text, nonce)
+                if reply is not None:
+                    return self._decode([reply], nonce, commands, round_number)
+            return self._run_as_arguments(commands, nonce, params, deadline_s, round_number)
 
-    # -- what cannot be -------------------------------------------------------------------------------------------------------------
-
-    def _refuse(self) -> None:
+    def _refuse_unsupported(self) -> None:
         if C.DEFAULT_DEBUG:
             raise UserError("ANSIBLE_DEBUG prints all host output, including secrets: unset it, or replay a record")
         if getattr(self._action._task, "async_val", 0):
             raise UserError("async cannot be used here: output is read from the open connection")
 
-    def _takes_input(self) -> bool:
+    def _supports_stdin(self) -> bool:
         connection = self._action._connection
         become = connection.become
         # ansible-core before 2.19 has no such attribute and special-cases "su".
-        carries = become is None or getattr(become, "pipelining", become.name.rpartition(".")[2] != "su")
-        return bool(connection.has_pipelining and carries)
+        become_passes_stdin = become is None or getattr(become, "pipelining", become.name.rpartition(".")[2] != "su")
+        return bool(connection.has_pipelining and become_passes_stdin)
 
-    def _wants_terminal(self, reply: _Reply, nonce: str) -> bool:
-        return reply.code != 0 and nonce not in reply.stdout and bool(_NEEDS_TERMINAL.search(reply.stderr + reply.stdout))
+    def _run_from_stdin(self, text: str, nonce: str) -> _Reply | None:
+        """Send the script on standard input. Returns None if privilege escalation insists on a terminal."""
+        try:
+            reply = self._call(script.invocation(nonce), text.encode("utf-8", "surrogateescape"))
+        except HostFailed as failure:
+            if _NEEDS_TERMINAL.search(str(failure)):
+                return None
+            raise
+        never_started = reply.code != 0 and nonce not in reply.stdout
+        if never_started and _NEEDS_TERMINAL.search(reply.stderr + reply.stdout):
+            return None
+        return reply
 
-    # -- calls ----------------------------------------------------------------------------------------------------------------------
-
-    def _by_argument(self, items: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, round: int) -> Answer:
+    def _run_as_arguments(
+        self, commands: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, round_number: int
+    ) -> Answer:
         """Send the commands in several calls that share the deadline. Calls that do not start in time are omitted."""
         replies: list[_Reply] = []
         end = time.monotonic() + deadline_s
-        chunks = script.split(items, params)
+        chunks = script.split(commands, params)
         for positions in chunks:
-            left = end - time.monotonic()
-            if replies and left < 1:
+            left_s = end - time.monotonic()
+            if replies and left_s < 1:
                 break
-            chosen = [items[position] for position in positions]
-            command = script.compile_argument(chosen, nonce, max(left, 1.0), params, numbers=positions)
-            reply = self._call(command, None)
-            if isinstance(reply, HostFailed):
-                if replies:
-                    break
-                raise reply
-            replies.append(reply)
-        answer = self._answer(replies, nonce, items, round)
+            chosen = [commands[position] for position in positions]
+            command_line = script.compile_argument(chosen, nonce, max(left_s, 1.0), params, numbers=positions)
+            try:
+                replies.append(self._call(command_line, None))
+            except HostFailed:
+                if not replies:
+                    raise
+                break
+        answer = self._decode(replies, nonce, commands, round_number)
         if len(replies) < len(chunks):
             return replace(answer, complete=False, reason=answer.reason or "the host deadline passed before all commands were sent")
         return answer
 
-    def _call(self, command: str, data: bytes | None) -> _Reply | HostFailed:
-        """Run one remote command. HostFailed is returned instead of raised, so that the caller can fall back."""
+    def _call(self, command_line: str, stdin: bytes | None) -> _Reply:
+        """Run one remote command. Raises NotReached or HostFailed."""
         environment = self._action._compute_environment_string()
-        sent, began = time.time(), time.monotonic()
+        sent = time.time()
+        started = time.monotonic()
         try:
             result = self._action._low_level_execute_command(
-                f"{environment} {command}".strip(), in_data=data, sudoable=True, encoding_errors="surrogateescape"
+                f"{environment} {command_line}".strip(), in_data=stdin, sudoable=True, encoding_errors="surrogateescape"
             )
-        except AnsibleConnectionFailure as error:
-            text = _message(error)
-            if "privilege escalation" in text or "become" in text:
-                return HostFailed(_become_reason(self._become_name(), text))
-            if isinstance(error, AnsibleAuthenticationFailure):
-                text = "ssh: the password is wrong"  # not tried twice: accounts get locked
-            elif "censored" in text:
-                text = self._uncensored() or "ssh could not connect"
-            raise NotReached(_last_line(_AFTER_PREAMBLE.sub("", text))) from error
         except AnsibleError as error:
-            return HostFailed(_become_reason(self._become_name(), _message(error)))
-        return _Reply(result["rc"], result["stdout"], result["stderr"], sent, sent + time.monotonic() - began)
+            raise self._translate(error) from error
+        received = sent + time.monotonic() - started
+        return _Reply(result["rc"], result["stdout"], result["stderr"], sent, received)
 
-    def _uncensored(self) -> str:
+    def _translate(self, error: AnsibleError) -> TransportError:
+        """Our own exception for an error of the connection or of privilege escalation."""
+        text = _message(error)
+        about_become = "privilege escalation" in text or "become" in text
+        if about_become or not isinstance(error, AnsibleConnectionFailure):
+            return HostFailed(_become_reason(self._become_name(), text))
+        if isinstance(error, AnsibleAuthenticationFailure):
+            text = "ssh: the password is wrong"  # not tried twice: accounts get locked
+        elif "censored" in text:
+            text = self._uncensored_error() or "ssh could not connect"
+        return NotReached(_last_line(_ANSIBLE_PREAMBLE.sub("", text)))
+
+    def _uncensored_error(self) -> str:
         """Get the SSH error that no_log hides, by making an empty call without it."""
         context = self._action._connection._play_context
         context.no_log = False
@@ -183,37 +195,43 @@ class Transport:
         become = self._action._connection.become
         return str(become.name) if become is not None else "the connection"
 
-    def _answer(self, replies: Sequence[_Reply], nonce: str, items: Sequence[Command], round: int) -> Answer:
-        first = replies[0]
-        answer = decode("\n".join(reply.stdout for reply in replies), nonce, items, round)
-        if answer.host_epoch_s is None and all(output.state == "not_run" for output in answer.outputs):
-            said = _last_line(first.stderr) or _last_line(first.stdout)
-            if first.code == 255:
-                raise NotReached(said or "the connection ended with code 255 and no output")
-            if self._action._connection.become is not None and (why := _become_failure(first.stdout + first.stderr)):
-                raise HostFailed(f"{self._become_name()}: {why}")
-            raise HostFailed(f"{NOT_RUN}: {said or f'exit code {first.code} and no output'}")
-        return replace(answer, clock=_clock(answer, first))
+    def _decode(self, replies: Sequence[_Reply], nonce: str, commands: Sequence[Command], round_number: int) -> Answer:
+        stream = "\n".join(reply.stdout for reply in replies)
+        answer = decode(stream, nonce, commands, round_number)
+        never_started = answer.host_epoch_s is None and all(output.state == "not_run" for output in answer.outputs)
+        if never_started:
+            raise self._why_not_started(replies[0])
+        return replace(answer, clock=_clock_skew(answer, replies[0]))
 
-    # -- around a call --------------------------------------------------------------------------------------------------------------
+    def _why_not_started(self, reply: _Reply) -> TransportError:
+        """The exception for a reply that has no output of the collector."""
+        message = _last_line(reply.stderr) or _last_line(reply.stdout)
+        if reply.code == 255:  # ssh's own failure
+            return NotReached(message or "the connection ended with code 255 and no output")
+        if self._action._connection.become is not None:
+            become_failure = _become_failure(reply.stdout + reply.stderr)
+            if become_failure:
+                return HostFailed(f"{self._become_name()}: {become_failure}")
+        message = message or f"exit code {reply.code} and no output"
+        return HostFailed(f"{NOT_RUN}: {message}")
 
     @contextlib.contextmanager
-    def _unseen(self) -> Iterator[None]:
+    def _hidden_from_logs(self) -> Iterator[None]:
         """Hide the stream from -vvv, and keep standard input open on connections that prompt for a password."""
         connection = self._action._connection
         contexts = [context for context in (getattr(connection, "_play_context", None), self._action._play_context) if context is not None]
-        before = [(context, context.no_log) for context in contexts]
+        no_log_before = [(context, context.no_log) for context in contexts]
         pipelining = None
         with contextlib.suppress(KeyError, AnsibleError):
             pipelining = connection.get_option("pipelining")
         for context in contexts:
             context.no_log = True
-        if pipelining is not None and self._takes_input():
+        if pipelining is not None and self._supports_stdin():
             connection.set_option("pipelining", True)
         try:
             yield
         finally:
-            for context, value in reversed(before):
+            for context, value in reversed(no_log_before):
                 context.no_log = value
             if pipelining is not None:
                 connection.set_option("pipelining", pipelining)
@@ -225,48 +243,54 @@ class Transport:
             yield
             return
 
-        def ring(_number: int, _frame: FrameType | None) -> None:
+        def raise_alarm(_number: int, _frame: FrameType | None) -> None:
             raise _Alarm
 
-        previous = signal.signal(signal.SIGALRM, ring)
-        began = time.monotonic()
+        previous = signal.signal(signal.SIGALRM, raise_alarm)
+        started = time.monotonic()
         signal.setitimer(signal.ITIMER_REAL, deadline_s + GRACE_S)
         try:
             yield
         except _Alarm as alarm:
-            _end_processes(alarm.__traceback__)
+            _kill_subprocesses(alarm.__traceback__)
             with contextlib.suppress(Exception):
                 self._action._connection.close()
-            raise HostSlow(f"no answer within {time.monotonic() - began:.0f} s") from None
+            raise HostSlow(f"no answer within {time.monotonic() - started:.0f} s") from None
         finally:
             signal.setitimer(signal.ITIMER_REAL, 0)
             signal.signal(signal.SIGALRM, previous)
 
 
-def _end_processes(trace: TracebackType | None) -> None:
+def _kill_subprocesses(trace: TracebackType | None) -> None:
     """Kill the connection plugin's subprocesses, found in the local variables of the interrupted frames."""
     while trace is not None:
         for value in list(trace.tb_frame.f_locals.values()):
             if isinstance(value, subprocess.Popen) and value.poll() is None:
                 with contextlib.suppress(OSError):
-                    value.terminate()
-                    try:
-                        value.wait(1)
-                    except subprocess.TimeoutExpired:
-                        value.kill()
-                        value.wait(1)
+                    _terminate(value)
         trace = trace.tb_next
 
 
-def _clock(answer: Answer, reply: _Reply) -> dict[str, float] | None:
+def _terminate(process: subprocess.Popen[bytes]) -> None:
+    """Ask a process to end, and kill it if it has not after a second."""
+    process.terminate()
+    try:
+        process.wait(1)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait(1)
+
+
+def _clock_skew(answer: Answer, reply: _Reply) -> dict[str, float] | None:
     """The host's clock minus the controller's, bounded by the send time and by the receive time less the script's duration."""
     if answer.host_epoch_s is None:
         return None
-    latest = max(reply.sent, reply.received - (answer.after_hello_ms or 0) / 1000)
-    half = (latest - reply.sent) / 2
+    script_duration_s = (answer.after_hello_ms or 0) / 1000
+    latest_start = max(reply.sent, reply.received - script_duration_s)
+    half_window_s = (latest_start - reply.sent) / 2
     return {
-        "skew_s": round(answer.host_epoch_s - reply.sent - half, 3),
-        "skew_error_s": round(half + answer.host_epoch_error_s + _GRAIN_S, 3),
+        "skew_s": round(answer.host_epoch_s - reply.sent - half_window_s, 3),
+        "skew_error_s": round(half_window_s + answer.host_epoch_error_s + _CLOCK_RESOLUTION_S, 3),
     }
 
 
@@ -278,16 +302,16 @@ def _message(error: AnsibleError) -> str:
 def _last_line(text: str) -> str:
     """The last non-blank line, ignoring SSH debug output."""
     lines = [line.strip() for line in text.splitlines()]
-    useful = [line for line in lines if line and not _OF_SSH_ITSELF.match(line)]
-    return "".join(char if char.isprintable() else "?" for char in useful[-1])[:300] if useful else ""
+    useful = [line for line in lines if line and not _SSH_NOISE.match(line)]
+    return printable(useful[-1])[:300] if useful else ""
 
 
 def _become_failure(text: str) -> str:
     """The privilege escalation error in one line; empty if there is none."""
-    low = text.lower()
-    if re.search(r"incorrect|sorry, try again|authentication fail|duplicate become password", low):
+    lowered = text.lower()
+    if re.search(r"incorrect|sorry, try again|authentication fail|duplicate become password", lowered):
         return "the password is wrong"
-    if re.search(r"missing .*password|password is required|no password was provided", low):
+    if re.search(r"missing .*password|password is required|no password was provided", lowered):
         return "a password is needed and none was given"
     if _NEEDS_TERMINAL.search(text):
         return "must have a tty, which this connection does not provide"

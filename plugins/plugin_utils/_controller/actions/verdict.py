@@ -7,12 +7,15 @@ This is small and separate from the report, because it must work even if everyth
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sized
 from pathlib import Path
 from typing import Any
 
 from . import errors
 from .base import BaseAction
+
+# By threshold, the statuses that fail a host.
+_FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}
 
 
 class ActionModule(BaseAction):
@@ -24,39 +27,53 @@ class ActionModule(BaseAction):
         record = str(arguments.get("record") or "")
         if not record and "findings" not in arguments:
             raise errors.UserError("verdict: record is empty: open one with midonet.diagnostics.record first")
-        own = errors.logged_internal_errors(record)
+        crashes = errors.logged_internal_errors(record)
+        log = Path(record) / errors.ERRORS
         if "findings" in arguments:
-            return _of_role(arguments, own, str(task_vars.get("inventory_hostname", "")))
+            return _role_verdict(arguments, crashes, str(task_vars.get("inventory_hostname", "")))
         if arguments.get("kind") == "gather":
-            if own:
-                log = Path(record) / errors.ERRORS
-                return errors.internal_error_result(f"{errors.NAME} hit an internal error: {own[0]}; see {log}", midonet_error="crashed")
-            return {"msg": "no internal errors"}
-        diagnosed = arguments.get("diagnosed") or {}
-        failures = list(dict.fromkeys([*own, *diagnosed.get("tool_errors", ())]))
-        if "outcome" not in diagnosed or failures:
-            written = "the report was still written" if "outcome" in diagnosed else "there is no report"
-            reason = failures[0] if failures else "the diagnosis is missing"
-            more = f" (and {len(failures) - 1} more)" if len(failures) > 1 else ""
-            where = f"; see {Path(record) / errors.ERRORS}" if own else ""
-            message = f"{errors.NAME} hit an internal error: {reason}{more}; {written}{where}"
-            return errors.internal_error_result(message, midonet_error="crashed")
+            return _gather_verdict(crashes, log)
+        return _run_verdict(arguments.get("diagnosed") or {}, crashes, log)
+
+
+def _gather_verdict(crashes: list[str], log: Path) -> dict[str, Any]:
+    """Gathering evaluates nothing, so only an internal error fails it."""
+    if crashes:
+        return errors.crash_result(f"{crashes[0]}; see {log}")
+    return {"msg": "no internal errors"}
+
+
+def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) -> dict[str, Any]:
+    """The verdict of the diagnosis, unless our own code failed along the way."""
+    failures = list(dict.fromkeys([*crashes, *diagnosed.get("tool_errors", ())]))
+    has_diagnosis = "outcome" in diagnosed
+    if has_diagnosis and not failures:
         return {"failed": diagnosed["exceeded"], "verdict": diagnosed["outcome"], "msg": diagnosed["summary"]}
+    reason = failures[0] if failures else "the diagnosis is missing"
+    report = "the report was still written" if has_diagnosis else "there is no report"
+    see_log = f"; see {log}" if crashes else ""
+    return errors.crash_result(f"{reason}{_and_more(failures)}; {report}{see_log}")
 
 
-def _of_role(arguments: Mapping[str, Any], own: list[str], host: str) -> dict[str, Any]:
+def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -> dict[str, Any]:
     """A standalone role's verdict for one host, from its own and fleet-wide findings."""
-    if own:
-        return errors.internal_error_result(f"{errors.NAME} hit an internal error: {own[0]}", midonet_error="crashed")
+    if crashes:
+        return errors.crash_result(crashes[0])
     threshold = str(arguments.get("fail_on") or "never")
-    counting = {"fail": ("fail",), "warn": ("fail", "warn")}.get(threshold, ())
-    mine = [
-        finding
-        for finding in arguments["findings"] or ()
-        if finding["status"] in counting and not finding["waived"] and finding["host"] in (host, "")
-    ]
-    if not mine:
+    statuses = _FAILING_STATUSES.get(threshold, ())
+    failures = [finding for finding in arguments["findings"] or () if _fails_host(finding, host, statuses)]
+    if not failures:
         return {"msg": "nothing at or above the threshold"}
-    more = f" (and {len(mine) - 1} more)" if len(mine) > 1 else ""
-    fix = f"; fix: {mine[0]['remedy']}" if mine[0].get("remedy") else ""
-    return {"failed": True, "msg": f"{mine[0]['check']}: {mine[0]['message']}{fix}{more}"}
+    first = failures[0]
+    fix = f"; fix: {first['remedy']}" if first.get("remedy") else ""
+    return {"failed": True, "msg": f"{first['check']}: {first['message']}{fix}{_and_more(failures)}"}
+
+
+def _fails_host(finding: Mapping[str, Any], host: str, statuses: tuple[str, ...]) -> bool:
+    """A finding without a host is about the fleet, and fails every host."""
+    return finding["status"] in statuses and not finding["waived"] and finding["host"] in (host, "")
+
+
+def _and_more(failures: Sized) -> str:
+    """The ending of a message that names only the first failure."""
+    return f" (and {len(failures) - 1} more)" if len(failures) > 1 else ""

@@ -15,14 +15,14 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.co
 )
 def test_no_second_login_to_an_api_in_trouble(state, ms: int, megabytes: int, left_out: list[str]) -> None:
     wanted = select(common.commands(), ["api"], 2, params={})
-    asked, spared = collect.sparing_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms, stdout="x" * 10**6 * megabytes))
+    asked, spared = collect.spare_the_api(wanted, Output("topology.rest", state=state, duration_ms=ms, stdout="x" * 10**6 * megabytes))
     assert [one.id for one in wanted if one not in asked] == [one.item for one in spared] == left_out
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     params = {name: "1" for command in common.commands() for name in command.needs}
     wanted = select(common.commands(), ["compute"], 2, params=params)
-    asked = collect.adapted(wanted, "trace")
+    asked = collect.adapt_to_playbook(wanted, "trace")
     number = [one.id for one in asked].index("overlay.path")
     assert f"c_slow() {{\nc_room {number} " in compile_script(asked, "f" * 16, 30, params)
-    assert collect.adapted(wanted, "troubleshoot") == wanted
+    assert collect.adapt_to_playbook(wanted, "troubleshoot") == wanted

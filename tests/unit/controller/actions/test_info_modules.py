@@ -326,12 +326,12 @@ def test_members_of_tunnel_zones_have_names():
 def test_what_a_module_does_without_is_not_missed():
     reason = "a.b was not collected; c.d command not found"
     about = {"state": "partial", "reason": reason, "evidence": ["a.b", "c.d"], "unread": 0, "crash": None}
-    assert info._without(about, ("a.b",)) == {**about, "reason": "c.d command not found", "evidence": ["c.d"]}
-    whole = info._without(about, ("a.b", "c.d"))
+    assert info._ignore_left_out(about, ("a.b",)) == {**about, "reason": "c.d command not found", "evidence": ["c.d"]}
+    whole = info._ignore_left_out(about, ("a.b", "c.d"))
     assert (whole["state"], whole["reason"]) == ("partial", "c.d command not found")
-    assert info._without({**about, "reason": "a.b was not collected"}, ("a.b",))["state"] == "known"
-    assert info._without({**about, "reason": "a.b was not collected", "unread": 1}, ("a.b",))["state"] == "partial"
-    assert info._without({**about, "reason": "a.b was not collected", "state": "unknown"}, ("a.b",))["state"] == "unknown"
+    assert info._ignore_left_out({**about, "reason": "a.b was not collected"}, ("a.b",))["state"] == "known"
+    assert info._ignore_left_out({**about, "reason": "a.b was not collected", "unread": 1}, ("a.b",))["state"] == "partial"
+    assert info._ignore_left_out({**about, "reason": "a.b was not collected", "state": "unknown"}, ("a.b",))["state"] == "unknown"
 
 
 def test_a_subset_that_nobody_knows():
@@ -362,11 +362,11 @@ def test_the_group_holds_all_modules_that_ask():
 def test_what_to_do_about_flows_without_python():
     module = importlib.import_module(f"{COLLECTION}.action.flows_info")
     failed = {"failed": True, "module_stdout": "", "module_stderr": "/bin/sh: 1: /usr/bin/python3: not found\n", "rc": 127}
-    assert module.without_python(failed) == "/usr/bin/python3"
-    assert module.without_python({**failed, "module_stderr": "sudo: /usr/bin/python3: command not found\n", "rc": 1}) == "/usr/bin/python3"
+    assert module.missing_python(failed) == "/usr/bin/python3"
+    assert module.missing_python({**failed, "module_stderr": "sudo: /usr/bin/python3: command not found\n", "rc": 1}) == "/usr/bin/python3"
     over_a_terminal = {"module_stderr": "", "module_stdout": "sh: /opt/python: Permission denied\r\n", "rc": 126}
-    assert module.without_python({**failed, **over_a_terminal}) == "/opt/python"
-    assert module.without_python({**failed, "module_stderr": "no words that are known"}) == "its interpreter"
-    assert module.without_python({"failed": True, "msg": "mm-dpctl is not on this host"}) == ""
-    assert module.without_python({**failed, "module_stderr": "Traceback: bug.py: not found where expected", "rc": 1}) == ""
-    assert module.without_python({"changed": False}) == ""
+    assert module.missing_python({**failed, **over_a_terminal}) == "/opt/python"
+    assert module.missing_python({**failed, "module_stderr": "no words that are known"}) == "its interpreter"
+    assert module.missing_python({"failed": True, "msg": "mm-dpctl is not on this host"}) == ""
+    assert module.missing_python({**failed, "module_stderr": "Traceback: bug.py: not found where expected", "rc": 1}) == ""
+    assert module.missing_python({"changed": False}) == ""
