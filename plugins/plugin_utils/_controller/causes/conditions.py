@@ -8,7 +8,7 @@ which becomes part of the join key (joins.py). A missing value fails a condition
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
@@ -16,10 +16,11 @@ from ..model import Certainty, Finding
 from .fleet import FAILED, Fleet
 
 Side = Literal["cause", "effect"]
+Operator = Literal["in", "not_in", "contains_any", "at_least"]
 
 # Derived values: the status, the share of hosts on which the check failed, and the parts of a key or name like "tcp/2181" or
 # "10.0.0.1:2181".
-EVERYWHERE = frozenset({"status", "share", "port", "protocol"})
+DERIVED_VALUES = frozenset({"status", "share", "port", "protocol"})
 
 
 @dataclass(frozen=True)
@@ -28,21 +29,21 @@ class Test:
 
     side: Side
     name: str
-    operator: Literal["in", "not_in", "contains_any", "at_least"]
+    operator: Operator
     operand: Any
     or_missing: bool = False
 
     def holds(self, finding: Finding, fleet: Fleet) -> bool:
         value = value_of(finding, self.name, fleet)
-        if value is None or value in ([], ""):
+        if is_missing(value):
             return self.or_missing
         if self.operator == "in":
-            return _one_of(value, self.operand)
+            return _is_among(value, self.operand)
         if self.operator == "not_in":
-            return not _one_of(value, self.operand)
+            return not _is_among(value, self.operand)
         if self.operator == "contains_any":
-            return any(_one_of(element, self.operand) for element in (value if isinstance(value, (list, tuple)) else (value,)))
-        return isinstance(value, (int, float)) and not isinstance(value, bool) and value >= self.operand
+            return any(_is_among(element, self.operand) for element in _as_sequence(value))
+        return is_number(value) and value >= self.operand
 
 
 @dataclass(frozen=True)
@@ -68,8 +69,12 @@ class HostCondition:
     asks: Literal["failed", "member", "unanimous"]
     check: str = ""
 
+    def host_of(self, finding: Finding) -> str:
+        """The host that is tested."""
+        return finding.subject.peer if self.end == "peer" else finding.subject.host
+
     def holds(self, finding: Finding, fleet: Fleet) -> bool:
-        host = finding.subject.peer if self.end == "peer" else finding.subject.host
+        host = self.host_of(finding)
         if not host:
             return False
         if self.asks == "failed":
@@ -105,32 +110,40 @@ class ConfirmationRule:
     title: str
 
 
+def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) -> bool:
+    return all(condition.holds(finding, fleet) for condition in conditions)
+
+
 def observers(gate: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
     """Map each host to the hosts that failed to reach it, unless another one succeeded."""
-    found: dict[str, set[str]] = {}
+    if not any(_has_failures(check, fleet) for check in gate.witnesses):
+        return {}
+    missed_by: dict[str, set[str]] = {}
     reached: set[str] = set()
-    if not any(one.status in FAILED for check in gate.witnesses for one in fleet.of_check(check, quiet=False)):
-        return found
     for check, wanted in gate.witnesses.items():
         for finding in fleet.of_check(check):
             subject = finding.subject
             if not subject.peer or subject.host in ("", subject.peer):
                 continue
             if finding.status in FAILED and agrees(finding, wanted, fleet):
-                found.setdefault(subject.peer, set()).add(subject.host)
+                missed_by.setdefault(subject.peer, set()).add(subject.host)
             elif finding.status == "pass":
                 reached.add(subject.peer)
-    return {host: names for host, names in found.items() if host not in reached}
+    return {host: names for host, names in missed_by.items() if host not in reached}
+
+
+def _has_failures(check: str, fleet: Fleet) -> bool:
+    return any(finding.status in FAILED for finding in fleet.of_check(check, quiet=False))
 
 
 def agrees(finding: Finding, wanted: Mapping[str, tuple[Any, ...]], fleet: Fleet) -> bool:
     """Whether the finding has an allowed value for each of these names."""
-    return all(_one_of(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
+    return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
 
 
-def confirmation(gate: ConfirmationRule, host: str, fleet: Fleet, seen: Mapping[str, set[str]]) -> Certainty | None:
+def confirmation(gate: ConfirmationRule, host: str, fleet: Fleet, missed_by: Mapping[str, set[str]]) -> Certainty | None:
     """The certainty that the host is down; None if unconfirmed."""
-    if len(seen.get(host, ())) < gate.at_least or fleet.passed(gate.confirms, host):
+    if len(missed_by.get(host, ())) < gate.at_least or fleet.passed(gate.confirms, host):
         return None
     return "direct evidence" if fleet.failed(gate.confirms, host) else "inferred"
 
@@ -140,7 +153,19 @@ def elements(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:
     value = value_of(finding, name, fleet)
     if value is None:
         return ()
-    return tuple(str(element) for element in value) if isinstance(value, (list, tuple)) else (str(value),)
+    return tuple(map(str, _as_sequence(value)))
+
+
+def _as_sequence(value: Any) -> Sequence[Any]:
+    return value if isinstance(value, (list, tuple)) else (value,)
+
+
+def is_missing(value: Any) -> bool:
+    return value is None or value in ([], "")
+
+
+def is_number(value: Any) -> bool:
+    return isinstance(value, (int, float)) and not isinstance(value, bool)
 
 
 def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
@@ -170,6 +195,9 @@ def _service(finding: Finding) -> dict[str, Any]:
     return {}
 
 
-def _one_of(value: Any, allowed: tuple[Any, ...]) -> bool:
+def _is_among(value: Any, allowed: tuple[Any, ...]) -> bool:
     """Like `in`, but distinguishes True from 1."""
-    return value in allowed and any(value == other and isinstance(value, bool) == isinstance(other, bool) for other in allowed)
+    if value not in allowed:
+        return False
+    is_boolean = isinstance(value, bool)
+    return any(value == other and is_boolean == isinstance(other, bool) for other in allowed)

@@ -9,21 +9,22 @@ always rejects unknown keys. PRIVATE to the collection.
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import yaml
 
-from .conditions import EVERYWHERE, AnyOf, Condition, ConfirmationRule, HostCondition, Match, Test
+from .conditions import DERIVED_VALUES, AnyOf, Condition, ConfirmationRule, HostCondition, Match, Operator, Side, Test
 from .joins import JOINED_VALUES, JOINS
 
 SHIPPED = Path(__file__).with_name("edges.yml")
 SCHEMA = Path(__file__).with_name("edges.schema.json")
 
-OPERATORS = ("in", "not_in", "contains_any", "at_least")
+OPERATORS: tuple[Operator, ...] = get_args(Operator)
 
 
 class EdgeError(ValueError):
@@ -55,9 +56,14 @@ class Edge:
     stands_in_for: tuple[str, ...] = ()
     source: str = ""
 
+    @property
+    def host_conditions(self) -> list[HostCondition]:
+        """The conditions of either side that test another check's result."""
+        return [condition for condition in (*self.on_cause, *self.on_effect) if isinstance(condition, HostCondition)]
+
 
 @dataclass(frozen=True)
-class SetOf:
+class SetWording:
     """The wording for a failure of a group of servers, such as a lost quorum."""
 
     title: str
@@ -72,7 +78,7 @@ class Rules:
     gates: Mapping[str, ConfirmationRule] = field(default_factory=dict)
     candidates: Mapping[str, str] = field(default_factory=dict)
     refuted_by: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    sets: Mapping[str, SetOf] = field(default_factory=dict)
+    sets: Mapping[str, SetWording] = field(default_factory=dict)
     members: Mapping[str, str] = field(default_factory=dict)
     hosts: Mapping[str, str] = field(default_factory=dict)
     objects: Mapping[str, str] = field(default_factory=dict)
@@ -125,21 +131,20 @@ def validate(document: Any) -> list[str]:
     except ImportError:
         return []
     validator = Draft202012Validator(json.loads(SCHEMA.read_text(encoding="utf-8")))
-    errors = sorted(validator.iter_errors(document), key=lambda error: [str(part) for part in error.absolute_path])
-    return [f"{'/'.join(str(part) for part in error.absolute_path) or 'file'}: {' '.join(error.message.split())}" for error in errors]
+    errors = sorted(validator.iter_errors(document), key=lambda error: list(map(str, error.absolute_path)))
+    lines = []
+    for error in errors:
+        place = "/".join(map(str, error.absolute_path)) or "file"
+        message = " ".join(error.message.split())
+        lines.append(f"{place}: {message}")
+    return lines
 
 
 def read(document: Any, where: str) -> Edges:
     """Edges from a document; `where` names it in the EdgeError."""
     try:
         rules = _rules(document["rules"])
-        edges = [
-            edge
-            for cause, entries in document["edges"].items()
-            for number, entry in enumerate(entries, 1)
-            for one in _expanded(entry, document.get("mechanisms", {}))
-            for edge in _entry(cause, one, number)
-        ]
+        edges = list(_edges(document))
     except (KeyError, TypeError, AttributeError) as error:
         raise EdgeError(f"{where}: not a valid edge file: {type(error).__name__} {error}") from error
     except EdgeError as error:
@@ -150,33 +155,51 @@ def read(document: Any, where: str) -> Edges:
 def checks_named(edges: Edges) -> set[str]:
     """Every check that an edge or a rule refers to, except those marked as not yet implemented."""
     rules = edges.rules
-    named = {edge.cause for edge in edges} | {edge.effect for edge in edges}
+    checks: set[str] = set()
     for edge in edges:
-        for condition in (*edge.on_cause, *edge.on_effect):
-            if isinstance(condition, HostCondition) and condition.check:
-                named.add(condition.check)
+        checks.update((edge.cause, edge.effect))
+        checks.update(condition.check for condition in edge.host_conditions if condition.check)
     for gate in rules.gates.values():
-        named.update((gate.confirms, *gate.witnesses))
-    named.update((*rules.gates, *rules.candidates, *rules.sets, *rules.hosts, *rules.objects, *rules.shared_values, *rules.one_way))
-    named.update((*rules.members, *rules.members.values(), *rules.refuted_by, *rules.across, *rules.served_by, *rules.served_by.values()))
-    named.update(rules.conclusive)
-    named.update(rules.circumstantial)
-    named.update(check for others in rules.refuted_by.values() for check in others)
-    return named
+        checks.update((gate.confirms, *gate.witnesses))
+    return checks.union(
+        rules.gates,
+        rules.candidates,
+        rules.sets,
+        rules.hosts,
+        rules.objects,
+        rules.shared_values,
+        rules.one_way,
+        rules.members,
+        rules.members.values(),
+        rules.refuted_by,
+        *rules.refuted_by.values(),
+        rules.across,
+        rules.served_by,
+        rules.served_by.values(),
+        rules.conclusive,
+        rules.circumstantial,
+    )
 
 
-def checks_to_know(edges: Edges, unjudged: Collection[str]) -> set[str]:
+def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """The checks whose passing findings are needed even if they never failed.
 
     They identify voters and agents, and rule out failures of checks that could not be evaluated.
     """
-    told = {
-        one.check for edge in edges for one in (*edge.on_cause, *edge.on_effect) if isinstance(one, HostCondition) and one.asks == "member"
-    }
-    told |= {*edges.rules.members.values()} | {gate.confirms for gate in edges.rules.gates.values()}
-    asked = {one.check for edge in edges for one in (*edge.on_cause, *edge.on_effect) if isinstance(one, HostCondition)}
-    told |= asked.union(edges.rules.across, *(gate.witnesses for gate in edges.rules.gates.values())).intersection(unjudged)
-    return told | {check for one in unjudged for check in edges.rules.refuted_by.get(one, ())}
+    rules = edges.rules
+    needed = set(rules.members.values())
+    consulted = set(rules.across)
+    for edge in edges:
+        for condition in edge.host_conditions:
+            consulted.add(condition.check)
+            if condition.asks == "member":
+                needed.add(condition.check)
+    for gate in rules.gates.values():
+        needed.add(gate.confirms)
+        consulted.update(gate.witnesses)
+    for check in unevaluated:
+        needed.update(rules.refuted_by.get(check, ()))
+    return needed | consulted.intersection(unevaluated)
 
 
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
@@ -186,45 +209,66 @@ def values_to_know(edges: Edges, check: str) -> frozenset[str]:
 
 def values_read(edges: Edges) -> set[tuple[str, str]]:
     """The (check, value name) pairs that edges and gates require."""
-    wanted: set[tuple[str, str]] = set()
+    required: set[tuple[str, str]] = set()
     for edge in edges:
-        for check, conditions in ((edge.cause, edge.on_cause), (edge.effect, edge.on_effect)):
-            wanted.update((check, one.name) for one in conditions if isinstance(one, Test) and not one.or_missing)
-        wanted.update((check, match.name) for match in edge.matches for check in (edge.cause, edge.effect) if not match.or_missing)
+        required.update((edge.cause, name) for name in _required_values((*edge.on_cause, *edge.matches)))
+        required.update((edge.effect, name) for name in _required_values((*edge.on_effect, *edge.matches)))
     for gate in edges.rules.gates.values():
-        wanted.update((check, name) for check, names in gate.witnesses.items() for name in names)
-    return {(check, name) for check, name in wanted if name not in EVERYWHERE}
+        for check, names in gate.witnesses.items():
+            required.update((check, name) for name in names)
+    return {(check, name) for check, name in required if name not in DERIVED_VALUES}
 
 
-def _expanded(entry: Mapping[str, Any], mechanisms: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def _required_values(conditions: Iterable[Condition | Match]) -> Iterator[str]:
+    for condition in conditions:
+        if isinstance(condition, Test | Match) and not condition.or_missing:
+            yield condition.name
+
+
+def _edges(document: Mapping[str, Any]) -> Iterator[Edge]:
+    for cause, entries in document["edges"].items():
+        for number, entry in enumerate(entries, 1):
+            for expanded in _expand_mechanisms(entry, document.get("mechanisms", {})):
+                yield from _edges_of_entry(cause, expanded, f"{cause}, entry {number}")
+
+
+def _expand_mechanisms(entry: Mapping[str, Any], mechanisms: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     """The entry itself, or one for each part of the mechanisms that it names."""
-    own = {word: value for word, value in entry.items() if word != "through"}
-    return [
-        {"from_warning": True, "source": name, **own, **part, "when": [*own.get("when", ()), *part.get("when", ())]}
-        for name in entry.get("through", ())
-        for part in mechanisms[name]
-    ] or [entry]
+    own = {key: value for key, value in entry.items() if key != "through"}
+    expanded: list[Mapping[str, Any]] = []
+    for name in entry.get("through", ()):
+        for part in mechanisms[name]:
+            conditions = [*own.get("when", ()), *part.get("when", ())]
+            expanded.append({"from_warning": True, "source": name, **own, **part, "when": conditions})
+    return expanded or [entry]
 
 
-def _entry(cause: str, entry: Mapping[str, Any], number: int) -> Iterator[Edge]:
+def _edges_of_entry(cause: str, entry: Mapping[str, Any], where: str) -> Iterator[Edge]:
     """The edges of one entry of the file: one for each effect."""
     unknown = set(entry) - {"explains", "join", "because", "when", "always", "from_warning", "stands_in_for", "source"}
     if unknown:
-        raise EdgeError(f"{cause}, entry {number}: unknown word {sorted(unknown)[0]!r}")
+        raise EdgeError(f"{where}: unknown word {min(unknown)!r}")
     if entry["join"] not in JOINS:
-        raise EdgeError(f"{cause}, entry {number}: join {entry['join']!r} is none of {', '.join(JOINS)}")
+        raise EdgeError(f"{where}: join {entry['join']!r} is none of {', '.join(JOINS)}")
     if cause in entry["explains"]:
-        raise EdgeError(f"{cause}, entry {number}: a check cannot explain itself")
-    conditions = [_condition(condition, f"{cause}, entry {number}") for condition in entry.get("when", ())]
+        raise EdgeError(f"{where}: a check cannot explain itself")
+    matches = []
+    by_side: dict[str, list[Condition]] = defaultdict(list)
+    for clause in entry.get("when", ()):
+        if "match" in clause:
+            matches.append(Match(clause["match"], clause.get("or_missing", False)))
+        else:
+            condition = _condition(clause, where)
+            by_side[condition.side].append(condition)
     for effect in entry["explains"]:
         yield Edge(
             cause=cause,
             effect=effect,
             join=entry["join"],
             because=entry["because"],
-            on_cause=tuple(one for one in conditions if not isinstance(one, Match) and one.side == "cause"),
-            on_effect=tuple(one for one in conditions if not isinstance(one, Match) and one.side == "effect"),
-            matches=tuple(one for one in conditions if isinstance(one, Match)),
+            on_cause=tuple(by_side["cause"]),
+            on_effect=tuple(by_side["effect"]),
+            matches=tuple(matches),
             always=entry.get("always", False),
             from_warning=entry.get("from_warning", False),
             stands_in_for=tuple(entry.get("stands_in_for", ())),
@@ -232,34 +276,34 @@ def _entry(cause: str, entry: Mapping[str, Any], number: int) -> Iterator[Edge]:
         )
 
 
-def _condition(entry: Mapping[str, Any], where: str) -> Condition | Match:
-    if "match" in entry:
-        return Match(entry["match"], entry.get("or_missing", False))
-    if "any" in entry:
-        tests = tuple(_test(one, where) for one in entry["any"])
+def _condition(clause: Mapping[str, Any], where: str) -> Condition:
+    if "any" in clause:
+        tests = tuple(_test(alternative, where) for alternative in clause["any"])
         if len({test.side for test in tests}) != 1:
             raise EdgeError(f"{where}: the tests of one 'any' must look at one side, cause or effect")
         return AnyOf(tests[0].side, tests)
-    for asks, place in (("failed", "where"), ("member", "where"), ("unanimous", "unanimous")):
-        if asks in entry:
-            side, _unused, end = entry[place].partition(".")
-            return HostCondition(side, end, asks, "" if asks == "unanimous" else entry[asks])  # type: ignore[arg-type]
-    return _test(entry, where)
+    for asks in ("failed", "member"):
+        if asks in clause:
+            side, _dot, end = clause["where"].partition(".")
+            return HostCondition(side, end, asks, clause[asks])
+    if "unanimous" in clause:
+        side, _dot, end = clause["unanimous"].partition(".")
+        return HostCondition(side, end, "unanimous")
+    return _test(clause, where)
 
 
-def _test(entry: Mapping[str, Any], where: str) -> Test:
-    sides = [side for side in ("cause", "effect") if side in entry]
-    operators = [operator for operator in OPERATORS if operator in entry]
-    if len(sides) != 1 or len(operators) != 1 or set(entry) - {*sides, *operators, "or_missing"}:
-        raise EdgeError(f"{where}: a condition names one of cause, effect and one of {', '.join(OPERATORS)}: {dict(entry)}")
-    operand = entry[operators[0]]
-    return Test(
-        sides[0],  # type: ignore[arg-type]
-        entry[sides[0]],
-        operators[0],  # type: ignore[arg-type]
-        tuple(operand) if isinstance(operand, list) else operand,
-        entry.get("or_missing", False),
-    )
+def _test(clause: Mapping[str, Any], where: str) -> Test:
+    sides: list[Side] = [side for side in get_args(Side) if side in clause]
+    operators = [operator for operator in OPERATORS if operator in clause]
+    unknown = set(clause) - {*sides, *operators, "or_missing"}
+    if len(sides) != 1 or len(operators) != 1 or unknown:
+        raise EdgeError(f"{where}: a condition names one of cause, effect and one of {', '.join(OPERATORS)}: {dict(clause)}")
+    [side] = sides
+    [operator] = operators
+    operand = clause[operator]
+    if isinstance(operand, list):
+        operand = tuple(operand)
+    return Test(side, clause[side], operator, operand, clause.get("or_missing", False))
 
 
 def _rules(entry: Mapping[str, Any]) -> Rules:
@@ -275,7 +319,7 @@ def _rules(entry: Mapping[str, Any]) -> Rules:
         },
         candidates=entry["candidates"],
         refuted_by={check: tuple(others) for check, others in entry["refuted_by"].items()},
-        sets={check: SetOf(**words) for check, words in entry["sets"].items()},
+        sets={check: SetWording(**words) for check, words in entry["sets"].items()},
         members=entry["members"],
         hosts=entry["hosts"],
         objects=entry["objects"],

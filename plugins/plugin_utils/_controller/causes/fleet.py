@@ -15,6 +15,7 @@ from ..model import Finding
 
 FAILED = frozenset({"fail", "warn"})
 PASSED = frozenset({"pass", "info"})
+EVALUATED = FAILED | PASSED
 
 QuietOf = Callable[[str], Iterable[Finding]]
 
@@ -24,6 +25,14 @@ def is_historic(finding: Finding) -> bool:
     return finding.values.get("historic") is True
 
 
+def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
+    """The findings of each check, in their order."""
+    grouped: dict[str, list[Finding]] = defaultdict(list)
+    for finding in findings:
+        grouped[finding.check].append(finding)
+    return grouped
+
+
 @dataclass(slots=True)
 class Tally:
     """The results of one check on one host."""
@@ -31,6 +40,10 @@ class Tally:
     passed: int = 0
     warned: int = 0
     failed: int = 0
+
+    @property
+    def total(self) -> int:
+        return self.passed + self.warned + self.failed
 
 
 class Fleet:
@@ -64,8 +77,7 @@ class Fleet:
         self._by_check: dict[str, list[Finding]] = defaultdict(list)
         hosts: set[str] = set(known)
         for finding in findings:
-            subject = finding.subject
-            hosts.add(subject.host)
+            hosts.add(finding.subject.host)
             self._by_check[finding.check].append(finding)
         hosts.discard("")
         self.hosts: tuple[str, ...] = tuple(sorted(hosts))
@@ -82,85 +94,101 @@ class Fleet:
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
         """The findings of one check on one host."""
         if check not in self._on_host:
-            here = self._on_host[check] = defaultdict(list)
+            by_host = self._on_host[check] = defaultdict(list)
             for finding in self.of_check(check):
-                here[finding.subject.host].append(finding)
+                by_host[finding.subject.host].append(finding)
         return self._on_host[check].get(host, ())
 
     def failed(self, check: str, host: str) -> bool:
         """Whether the check failed on the host itself. Warnings don't count."""
         if check not in self._failed:
-            findings = self.of_check(check, quiet=False)
-            self._failed[check] = {one.subject.host for one in findings if one.status == "fail" and not is_historic(one)}
+            failures = (finding for finding in self.of_check(check, quiet=False) if finding.status == "fail")
+            self._failed[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
         return host in self._failed[check]
 
     def unanimous(self, check: str, host: str) -> bool:
         """Whether the check has no passing finding on the host. Unknown findings and servers that are not serving are ignored."""
-        tally = self._look(check, host)
+        tally = self._tally_on(check, host)
         if tally is None or tally.failed + tally.warned == 0:
             return False
-        serves = self._served_by.get(check)
-        return tally.passed == 0 or (
-            serves is not None and all(self.failed(serves, one.subject.peer) for one in self.on_host(check, host) if one.status in PASSED)
-        )
+        if tally.passed == 0:
+            return True
+        serving_check = self._served_by.get(check)
+        if serving_check is None:
+            return False
+        reached = (finding.subject.peer for finding in self.on_host(check, host) if finding.status in PASSED)
+        return all(self.failed(serving_check, server) for server in reached)
 
     def knows(self, check: str, host: str) -> bool:
         """Whether the check has any finding for the host."""
-        return self._look(check, host) is not None
+        return self._tally_on(check, host) is not None
 
     def passed(self, check: str, host: str) -> bool:
-        tally = self._look(check, host)
+        tally = self._tally_on(check, host)
         return tally is not None and tally.passed > 0
 
-    def judged(self, check: str) -> list[str]:
+    def evaluated_hosts(self, check: str) -> list[str]:
         """The hosts on which the check has a result, in order."""
-        return sorted(host for host, tally in self._tally(check).items() if host and (tally.passed or tally.warned or tally.failed))
+        return sorted(host for host, tally in self._tally(check).items() if host and tally.total)
 
     def share(self, check: str) -> float:
         """The fraction of checked hosts on which the check failed (0 to 1)."""
         if check not in self._shares:
-            judged = self.judged(check)
-            self._shares[check] = sum(self.failed(check, host) for host in judged) / len(judged) if judged else 0.0
+            hosts = self.evaluated_hosts(check)
+            failures = sum(self.failed(check, host) for host in hosts)
+            self._shares[check] = failures / len(hosts) if hosts else 0.0
         return self._shares[check]
 
     def centres(self, finding: Finding) -> tuple[str, ...]:
         """The end of a failed pair that fails in the same way with more hosts than the other end does; both ends in a tie."""
-        ends, alike = (finding.subject.host, finding.subject.peer), (finding.check, finding.status)
+        ends = (finding.subject.host, finding.subject.peer)
         if not all(ends):
             return self.hosts_of(finding)
-        if alike not in self._partners:
-            found = self._partners[alike] = defaultdict(set)
-            for one in self.of_check(finding.check, quiet=False):
-                if one.status == finding.status:
-                    found[one.subject.host].add(one.subject.peer)
-                    found[one.subject.peer].add(one.subject.host)
-        counts = {end: len(self._partners[alike][end]) for end in ends}
-        return tuple(end for end, count in counts.items() if count == max(counts.values()))
+        partners = self._partners_by_host(finding.check, finding.status)
+        counts = {end: len(partners[end]) for end in ends}
+        highest = max(counts.values())
+        return tuple(end for end, count in counts.items() if count == highest)
+
+    def _partners_by_host(self, check: str, status: str) -> dict[str, set[str]]:
+        """The hosts with which each host has a finding of this check and status, in either direction."""
+        if (check, status) not in self._partners:
+            partners = defaultdict(set)
+            for finding in self.of_check(check, quiet=False):
+                if finding.status == status:
+                    partners[finding.subject.host].add(finding.subject.peer)
+                    partners[finding.subject.peer].add(finding.subject.host)
+            self._partners[check, status] = partners
+        return self._partners[check, status]
 
     def members(self, check: str) -> tuple[str, ...]:
         """The hosts to which a finding of the whole fleet belongs."""
+        member_check = self._members.get(check)
+        if member_check is None:
+            return self.hosts
         if check not in self._member_cache:
-            about = self._members.get(check)
-            self._member_cache[check] = self.hosts if about is None else tuple(sorted(host for host in self._tally(about) if host))
+            self._member_cache[check] = tuple(sorted(self._tally(member_check).keys() - {""}))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
         """The hosts that a finding is about: its own, those it lists, or, for one of the whole fleet, its members."""
         subject = finding.subject
-        name = self._lists.get(finding.check)
-        if name is not None:
-            listed = finding.values.get(name)
-            several = {host for host in (listed if isinstance(listed, (list, tuple)) else ()) if isinstance(host, str)}
-            several.update(host for host in (subject.host, subject.peer) if host)
-            return tuple(sorted(several))
+        if finding.check in self._lists:
+            hosts = {subject.host, subject.peer} - {""}
+            listed = finding.values.get(self._lists[finding.check])
+            if isinstance(listed, (list, tuple)):
+                hosts.update(host for host in listed if isinstance(host, str))
+            return tuple(sorted(hosts))
         if subject.host:
             return (subject.host,)
-        return self.members(finding.check) if self.is_shared(finding) else ()
+        if self.is_shared(finding):
+            return self.members(finding.check)
+        return ()
 
     def is_shared(self, finding: Finding) -> bool:
         """Whether a finding concerns a group of hosts rather than one host or object."""
-        subject = finding.subject
-        return not subject.host and finding.check not in self._lists and (finding.check in self._members or not subject.key)
+        if finding.subject.host or finding.check in self._lists:
+            return False
+        return finding.check in self._members or not finding.subject.key
 
     def _tally(self, check: str) -> dict[str, Tally]:
         if check not in self._tallies:
@@ -174,5 +202,5 @@ class Fleet:
                     tally.warned += finding.status == "warn"
         return self._tallies[check]
 
-    def _look(self, check: str, host: str) -> Tally | None:
+    def _tally_on(self, check: str, host: str) -> Tally | None:
         return self._tally(check).get(host)

@@ -9,19 +9,19 @@ instead of 3,000. PRIVATE to the collection.
 from __future__ import annotations
 
 import graphlib
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
 from ..model import LAYERS, Finding
-from .conditions import Match
+from .conditions import Condition, Match
 from .edges import Edge
 from .fleet import FAILED, Fleet
 from .joins import Key, cause_keys, effect_keys
 
-Side = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
+KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
 class Step(NamedTuple):
@@ -32,16 +32,23 @@ class Step(NamedTuple):
 
 
 class Hub(NamedTuple):
-    """Causes and effects that one edge ties together."""
+    """The effects that one edge and key lead to. Causes link to it."""
 
     edge: Edge
     effects: tuple[int, ...]
 
 
-class Graph:
-    """Who explains whom.
+class _Causes(NamedTuple):
+    """The causes that are published under one key."""
 
-    nodes     the failed findings (fail and warn), in a fixed order; everywhere else they are numbers into this list
+    failures: list[int]
+    warnings: list[int]
+
+
+class Graph:
+    """Which finding explains which.
+
+    nodes     the failed findings (fail and warn), in a fixed order; everywhere else a node is an index into this list
     explains  whether a finding may explain others (a historic or unconfirmed one may not)
 
     A failure explains failures and warnings. A warning explains warnings and, over a from_warning edge, failures that no other failure
@@ -50,208 +57,239 @@ class Graph:
 
     def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
         self.nodes = list(nodes)
-        self.knots: list[Hub] = []
-        self.ties: list[list[int]] = [[] for _unused in nodes]  # node → its hubs
+        self.hubs: list[Hub] = []
+        self.links: list[list[int]] = [[] for _node in nodes]  # node → its hubs
         self.explained = [False] * len(nodes)
         self.work = 0  # key comparisons, counted to test for linear growth
-        self._keys: dict[tuple[object, str], dict[int, list[Key]]] = defaultdict(dict)
-        by_check: dict[str, list[int]] = defaultdict(list)
-        able: dict[str, list[int]] = defaultdict(list)
-        for number, finding in enumerate(nodes):
-            by_check[finding.check].append(number)
-            if explains(finding):
-                able[finding.check].append(number)
-        used: dict[str, set[str]] = defaultdict(set)
-        for edge in edges:
-            causes = able.get(edge.cause)
-            if causes and self._tie(edge, causes, by_check.get(edge.effect, ()), fleet):
-                used[edge.effect].add(edge.cause)
-        unexplained = {number for number in self.roots() if nodes[number].status == "fail"}
-        for edge in edges:
-            causes = [number for number in able.get(edge.cause, ()) if nodes[number].status == "warn"] if edge.from_warning else []
-            effects = [number for number in by_check.get(edge.effect, ()) if number in unexplained] if causes else []
-            if effects and self._tie(edge, causes, effects, fleet, from_warning=True):
-                used[edge.effect].add(edge.cause)
+        self._fleet = fleet
+        self._keys: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
+        self._cause_checks: dict[str, set[str]] = defaultdict(set)  # check → the checks that explain some of its findings
+
+        explainers = [node for node, finding in enumerate(nodes) if explains(finding)]
+        self._apply(edges, explainers, range(len(nodes)))
+        warning_edges = [edge for edge in edges if edge.from_warning]
+        unexplained_failures = self._with_status("fail", self.roots())
+        self._apply(warning_edges, self._with_status("warn", explainers), unexplained_failures, from_warning=True)
         self._keys.clear()
-        self._break_circles(used)
+        self._break_cycles()
 
     def roots(self) -> list[int]:
         """The failed findings that nothing explains."""
-        return [number for number, explained in enumerate(self.explained) if not explained]
+        return [node for node, explained in enumerate(self.explained) if not explained]
 
     def add_fault(self, shown_by: Sequence[int], effects: Sequence[int], because: str) -> None:
         """Add a fault that several findings show together. They become roots unless something other than their symptoms explains them."""
-        for check in dict.fromkeys(self.nodes[number].check for number in effects):
-            same = tuple(number for number in effects if self.nodes[number].check == check)
-            self._add(Hub(Edge(self.nodes[shown_by[0]].check, check, "pair", because), same), shown_by)
-        follows = {*shown_by, *(step.node for step in self.reach(shown_by))}
-        outside = (knot for node, knots in enumerate(self.ties) if node not in follows for knot in knots)
-        explained = {effect for knot in {*outside} for effect in self.knots[knot].effects}
-        for number in shown_by:
-            self.explained[number] = number in explained
+        cause_check = self.nodes[shown_by[0]].check
+        for effect_check, nodes in self._by_check(effects).items():
+            edge = Edge(cause_check, effect_check, "pair", because)
+            self._add_hub(Hub(edge, tuple(nodes)), shown_by)
+        inside = {*shown_by, *(step.node for step in self.reach(shown_by))}
+        outside_hubs: set[int] = set()
+        for node, hubs in enumerate(self.links):
+            if node not in inside:
+                outside_hubs.update(hubs)
+        explained_from_outside = set(self._effects_of(outside_hubs))
+        for node in shown_by:
+            self.explained[node] = node in explained_from_outside
 
-    def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge], fleet: Fleet) -> None:
+    def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
         """Let findings that may be harmless explain these roots. A clue that explains none is neither a root nor a symptom."""
         added = range(len(self.nodes), len(self.nodes) + len(clues))
         self.nodes += clues
-        self.ties += [[] for _unused in clues]
-        causes: dict[str, list[int]] = defaultdict(list)
-        for number in added:
-            causes[self.nodes[number].check].append(number)
+        self.links += [[] for _clue in clues]
+        causes = self._by_check(added)
+        effects = self._by_check(roots)
         for edge in edges:
-            if edge.cause in causes:
-                effects = [number for number in roots if self.nodes[number].check == edge.effect]
-                self._tie(edge, causes[edge.cause], effects, fleet, edge.from_warning)
-        self.explained += [not self.ties[number] for number in added]
+            self._link(edge, causes[edge.cause], effects[edge.effect], edge.from_warning)
+        self.explained += [not self.links[node] for node in added]
 
     def reach(self, sources: Iterable[int]) -> list[Step]:
         """All symptoms of these findings, nearest first, each with the first edge that reached it."""
         seen = set(sources)
-        seen_knots: set[int] = set()
-        front, steps = sorted(seen), []
-        while front:
-            following = []
-            for node in front:
-                for number in self.ties[node]:
-                    if number in seen_knots:
-                        continue
-                    seen_knots.add(number)
-                    knot = self.knots[number]
-                    for effect in knot.effects:
-                        if effect not in seen:
-                            seen.add(effect)
-                            following.append(effect)
-                            steps.append(Step(effect, knot.edge))
-            front = following
+        seen_hubs: set[int] = set()
+        steps = []
+        queue = deque(sorted(seen))
+        while queue:
+            for index in self.links[queue.popleft()]:
+                if index in seen_hubs:
+                    continue
+                seen_hubs.add(index)
+                hub = self.hubs[index]
+                for effect in hub.effects:
+                    if effect not in seen:
+                        seen.add(effect)
+                        queue.append(effect)
+                        steps.append(Step(effect, hub.edge))
         return steps
 
-    def _tie(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], fleet: Fleet, from_warning: bool = False) -> bool:
-        """Link the findings that an edge joins. Returns whether there were any."""
+    def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:
+        by_check: dict[str, list[int]] = defaultdict(list)
+        for node in nodes:
+            by_check[self.nodes[node].check].append(node)
+        return by_check
+
+    def _with_status(self, status: str, nodes: Iterable[int]) -> list[int]:
+        return [node for node in nodes if self.nodes[node].status == status]
+
+    def _meeting(self, conditions: Iterable[Condition], nodes: Sequence[int]) -> Sequence[int]:
+        for condition in conditions:
+            nodes = [node for node in nodes if condition.holds(self.nodes[node], self._fleet)]
+        return nodes
+
+    def _apply(self, edges: Iterable[Edge], causes: Iterable[int], effects: Iterable[int], from_warning: bool = False) -> None:
+        """Link these causes to these effects wherever an edge joins them."""
+        causes_by_check = self._by_check(causes)
+        effects_by_check = self._by_check(effects)
+        for edge in edges:
+            hubs_before = len(self.hubs)
+            self._link(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
+            if len(self.hubs) > hubs_before:
+                self._cause_checks[edge.effect].add(edge.cause)
+
+    def _link(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
+        """Add a hub for each key that the edge's causes and effects share."""
         if not effects:
-            return False
-        published = self._publish(edge, causes, fleet)
+            return
+        published = self._publish(edge, causes)
         if not published:
-            return False
-        found: dict[Key, list[int]] = defaultdict(list)
-        for condition in edge.on_effect:
-            effects = [number for number in effects if condition.holds(self.nodes[number], fleet)]
-        for number in effects:
-            for key in self._keys_of(effect_keys, number, edge, fleet):
+            return
+        effects_by_key: dict[Key, list[int]] = defaultdict(list)
+        for node in self._meeting(edge.on_effect, effects):
+            for key in self._keys_of(effect_keys, node, edge):
                 self.work += 1
                 if key in published:
-                    found[key].append(number)
-        tied = False
-        for key, tails in found.items():
+                    effects_by_key[key].append(node)
+        for key, joined in effects_by_key.items():
             failures, warnings = published[key]
-            milder = warnings and [number for number in tails if from_warning or self.nodes[number].status == "warn"]
-            for heads, reached in ((failures, tails), (warnings, milder)):
-                if heads and reached:
-                    self._add(Hub(edge, tuple(reached)), heads)
-                    tied = True
-        return tied
+            self._add_hub(Hub(edge, tuple(joined)), failures)
+            if warnings:
+                explained = joined if from_warning else self._with_status("warn", joined)
+                self._add_hub(Hub(edge, tuple(explained)), warnings)
 
-    def _publish(self, edge: Edge, causes: Sequence[int], fleet: Fleet) -> dict[Key, tuple[list[int], list[int]]]:
-        """Key → the causes that fail and those that warn."""
-        published: dict[Key, tuple[list[int], list[int]]] = {}
-        for condition in edge.on_cause:
-            causes = [number for number in causes if condition.holds(self.nodes[number], fleet)]
-        for number in causes:
-            for key in self._keys_of(cause_keys, number, edge, fleet):
+    def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, _Causes]:
+        """The causes that meet the edge's conditions, by key."""
+        published: dict[Key, _Causes] = defaultdict(lambda: _Causes([], []))
+        for node in self._meeting(edge.on_cause, causes):
+            for key in self._keys_of(cause_keys, node, edge):
                 self.work += 1
-                published.setdefault(key, ([], []))[0 if self.nodes[number].status == "fail" else 1].append(number)
+                if self.nodes[node].status == "fail":
+                    published[key].failures.append(node)
+                else:
+                    published[key].warnings.append(node)
         return published
 
-    def _keys_of(self, side: Side, number: int, edge: Edge, fleet: Fleet) -> list[Key]:
-        """The keys of one finding, each once; most edges ask for the same ones again."""
-        if edge.matches:
-            return list(dict.fromkeys(side(self.nodes[number], edge.join, edge.matches, fleet)))
-        known = self._keys[side, edge.join]
-        if number not in known:
-            known[number] = list(dict.fromkeys(side(self.nodes[number], edge.join, (), fleet)))
-        return known[number]
+    def _keys_of(self, key_function: KeyFunction, node: int, edge: Edge) -> list[Key]:
+        """The distinct keys of one finding. They are cached, because most edges ask for the same ones again."""
+        cache = {} if edge.matches else self._keys[key_function, edge.join]
+        if node not in cache:
+            keys = key_function(self.nodes[node], edge.join, edge.matches, self._fleet)
+            cache[node] = list(dict.fromkeys(keys))
+        return cache[node]
 
-    def _add(self, knot: Hub, heads: Iterable[int]) -> None:
-        for head in heads:
-            self.ties[head].append(len(self.knots))
-        self.knots.append(knot)
-        for effect in knot.effects:
+    def _add_hub(self, hub: Hub, causes: Sequence[int]) -> None:
+        if not causes or not hub.effects:
+            return
+        for cause in causes:
+            self.links[cause].append(len(self.hubs))
+        self.hubs.append(hub)
+        for effect in hub.effects:
             self.explained[effect] = True
-        self.work += len(knot.effects)
+        self.work += len(hub.effects)
 
-    def _break_circles(self, used: dict[str, set[str]]) -> None:
+    def _effects_of(self, hubs: Iterable[int]) -> Iterator[int]:
+        for hub in hubs:
+            yield from self.hubs[hub].effects
+
+    def _break_cycles(self) -> None:
         """Choose a root for each cycle that has no outside cause.
 
         Cycles are first sought among the checks, which is cheap. Findings are only examined if there is one.
         """
-        try:
-            graphlib.TopologicalSorter(used).prepare()
-        except graphlib.CycleError:
-            circles = components(self._followers())
-        else:
+        if not _has_cycle(self._cause_checks):
             return
-        home = {node: number for number, circle in enumerate(circles) for node in circle}
-        entered = [False] * len(circles)
-        for node, knots in enumerate(self.ties):
-            for knot in knots:
-                for effect in self.knots[knot].effects:
-                    if home[effect] != home[node]:
-                        entered[home[effect]] = True
-        for number, circle in enumerate(circles):
-            if len(circle) > 1 and not entered[number]:
-                self.explained[min(circle, key=self._strength)] = False
+        successors = [list(self._effects_of(hubs)) for hubs in self.links]
+        cycles = components(successors)
+        cycle_of: dict[int, int] = {}
+        for index, cycle in enumerate(cycles):
+            cycle_of.update(dict.fromkeys(cycle, index))
+        entered: set[int] = set()
+        for node, effects in enumerate(successors):
+            entered |= {cycle_of[effect] for effect in effects} - {cycle_of[node]}
+        for index, cycle in enumerate(cycles):
+            if len(cycle) > 1 and index not in entered:
+                self.explained[min(cycle, key=self._rank)] = False
 
-    def _followers(self) -> list[list[int]]:
-        return [[effect for knot in knots for effect in self.knots[knot].effects] for knots in self.ties]
-
-    def _strength(self, node: int) -> tuple[int, int, int, int]:
+    def _rank(self, node: int) -> tuple[int, int, int, int]:
         """Rank the findings in a cycle: failures first, then by lowest layer, most symptoms and position."""
         finding = self.nodes[node]
-        explains = sum(len(self.knots[knot].effects) for knot in self.ties[node])
-        return (finding.status != "fail", LAYERS.index(finding.layer), -explains, node)
+        symptoms = sum(len(self.hubs[hub].effects) for hub in self.links[node])
+        return (finding.status != "fail", LAYERS.index(finding.layer), -symptoms, node)
+
+
+def _has_cycle(predecessors: dict[str, set[str]]) -> bool:
+    try:
+        graphlib.TopologicalSorter(predecessors).prepare()
+    except graphlib.CycleError:
+        return True
+    return False
 
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:
     """The failed findings in a deterministic order, on which this package's results depend."""
     identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than order()
-    ties = (list(same) for _key, same in groupby(sorted((one for one in findings if one.status in FAILED), key=identity), identity))
-    return [one for same in ties for one in (sorted(same, key=order) if len(same) > 1 else same)]
+    failures = sorted((finding for finding in findings if finding.status in FAILED), key=identity)
+    ordered = []
+    for _identity, run in groupby(failures, identity):
+        duplicates = list(run)
+        if len(duplicates) > 1:
+            duplicates.sort(key=order)
+        ordered += duplicates
+    return ordered
 
 
 def order(finding: Finding) -> tuple[object, ...]:
-    return (finding.check, finding.subject, finding.status, finding.message, repr(sorted(finding.values.items(), key=lambda item: item[0])))
+    """A sort key that distinguishes any two findings."""
+    values = repr(sorted(finding.values.items()))
+    return (finding.check, finding.subject, finding.status, finding.message, values)
 
 
-def components(followers: Sequence[Sequence[int]]) -> list[list[int]]:
+def components(successors: Sequence[Sequence[int]]) -> list[list[int]]:
     """The strongly connected components of a graph (Tarjan's algorithm, without recursion: a chain may be long)."""
     index: dict[int, int] = {}
     low: dict[int, int] = {}
-    on_stack: set[int] = set()
     stack: list[int] = []
-    found: list[list[int]] = []
-    for start in range(len(followers)):
-        if start in index:
-            continue
-        walk = [(start, iter(followers[start]))]
-        index[start] = low[start] = len(index)
-        stack.append(start)
-        on_stack.add(start)
-        while walk:
-            node, rest = walk[-1]
-            following = next(rest, None)
-            if following is None:
-                walk.pop()
-                if walk:
-                    low[walk[-1][0]] = min(low[walk[-1][0]], low[node])
-                if low[node] == index[node]:
-                    found.append([])
-                    while not found[-1] or found[-1][-1] != node:
-                        found[-1].append(stack.pop())
-                    on_stack.difference_update(found[-1])
-            elif following not in index:
-                index[following] = low[following] = len(index)
-                stack.append(following)
-                on_stack.add(following)
-                walk.append((following, iter(followers[following])))
-            elif following in on_stack:
-                low[node] = min(low[node], index[following])
-    return found
+    on_stack: set[int] = set()
+    path: list[tuple[int, Iterator[int]]] = []
+    finished: list[list[int]] = []
+
+    def enter(node: int) -> None:
+        index[node] = low[node] = len(index)
+        stack.append(node)
+        on_stack.add(node)
+        path.append((node, iter(successors[node])))
+
+    def leave(node: int) -> None:
+        path.pop()
+        if path:
+            parent, _remaining = path[-1]
+            low[parent] = min(low[parent], low[node])
+        if low[node] == index[node]:
+            component = [stack.pop()]
+            while component[-1] != node:
+                component.append(stack.pop())
+            on_stack.difference_update(component)
+            finished.append(component)
+
+    for start in range(len(successors)):
+        if start not in index:
+            enter(start)
+        while path:
+            node, remaining = path[-1]
+            successor = next(remaining, None)
+            if successor is None:
+                leave(node)
+            elif successor not in index:
+                enter(successor)
+            elif successor in on_stack:
+                low[node] = min(low[node], index[successor])
+    return finished

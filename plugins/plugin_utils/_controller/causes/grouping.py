@@ -21,22 +21,28 @@ from __future__ import annotations
 
 import json
 from collections import Counter, defaultdict
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, TypeVar
+from functools import partial
+from itertools import chain
+from operator import attrgetter
+from typing import NamedTuple, TypeVar
 
 from ..model import LAYERS, Finding, PossibleCause
 from ..texts import t
 from .edges import Rules
-from .fleet import FAILED, PASSED, Fleet
+from .fleet import EVALUATED, FAILED, PASSED, Fleet
 
 Labels = Mapping[str, Mapping[str, str]]
-Kind = TypeVar("Kind", bound=Hashable)
+Pair = frozenset[str]
+Key = TypeVar("Key", bound=Hashable)
+Value = TypeVar("Value")
 
 # The share of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
 MOST = 0.8
 # The share and the minimum number of hosts at which independent faults become unlikely.
-HALF, SEVERAL = 0.5, 3
+HALF = 0.5
+SEVERAL = 3
 
 
 @dataclass(frozen=True)
@@ -44,15 +50,15 @@ class FindingGroup:
     """Roots that make one cause.
 
     findings  in their fixed order
-    rule      the step that folded them, empty for a single root
-    group     what they share, in words
+    rule      the step that grouped them, empty for a single root
+    shared    what they share, in words
     hosts     the hosts on which the fault is
     sides     for a path between groups of hosts, their names
     """
 
     findings: tuple[Finding, ...]
     rule: str = ""
-    group: str = ""
+    shared: str = ""
     hosts: tuple[str, ...] = ()
     sides: tuple[str, str] = ("", "")
 
@@ -61,268 +67,366 @@ class FindingGroup:
         """Whether the findings locate the fault directly, rather than through their pattern."""
         if self.rule in ("partition", "path", "server", "fleet"):
             return False
-        return self.rule == "object" or not any(one.subject.kind == "pair" and self.hosts != (one.subject.host,) for one in self.findings)
+        if self.rule == "object":
+            return True
+        pairs = (finding.subject for finding in self.findings if finding.subject.kind == "pair")
+        return all(self.hosts == (pair.host,) for pair in pairs)
+
+    @property
+    def is_on_one_host(self) -> bool:
+        """Whether it may still be merged with the same failure on other hosts."""
+        return self.rule in ("", "host") and len(self.hosts) == 1
 
 
-def fold(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, servers: frozenset[str]) -> list[FindingGroup]:
-    """Fold the roots of a run.
+class _Grouped(NamedTuple):
+    """The groups that a step made, and the roots that it left for the next steps."""
 
-    roots    in their fixed order
-    servers  the checks in which clients report about servers
+    groups: list[FindingGroup]
+    rest: list[Finding]
+
+
+def group_roots(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, client_checks: frozenset[str]) -> list[FindingGroup]:
+    """Group the roots of a run.
+
+    roots          in their fixed order
+    client_checks  the checks in which clients report about servers
     """
-    folds: list[FindingGroup] = []
-    for same in _by(roots, lambda root: (root.check, root.status, root.waiver is not None)).values():
-        folds.extend(_fold_check(same, fleet, rules, labels, servers))
-    return folds
+    groups: list[FindingGroup] = []
+    for alike in _group_by(roots, lambda root: (root.check, root.status, root.waiver is not None)).values():
+        groups += _group_check(alike, fleet, rules, labels, client_checks)
+    return groups
 
 
-def fold_by_suspects(folds: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:
+def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:
     """Group roots that the same unevaluated finding could explain, starting with the one that explains the most."""
-    rest = list(folds)
-    found = {id(one): {id(suspect.finding): suspect.finding for suspect in suspects_of(one)} for one in folds}
+    suspects: dict[int, Finding] = {}
+    suspect_ids: dict[int, list[int]] = {}  # by the ID of the group
+    for group in groups:
+        own = {id(suspect.finding): suspect.finding for suspect in suspects_of(group)}
+        suspects.update(own)
+        suspect_ids[id(group)] = list(own)
+    rest = list(groups)
     merged: list[FindingGroup] = []
     while True:
-        counts = Counter(key for one in rest for key in found[id(one)])
-        most = max(counts.values(), default=0)
-        if most < 2:
-            return [*rest, *merged]
-        known = {key: finding for one in rest for key, finding in found[id(one)].items()}
-        best = min((key for key, number in counts.items() if number == most), key=lambda key: (known[key].check, known[key].subject))
-        mine = [one for one in rest if best in found[id(one)]]
-        rest = [one for one in rest if best not in found[id(one)]]
-        roots = [root for one in mine for root in one.findings]
-        findings = sorted(roots, key=lambda root: (root.status != "fail", LAYERS.index(root.layer)))
-        hosts = tuple(sorted({host for one in mine for host in one.hosts}))
-        merged.append(FindingGroup(tuple(findings), "suspect", f"{known[best].check} of {known[best].subject}", hosts))
+        counts = Counter(chain.from_iterable(suspect_ids[id(group)] for group in rest))
+        highest = max(counts.values(), default=0)
+        if highest < 2:
+            return rest + merged
+        candidates = [suspects[key] for key, count in counts.items() if count == highest]
+        suspect = min(candidates, key=attrgetter("check", "subject"))
+        explained = [group for group in rest if id(suspect) in suspect_ids[id(group)]]
+        rest = without(rest, explained)
+        whole = merge(explained, "suspect", f"{suspect.check} of {suspect.subject}")
+        findings = sorted(whole.findings, key=lambda root: (root.status != "fail", LAYERS.index(root.layer)))
+        merged.append(replace(whole, findings=tuple(findings)))
 
 
-def _fold_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, servers: frozenset[str]) -> list[FindingGroup]:
-    check = roots[0].check
+def _group_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, client_checks: frozenset[str]) -> list[FindingGroup]:
+    """Run the steps on roots of one check and status."""
     if len(roots) == 1:
         return [_single(roots[0], fleet)]
-    folds, rest = _objects(roots, fleet, rules)
-    if rest and check in servers and any(_server(root) for root in rest):
-        more, rest = _clients(rest, fleet, rules, labels)
-        folds += more
+    check = roots[0].check
+    groups, rest = _group_by_object(roots, fleet, rules)
+    if check in client_checks and any(map(_server, rest)):
+        connections, rest = _group_connections(rest, fleet, rules, labels)
+        groups += connections
     elif rest and rest[0].subject.kind == "pair":
-        more, rest = _matrix(rest, fleet, rules, labels)
-        folds += more
-    folds += _hosts(rest, fleet)
-    folds = _groups(folds, fleet, rules, labels)
-    folds = _values(folds, fleet, rules)
-    return _fleet(folds, fleet)
+        pairs, rest = _group_pairs(rest, fleet, rules, labels)
+        groups += pairs
+    groups += _group_by_host(rest, fleet)
+    groups = _merge_by_label(check, groups, fleet, rules, labels)
+    groups = _merge_by_value(check, groups, fleet, rules)
+    return _merge_fleet_wide(groups, fleet)
 
 
 def _single(root: Finding, fleet: Fleet) -> FindingGroup:
     """A group of one. A fleet-wide finding has no hosts unless it lists them."""
-    return FindingGroup((root,), hosts=() if fleet.is_shared(root) else fleet.hosts_of(root))
+    if fleet.is_shared(root):
+        return FindingGroup((root,))
+    return FindingGroup((root,), hosts=fleet.hosts_of(root))
 
 
-def _objects(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> tuple[list[FindingGroup], list[Finding]]:
+def _group_by_object(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> _Grouped:
     """The same object on several hosts."""
-
-    def key(root: Finding) -> str:
-        part = rules.objects.get(root.check)
-        return root.subject.key if part == "key" else root.subject.name if part == "name" else ""
-
-    folds, rest = [], [root for root in roots if not key(root)]
-    for name, same in _by([root for root in roots if key(root)], key).items():
-        hosts = tuple(sorted({host for root in same for host in fleet.hosts_of(root)}))
-        if len(same) > 1 and len(hosts) > 1:
-            folds.append(FindingGroup(tuple(same), "object", name, hosts))
+    by_object = _group_by(roots, lambda root: _object_name(root, rules))
+    rest = by_object.pop("", [])
+    groups = []
+    for name, findings in by_object.items():
+        hosts = _sorted_union(map(fleet.hosts_of, findings))
+        if len(findings) > 1 and len(hosts) > 1:
+            groups.append(FindingGroup(tuple(findings), "object", name, hosts))
         else:
-            rest.extend(same)
-    return folds, rest
+            rest += findings
+    return _Grouped(groups, rest)
 
 
-def _clients(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> tuple[list[FindingGroup], list[Finding]]:
+def _object_name(root: Finding, rules: Rules) -> str:
+    """The name that identifies the root's object on all hosts; empty if its check has none."""
+    part = rules.objects.get(root.check)
+    if part == "key":
+        return root.subject.key
+    if part == "name":
+        return root.subject.name
+    return ""
+
+
+def _group_connections(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> _Grouped:
     """Attribute failed connections to a client, a server, or the path between a group and a server."""
-    check = roots[0].check
-    judged = [finding for finding in fleet.of_check(check) if finding.status in FAILED | PASSED]
-    passes = {finding.subject.host for finding in judged if finding.status in PASSED}
-    asked = _sets((finding.subject.host, _server(finding)) for finding in judged)
-    fails = _sets((root.subject.host, _server(root)) for root in roots)
-    if not passes and len(asked) >= SEVERAL:
-        return [FindingGroup(tuple(roots), "fleet", t("title.no_server"), tuple(sorted(fails)))], []
-    folds: list[FindingGroup] = []
+    tried: dict[str, set[str]] = defaultdict(set)  # client → servers
+    reached_by: dict[str, set[str]] = defaultdict(set)  # server → clients
+    for finding in fleet.of_check(roots[0].check):
+        if finding.status in EVALUATED:
+            tried[finding.subject.host].add(_server(finding))
+        if finding.status in PASSED:
+            reached_by[_server(finding)].add(finding.subject.host)
+    missed: dict[str, set[str]] = defaultdict(set)  # client → servers
+    for root in roots:
+        missed[root.subject.host].add(_server(root))
+    connected = set(chain.from_iterable(reached_by.values()))
+    if not connected and len(tried) >= SEVERAL:
+        return _Grouped([FindingGroup(tuple(roots), "fleet", t("title.no_server"), tuple(sorted(missed)))], [])
+
     # A client that reaches nothing, while others do, is itself the suspect.
-    lost = {client for client, missed in fails.items() if client not in passes and missed == asked[client] and passes}
-    rest = [root for root in roots if root.subject.host not in lost]
-    left: list[Finding] = []
-    reached_by = _sets((_server(finding), finding.subject.host) for finding in judged if finding.status in PASSED)
-    for server, same in _by(rest, _server).items():
-        clients = {root.subject.host for root in same}
-        if len(clients) < 2:
-            left.extend(same)
-            continue
-        all_clients = clients | reached_by.get(server, set())
-        name = _label_of(clients, all_clients, rules, labels) if reached_by.get(server) else None
-        if name:
-            folds.append(FindingGroup(tuple(same), "path", t("title.between", one=name, other=server), (server,)))
+    isolated = set()
+    if connected:
+        isolated = {client for client in missed.keys() - connected if missed[client] == tried[client]}
+    rest = [root for root in roots if root.subject.host in isolated]
+    groups = []
+    for server, failures in _group_by(without(roots, rest), _server).items():
+        if len(_hosts_of(failures)) < 2:
+            rest += failures
         else:
-            folds.append(FindingGroup(tuple(same), "server", server, (server,)))
-    return folds, [root for root in roots if root.subject.host in lost] + left
+            groups.append(_server_group(server, failures, reached_by[server], rules, labels))
+    return _Grouped(groups, rest)
 
 
-def _matrix(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> tuple[list[FindingGroup], list[Finding]]:
+def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str], rules: Rules, labels: Labels) -> FindingGroup:
+    """Blame the path if exactly the clients with one label miss the server, otherwise the server."""
+    if reached_by:
+        clients = _hosts_of(failures)
+        label_value = _distinguishing_label(clients, clients | reached_by, rules, labels)
+        if label_value:
+            return FindingGroup(tuple(failures), "path", t("title.between", one=label_value, other=server), (server,))
+    return FindingGroup(tuple(failures), "server", server, (server,))
+
+
+def _group_pairs(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> _Grouped:
     """Attribute failed host pairs to the path between two groups, one host or one pair."""
     check = roots[0].check
-    judged: dict[frozenset[str], bool] = {}
-    odd = [root for root in roots if not _is_pair(root)]
-    roots = [root for root in roots if _is_pair(root)]
-    for finding in fleet.of_check(check):
-        if finding.status in FAILED | PASSED and _is_pair(finding):
-            ends = _ends(finding)
-            judged[ends] = judged.get(ends, False) or finding.status in FAILED
-    folds, rest = _cuts(roots, judged, rules, labels)
+    pair_roots = list(filter(_is_pair, roots))
+    has_failed = _pair_results(check, fleet)
+    paths, rest = _group_by_boundary(pair_roots, has_failed, rules, labels)
     if check in rules.one_way:
-        folds = [_directed(one, fleet) for one in folds]
-    touching = _sets((host, ends) for ends in judged for host in ends)
+        paths = [_with_direction(path, fleet) for path in paths]
+    hosts, rest = _group_by_common_end(rest, has_failed)
+    pairs = [_pair_group(pair, findings) for pair, findings in _group_by(rest, _ends).items()]
+    return _Grouped(paths + hosts + pairs, without(roots, pair_roots))
+
+
+def _pair_results(check: str, fleet: Fleet) -> dict[Pair, bool]:
+    """For each pair that was tested, whether it failed in either direction."""
+    has_failed: dict[Pair, bool] = {}
+    for finding in fleet.of_check(check):
+        if finding.status in EVALUATED and _is_pair(finding):
+            pair = _ends(finding)
+            has_failed[pair] = has_failed.get(pair, False) or finding.status in FAILED
+    return has_failed
+
+
+def _pair_group(pair: Pair, findings: Sequence[Finding]) -> FindingGroup:
+    first, second = sorted(pair)
+    if len(findings) == 1:
+        return FindingGroup(tuple(findings), hosts=(first, second))
+    return FindingGroup(tuple(findings), "path", t("title.between", one=first, other=second), (first, second))
+
+
+def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) -> _Grouped:
+    """Blame each host that is in most of the failed pairs, or most of whose own pairs fail."""
+    results_by_host: dict[str, list[bool]] = defaultdict(list)
+    for pair, failed in has_failed.items():
+        for host in pair:
+            results_by_host[host].append(failed)
+    groups = []
+    rest = roots
     while rest:
-        pairs = {_ends(root) for root in rest}
-        counts = Counter(host for ends in pairs for host in ends)
-        host, most = min(counts.items(), key=lambda item: (-item[1], item[0]))
-        bad_part = sum(judged[ends] for ends in touching[host]) / len(touching[host])
-        if most < 2 or not (most >= MOST * len(pairs) or (most >= SEVERAL and bad_part >= MOST)):
+        pairs = set(map(_ends, rest))
+        counts = Counter(chain.from_iterable(pairs))
+        host = max(sorted(counts), key=counts.__getitem__)
+        results = results_by_host[host]
+        is_in_most_failures = counts[host] >= max(2, MOST * len(pairs))
+        mostly_fails = counts[host] >= SEVERAL and sum(results) / len(results) >= MOST
+        if not (is_in_most_failures or mostly_fails):
             break
-        mine = [root for root in rest if host in _ends(root)]
-        folds.append(FindingGroup(tuple(mine), "host", host, (host,)))
-        rest = [root for root in rest if host not in _ends(root)]
-    for ends, same in _by(rest, _ends).items():
-        hosts = tuple(sorted(ends))
-        where = t("title.between", one=hosts[0], other=hosts[-1]) if len(same) > 1 else ""
-        folds.append(FindingGroup(tuple(same), "path" if where else "", where, hosts))
-    return folds, odd
+        failures = [root for root in rest if host in _ends(root)]
+        groups.append(FindingGroup(tuple(failures), "host", host, (host,)))
+        rest = without(rest, failures)
+    return _Grouped(groups, rest)
 
 
-def _cuts(
-    roots: Sequence[Finding], judged: Mapping[frozenset[str], bool], rules: Rules, labels: Labels
-) -> tuple[list[FindingGroup], list[Finding]]:
+def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], rules: Rules, labels: Labels) -> _Grouped:
     """Find groups of hosts where all traffic across the boundary fails while other traffic passes."""
-    hosts = {host for ends in judged for host in ends}
-    rest = list(roots)
-    folds: list[FindingGroup] = []
+    hosts = set(chain.from_iterable(has_failed))
+    groups = []
+    rest = roots
     for label in _label_order(labels, rules):
-        values = _sets((labels.get(host, {}).get(label, ""), host) for host in hosts)
-        crossing: dict[str, list[bool]] = defaultdict(list)
-        for ends, bad in judged.items():
-            sides = {labels.get(host, {}).get(label, "") for host in ends}
-            if len(sides) == 2:
-                for value in sides:
-                    crossing[value].append(bad)
-        for value in sorted(crossing):
-            outside = len(judged) - len(crossing[value])
-            if not value or len(values[value]) < 2 or len(crossing[value]) < 2 or not all(crossing[value]) or not outside:
+        members = hosts_by_label(hosts, label, labels)
+        for value in _values_cut_off(members, has_failed):
+            inside = members[value]
+            crossing = [root for root in rest if len(_ends(root) & inside) == 1]
+            if len(crossing) < 2:
                 continue
-            mine = [root for root in rest if sum(labels.get(host, {}).get(label, "") == value for host in _ends(root)) == 1]
-            inside = [bad for ends, bad in judged.items() if not any(labels.get(host, {}).get(label, "") == value for host in ends)]
-            own = [bad for ends, bad in judged.items() if all(labels.get(host, {}).get(label, "") == value for host in ends)]
-            if len(mine) < 2 or (all(inside) and all(own)):
-                continue
-            if label not in rules.places and frozenset.intersection(*map(_ends, mine)):
+            if label not in rules.places and frozenset.intersection(*map(_ends, crossing)):
                 continue  # one host is in all of them, whatever its kernel or version
-            others = sorted({labels.get(host, {}).get(label, "") for host in hosts} - {value})
-            far = others[0] if len(others) == 1 and others[0] else t("title.rest")
-            where = t("title.between", one=value, other=far)
-            folds.append(FindingGroup(tuple(mine), "path", where, tuple(sorted(values[value])), (value, far)))
-            taken = set(map(id, mine))
-            rest = [root for root in rest if id(root) not in taken]
-    return folds, rest
+            far_side = other_side(value, members)
+            where = t("title.between", one=value, other=far_side)
+            groups.append(FindingGroup(tuple(crossing), "path", where, tuple(sorted(inside)), (value, far_side)))
+            rest = without(rest, crossing)
+    return _Grouped(groups, rest)
 
 
-def _directed(one: FindingGroup, fleet: Fleet) -> FindingGroup:
+def _values_cut_off(members: Mapping[str, set[str]], has_failed: Mapping[Pair, bool]) -> Iterator[str]:
+    """The values of a label whose hosts fail with all other hosts. `members` has the hosts of each value."""
+    if all(has_failed.values()):
+        return  # no boundary stands out if nothing passes anywhere
+    value_of: dict[str, str] = {}
+    for value, hosts in members.items():
+        value_of.update(dict.fromkeys(hosts, value))
+    crossing: dict[str, list[bool]] = defaultdict(list)
+    for (host, peer), failed in has_failed.items():
+        if value_of[host] != value_of[peer]:
+            crossing[value_of[host]].append(failed)
+            crossing[value_of[peer]].append(failed)
+    for value, results in sorted(crossing.items()):
+        has_several = len(members[value]) > 1 and len(results) > 1
+        if value and has_several and all(results):
+            yield value
+
+
+def _with_direction(path: FindingGroup, fleet: Fleet) -> FindingGroup:
     """Say "from … to …" when everything fails in one direction and something passes in the other."""
-    near, far = one.sides
-    inside = set(one.hosts)
-    outwards = {finding.subject.host in inside for finding in one.findings}
-    if len(outwards) != 1:
-        return one
-    [outward] = outwards
-    failed = {_ends(finding) for finding in one.findings}
-    back = any(
-        finding.status in PASSED and _ends(finding) in failed and (finding.subject.host in inside) != outward
-        for finding in fleet.of_check(one.findings[0].check)
-    )
-    return replace(one, group=t("title.one_way", one=near if outward else far, other=far if outward else near)) if back else one
+    inside = set(path.hosts)
+    directions = {finding.subject.host in inside for finding in path.findings}
+    if len(directions) != 1:
+        return path
+    [fails_outward] = directions
+    failed_pairs = set(map(_ends, path.findings))
+    near, far = path.sides
+    source, target = (near, far) if fails_outward else (far, near)
+    for finding in fleet.of_check(path.findings[0].check):
+        is_way_back = (finding.subject.host in inside) != fails_outward
+        if finding.status in PASSED and is_way_back and _ends(finding) in failed_pairs:
+            return replace(path, shared=t("title.one_way", one=source, other=target))
+    return path
 
 
-def _hosts(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]:
+def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]:
     """The same failure several times on one host."""
-    folds = []
-    for host, same in _by(roots, lambda root: root.subject.host).items():
-        if host and len(same) > 1:
-            folds.append(FindingGroup(tuple(same), "host", host, (host,)))
+    groups = []
+    for host, findings in _group_by(roots, attrgetter("subject.host")).items():
+        if host and len(findings) > 1:
+            groups.append(FindingGroup(tuple(findings), "host", host, (host,)))
         else:
-            folds.extend(_single(root, fleet) for root in same)
-    return folds
+            groups.extend(_single(root, fleet) for root in findings)
+    return groups
 
 
-def _groups(folds: Sequence[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
+def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
     """Exactly the hosts that share a label fail, and others pass."""
-    single = {one.hosts[0]: one for one in folds if one.rule in ("", "host") and len(one.hosts) == 1}
-    rest = [one for one in folds if single.get(one.hosts[0] if one.hosts else "") is not one]
-    if len(single) < 2:
-        return list(folds)
-    check = next(iter(single.values())).findings[0].check
-    judged = fleet.judged(check)
+    unmerged = {group.hosts[0]: group for group in groups if group.is_on_one_host}
+    if len(unmerged) < 2:
+        return groups
+    merged = without(groups, unmerged.values())
+    evaluated = set(fleet.evaluated_hosts(check))
     for label in _label_order(labels, rules):
-        for value, group in sorted(_sets((labels.get(host, {}).get(label, ""), host) for host in judged).items()):
-            passing = any(host not in group and host not in single for host in judged)
-            if value and len(group) > 1 and group <= set(single) and passing:
-                rest.append(_merge([single.pop(host) for host in sorted(group)], "group", value))
-    return rest + list(single.values())
+        for value, hosts in sorted(hosts_by_label(evaluated, label, labels).items()):
+            if not value or len(hosts) < 2:
+                continue
+            all_fail = hosts <= unmerged.keys()
+            if all_fail and evaluated - unmerged.keys():
+                parts = [unmerged.pop(host) for host in sorted(hosts)]
+                merged.append(merge(parts, "group", value))
+    return merged + list(unmerged.values())
 
 
-def _values(folds: Sequence[FindingGroup], fleet: Fleet, rules: Rules) -> list[FindingGroup]:
+def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet, rules: Rules) -> list[FindingGroup]:
     """Exactly the hosts with the same configured value fail, and others pass."""
-    check = folds[0].findings[0].check
-    rest = list(folds)
+    merged = groups
     for name in rules.shared_values.get(check, ()):
-        good = {_text(finding.values.get(name)) for finding in fleet.of_check(check) if finding.status in PASSED}
-        good |= {_text(finding.values.get(f"common_{name}")) for one in folds for finding in one.findings}
-        if not good - {""} and check not in rules.circumstantial:
+        healthy = _healthy_values(check, name, groups, fleet)
+        if not healthy and check not in rules.circumstantial:
             continue
-        open_folds = [one for one in rest if one.rule in ("", "host") and len(one.hosts) == 1]
-        for value, same in _by(open_folds, lambda one: _one_text(one, name)).items():  # noqa: B023 (used at once)
-            if value and value not in good and len(same) > 1:
-                rest = [one for one in rest if one not in same]
-                rest.append(_merge(same, "value", f"{name.replace('_', ' ')} {value}"))
-    return rest
+        unmerged = [group for group in merged if group.is_on_one_host]
+        for value, parts in _group_by(unmerged, partial(_common_value, name)).items():
+            if value and value not in healthy and len(parts) > 1:
+                merged = without(merged, parts)
+                merged.append(merge(parts, "value", f"{name.replace('_', ' ')} {value}"))
+    return merged
 
 
-def _fleet(folds: Sequence[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
+def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], fleet: Fleet) -> set[str]:
+    """The values that passing hosts have, and those that the failed findings call common."""
+    values = {_value_text(finding, name) for finding in fleet.of_check(check) if finding.status in PASSED}
+    values.update(_value_text(finding, f"common_{name}") for finding in findings_of(groups))
+    return values - {""}
+
+
+def _merge_fleet_wide(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
     """Group an unexplained failure that affects at least half of all hosts."""
-    alike = [one for one in folds if one.rule in ("", "host") and len(one.hosts) == 1]
-    hosts = {one.hosts[0] for one in alike}
-    if len(alike) < 2 or len(hosts) < SEVERAL or len(hosts) < HALF * len(fleet.hosts):
-        return list(folds)
-    kept = set(map(id, alike))
-    return [*(one for one in folds if id(one) not in kept), _merge(alike, "fleet", t("title.share", n=len(hosts), total=len(fleet.hosts)))]
+    parts = [group for group in groups if group.is_on_one_host]
+    hosts = {part.hosts[0] for part in parts}
+    if not is_widespread(hosts, fleet):
+        return groups
+    share = t("title.share", n=len(hosts), total=len(fleet.hosts))
+    return [*without(groups, parts), merge(parts, "fleet", share)]
 
 
-def _merge(folds: Sequence[FindingGroup], rule: str, group: str) -> FindingGroup:
-    return FindingGroup(
-        tuple(finding for one in folds for finding in one.findings),
-        rule,
-        group,
-        tuple(sorted({host for one in folds for host in one.hosts})),
-    )
+def is_widespread(hosts: set[str], fleet: Fleet) -> bool:
+    """Whether these are too many hosts for independent faults."""
+    return len(hosts) >= max(SEVERAL, HALF * len(fleet.hosts))
 
 
-def _label_of(some: set[str], of: set[str], rules: Rules, labels: Labels) -> str | None:
+def merge(groups: Sequence[FindingGroup], rule: str, shared: str) -> FindingGroup:
+    """One group with the findings and hosts of all."""
+    hosts = _sorted_union(group.hosts for group in groups)
+    return FindingGroup(tuple(findings_of(groups)), rule, shared, hosts)
+
+
+def findings_of(groups: Iterable[FindingGroup]) -> Iterator[Finding]:
+    for group in groups:
+        yield from group.findings
+
+
+def hosts_by_label(hosts: Iterable[str], label: str, labels: Labels) -> dict[str, set[str]]:
+    """The hosts by their value of a label. Hosts without the label have the empty value."""
+    members: dict[str, set[str]] = {}
+    for host in hosts:
+        value = labels.get(host, {}).get(label, "")
+        members.setdefault(value, set()).add(host)
+    return members
+
+
+def other_side(value: str, all_values: Iterable[str]) -> str:
+    """A name for the hosts that have another value of a label: that value if there is only one, otherwise "the rest"."""
+    others = set(all_values) - {value}
+    if len(others) == 1 and "" not in others:
+        return others.pop()
+    return t("title.rest")
+
+
+def _distinguishing_label(hosts: set[str], among: set[str], rules: Rules, labels: Labels) -> str | None:
     """The label value that these hosts have and the others don't."""
     for label in _label_order(labels, rules):
-        values = {labels.get(host, {}).get(label, "") for host in some}
-        if len(values) == 1:
-            value = values.pop()
-            if value and {host for host in of if labels.get(host, {}).get(label, "") == value} == some:
+        for value, members in hosts_by_label(among, label, labels).items():
+            if value and members == hosts:
                 return value
     return None
 
 
 def _label_order(labels: Labels, rules: Rules) -> list[str]:
-    names = {name for own in labels.values() for name in own}
-    return sorted(names, key=lambda name: (rules.labels.index(name) if name in rules.labels else len(rules.labels), name))
+    """The labels in use: first those that edges.yml ranks, then the others by name."""
+    names = set(chain.from_iterable(labels.values()))
+    ranked = [name for name in rules.labels if name in names]
+    return ranked + sorted(names.difference(ranked))
 
 
 def _server(finding: Finding) -> str:
@@ -334,29 +438,41 @@ def _is_pair(finding: Finding) -> bool:
     return len(_ends(finding) - {""}) == 2
 
 
-def _ends(finding: Finding) -> frozenset[str]:
+def _ends(finding: Finding) -> Pair:
     return frozenset((finding.subject.host, finding.subject.peer))
 
 
-def _text(value: object) -> str:
-    return "" if value is None else value if isinstance(value, str) else json.dumps(value, sort_keys=True, default=str)
+def _hosts_of(findings: Iterable[Finding]) -> set[str]:
+    return {finding.subject.host for finding in findings}
 
 
-def _one_text(one: FindingGroup, name: str) -> str:
-    """The value that all findings of a fold share, empty when they do not."""
-    values = {_text(finding.values.get(name)) for finding in one.findings}
+def _value_text(finding: Finding, name: str) -> str:
+    value = finding.values.get(name)
+    if value is None:
+        return ""
+    if isinstance(value, str):
+        return value
+    return json.dumps(value, sort_keys=True, default=str)
+
+
+def _common_value(name: str, group: FindingGroup) -> str:
+    """The value that all findings of a group share, empty when they differ."""
+    values = {_value_text(finding, name) for finding in group.findings}
     return values.pop() if len(values) == 1 else ""
 
 
-def _sets(pairs: Iterable[tuple[str, Kind]]) -> dict[str, set[Kind]]:
-    found: dict[str, set[Kind]] = defaultdict(set)
-    for name, value in pairs:
-        found[name].add(value)
-    return found
+def _sorted_union(host_lists: Iterable[Iterable[str]]) -> tuple[str, ...]:
+    return tuple(sorted(set(chain.from_iterable(host_lists))))
 
 
-def _by(items: Iterable[Any], key: Callable[[Any], Hashable]) -> dict[Any, list[Any]]:
-    found: dict[Any, list[Any]] = defaultdict(list)
-    for item in items:
-        found[key(item)].append(item)
-    return found
+def without(values: Iterable[Value], unwanted: Iterable[Value]) -> list[Value]:
+    """Leave out objects by identity: findings cannot be hashed, and comparing them is slow."""
+    unwanted_ids = set(map(id, unwanted))
+    return [value for value in values if id(value) not in unwanted_ids]
+
+
+def _group_by(values: Iterable[Value], key: Callable[[Value], Key]) -> dict[Key, list[Value]]:
+    grouped: dict[Key, list[Value]] = defaultdict(list)
+    for value in values:
+        grouped[key(value)].append(value)
+    return grouped

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
 from itertools import product
+from typing import NamedTuple
 
 from ..model import Finding
 from .conditions import Match, elements
@@ -23,6 +24,13 @@ Keys = Callable[[Finding, Fleet], "list[Key]"]
 
 # The values of a finding that the functions below look at.
 JOINED_VALUES = ("link", "tunnel_link", "port_id", "namespace", "zone")
+
+
+class Join(NamedTuple):
+    """The keys under which a cause is published, and the keys that an effect looks up."""
+
+    cause_keys: Keys
+    effect_keys: Keys
 
 
 def links_of(finding: Finding) -> tuple[str, ...]:
@@ -59,30 +67,55 @@ def peers_of(finding: Finding) -> set[Hashable]:
 
 def zones_of(finding: Finding) -> set[Hashable]:
     """The tunnel zone that a finding is about."""
-    zone = finding.values.get("zone") if finding.subject.kind != "zone" else finding.subject.key
-    return {zone} if isinstance(zone, str) and zone else set()
+    zone = finding.subject.key if finding.subject.kind == "zone" else finding.values.get("zone")
+    if isinstance(zone, str) and zone:
+        return {zone}
+    return set()
 
 
 def _same_cause(finding: Finding, fleet: Fleet) -> list[Key]:
-    return [key for host in fleet.hosts_of(finding) for key in _publish(host, links_of(finding))]
+    """A cause on a link explains effects on that link or on none. A cause without a link explains those on all links."""
+    links = links_of(finding)
+    keys: list[Key] = []
+    for host in fleet.hosts_of(finding):
+        if links:
+            keys += [(host, "one", link) for link in links]
+        else:
+            keys.append((host, "all"))
+        keys.append((host, "any"))
+    return keys
 
 
 def _same_effect(finding: Finding, fleet: Fleet) -> list[Key]:
-    return [key for host in fleet.hosts_of(finding) for key in _look(host, links_of(finding))]
+    links = links_of(finding)
+    keys: list[Key] = []
+    for host in fleet.hosts_of(finding):
+        if links:
+            keys += [(host, "one", link) for link in links]
+            keys.append((host, "all"))
+        else:
+            keys.append((host, "any"))
+    return keys
 
 
 def _pair_cause(finding: Finding, fleet: Fleet) -> list[Key]:
-    hosts, peer = fleet.hosts_of(finding), finding.subject.peer
+    """A pair explains the same pair and its two ends. A host explains everything that touches it."""
+    hosts = fleet.hosts_of(finding)
+    peer = finding.subject.peer
     if peer and hosts == (finding.subject.host,):
         return [("between", *sorted((peer, *hosts))), ("end", peer), ("end", *hosts)]
     return [("touches", host) for host in hosts]
 
 
 def _pair_effect(finding: Finding, fleet: Fleet) -> list[Key]:
-    hosts, peer = fleet.hosts_of(finding), finding.subject.peer
+    hosts = fleet.hosts_of(finding)
+    peer = finding.subject.peer
     if peer and hosts == (finding.subject.host,):
         return [("between", *sorted((peer, *hosts))), ("touches", peer), ("touches", *hosts)]
-    return [key for host in hosts for key in (("touches", host), ("end", host))]
+    keys: list[Key] = []
+    for host in hosts:
+        keys += [("touches", host), ("end", host)]
+    return keys
 
 
 def _server_cause(finding: Finding, fleet: Fleet) -> list[Key]:
@@ -90,7 +123,9 @@ def _server_cause(finding: Finding, fleet: Fleet) -> list[Key]:
 
 
 def _server_effect(finding: Finding, fleet: Fleet) -> list[Key]:
-    return [(finding.subject.peer,)] if finding.subject.peer else [(host,) for host in fleet.hosts_of(finding)]
+    if finding.subject.peer:
+        return [(finding.subject.peer,)]
+    return _server_cause(finding, fleet)
 
 
 def _centre(finding: Finding, fleet: Fleet) -> list[Key]:
@@ -101,43 +136,37 @@ def _all(_finding: Finding, _fleet: Fleet) -> list[Key]:
     return [()]
 
 
-def _by_object(ids: Callable[[Finding], set[Hashable]]) -> tuple[Keys, Keys]:
-    """Keys of a join over an object's ids; a finding without one belongs to its host's objects."""
+def _by_object(ids_of: Callable[[Finding], set[Hashable]]) -> Join:
+    """A join over an object's IDs. A finding without an ID belongs to all objects of its host."""
 
     def cause(finding: Finding, fleet: Fleet) -> list[Key]:
-        own = ids(finding)
+        ids = ids_of(finding)
         hosts = fleet.hosts_of(finding)
-        keys: list[Key] = [("id", one) for one in own]
-        keys.extend(("to those without", host) for host in hosts)
-        return keys if own else keys + [("from those without", host) for host in hosts]
+        keys = _tagged("id", ids) + _tagged("effect without id", hosts)
+        if not ids:
+            keys += _tagged("cause without id", hosts)
+        return keys
 
     def effect(finding: Finding, fleet: Fleet) -> list[Key]:
-        own = ids(finding)
+        ids = ids_of(finding)
         hosts = fleet.hosts_of(finding)
-        if not own:
-            return [("to those without", host) for host in hosts]
-        return [*(("id", one) for one in own), *(("from those without", host) for host in hosts)]
+        if not ids:
+            return _tagged("effect without id", hosts)
+        return _tagged("id", ids) + _tagged("cause without id", hosts)
 
-    return cause, effect
-
-
-def _publish(host: str, attributes: Iterable[Hashable]) -> list[Key]:
-    """Keys of a cause on a host with attributes that the effect may lack."""
-    own: list[Key] = [(host, "one", attribute) for attribute in attributes]
-    return [*(own or [(host, "all")]), (host, "any")]
+    return Join(cause, effect)
 
 
-def _look(host: str, attributes: Iterable[Hashable]) -> list[Key]:
-    own: list[Key] = [(host, "one", attribute) for attribute in attributes]
-    return [*own, (host, "all")] if own else [(host, "any")]
+def _tagged(tag: str, values: Iterable[Hashable]) -> list[Key]:
+    return [(tag, value) for value in values]
 
 
-JOINS: dict[str, tuple[Keys, Keys]] = {
-    "same": (_same_cause, _same_effect),
-    "pair": (_pair_cause, _pair_effect),
-    "centre": (_centre, _centre),
-    "server": (_server_cause, _server_effect),
-    "all": (_all, _all),
+JOINS = {
+    "same": Join(_same_cause, _same_effect),
+    "pair": Join(_pair_cause, _pair_effect),
+    "centre": Join(_centre, _centre),
+    "server": Join(_server_cause, _server_effect),
+    "all": Join(_all, _all),
     "port": _by_object(ports_of),
     "peer": _by_object(peers_of),
     "zone": _by_object(zones_of),
@@ -146,28 +175,36 @@ JOINS: dict[str, tuple[Keys, Keys]] = {
 
 def cause_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fleet) -> list[Key]:
     """The keys under which a cause is found."""
-    keys = JOINS[join][0](finding, fleet)
-    return _times(keys, [_match_cause(elements(finding, match.name, fleet), match) for match in matches])
+    keys = JOINS[join].cause_keys(finding, fleet)
+    for match in matches:
+        keys = _combine(keys, _match_cause(elements(finding, match.name, fleet), match))
+    return keys
 
 
 def effect_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fleet) -> list[Key]:
     """The keys under which an effect looks for its causes."""
-    keys = JOINS[join][1](finding, fleet)
-    return _times(keys, [_match_effect(elements(finding, match.name, fleet), match) for match in matches])
+    keys = JOINS[join].effect_keys(finding, fleet)
+    for match in matches:
+        keys = _combine(keys, _match_effect(elements(finding, match.name, fleet), match))
+    return keys
 
 
 def _match_cause(values: tuple[Hashable, ...], match: Match) -> list[Key]:
     if not match.or_missing:
-        return [("one", value) for value in values]
-    return [key for value in values or (None,) for key in (("all" if value is None else "one", value), ("any",))]
+        return _tagged("one", values)
+    if not values:
+        return [("all", None), ("any",)]
+    return [*_tagged("one", values), ("any",)]
 
 
 def _match_effect(values: tuple[Hashable, ...], match: Match) -> list[Key]:
     if not match.or_missing:
-        return [("one", value) for value in values]
-    return [("any",)] if not values else [*(("one", value) for value in values), ("all", None)]
+        return _tagged("one", values)
+    if not values:
+        return [("any",)]
+    return [*_tagged("one", values), ("all", None)]
 
 
-def _times(keys: list[Key], factors: list[list[Key]]) -> list[Key]:
-    """Every key with every combination of the values that must match."""
-    return [sum(combination, key) for key in keys for combination in product(*factors)] if factors else keys
+def _combine(keys: list[Key], suffixes: list[Key]) -> list[Key]:
+    """Every key with every suffix."""
+    return [key + suffix for key, suffix in product(keys, suffixes)]

@@ -10,19 +10,21 @@ from __future__ import annotations
 
 import math
 import re
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from fnmatch import translate
 from functools import cache, lru_cache
 from itertools import islice
+from operator import attrgetter
 from pathlib import Path
-from statistics import mean
+from statistics import mean, median_high
 from typing import Any, NamedTuple
 
 import yaml
 
 from ..model import Cause, Difference
 from ..texts import catalogue, t
+from .conditions import is_number
 from .settings import READERS, settings
 
 MOST_PEERS = 50
@@ -31,17 +33,17 @@ _MOST_LINES = 3
 _MOST_SUSPECTS = 2
 _LONGEST = 160  # characters of a line of a log
 # Scores: a setting that all peers agree on and the host does not is worth about 1.
-_WORTH_TELLING = 0.45
+_WORTH_REPORTING = 0.45
 _WORTH_A_LOOK = 0.1  # among the first few peers; below this, more peers would not make it worth telling
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
 # Host-specific names and numbers.
-_OWN = re.compile(
+_HOST_SPECIFIC = re.compile(
     r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
 )
 # Headings and stack frames, and messages that only repeat an effect.
-_NO_NEWS = re.compile(r"^###|^\s+at |[Ll]ink is [Uu]p|\[wdog\] (?!.*(?:signal|unresponsive))|KeeperState is|so exiting|\.event\.agent\.")
+_LOG_NOISE = re.compile(r"^###|^\s+at |[Ll]ink is [Uu]p|\[wdog\] (?!.*(?:signal|unresponsive))|KeeperState is|so exiting|\.event\.agent\.")
 _STAMP = re.compile(r"^\[ *[\d.]+\] |\[myid:\d*\] - |\[\S*@\d+\] - ")
 _MAC_OR_IP = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?")
 _COUNTERS = re.compile(r"^\[\d+:\d+\] ")
@@ -56,9 +58,18 @@ class Place(NamedTuple):
     name: str = ""
 
     @property
-    def around(self) -> Place:
+    def parent(self) -> Place:
         """The parent, which a host must have to be compared."""
         return Place(self.path, self.row) if self.name else Place(self.path)
+
+    @property
+    def is_raw(self) -> bool:
+        """Whether it is in a command's output rather than in the facts. The path is then the command's ID and a colon."""
+        return self.path.endswith(":")
+
+    @property
+    def is_log(self) -> bool:
+        return self.path.endswith("log:")
 
 
 Features = dict[Place, Any]
@@ -66,24 +77,36 @@ Features = dict[Place, Any]
 
 def suspected(cause: Cause, effects: Collection[str]) -> list[str]:
     """The hosts that a cause names most often. Empty for an identified cause, a partition or a warning."""
-    is_clue = cause.certainty == "inferred" and all(one.status == "warn" for one in cause.findings)
-    if not cause.fails or cause.folded == "partition" or not (is_clue or all(one.check in effects for one in cause.findings)):
+    if not cause.fails or cause.folded == "partition":
         return []
-    named = Counter(host for one in cause.findings for host in {one.subject.host, one.subject.peer} - {""})
-    least = len(cause.findings) if cause.folded == "path" else max(named.values(), default=0)
-    return sorted(host for host, times in named.items() if times >= least)
+    is_clue = cause.certainty == "inferred" and all(finding.status == "warn" for finding in cause.findings)
+    is_effect = all(finding.check in effects for finding in cause.findings)
+    if not (is_clue or is_effect):
+        return []
+    mentions: Counter[str] = Counter()
+    for finding in cause.findings:
+        mentions.update({finding.subject.host, finding.subject.peer} - {""})
+    required = len(cause.findings) if cause.folded == "path" else max(mentions.values(), default=0)
+    return sorted(host for host, count in mentions.items() if count >= required)
 
 
 def peers(hosts: Collection[str], groups: Mapping[str, Collection[str]]) -> tuple[list[str], list[str]]:
     """Hosts to compare with: those in the same groups, plus others if there are too few."""
-    mine = {group for host in hosts for group in groups[host]}
-    others = [host for host in groups if host not in hosts]
-    alike = [host for host in others if set(groups[host]) == mine]
+    own_groups: set[str] = set()
+    for host in hosts:
+        own_groups.update(groups[host])
+    candidates = [host for host in groups if host not in hosts]
+    alike = [host for host in candidates if set(groups[host]) == own_groups]
     if len(alike) >= _FEW:
-        return alike[:: len(alike) // MOST_PEERS + 1], []
-    near = [host for host in others if host not in alike and mine.intersection(groups[host])]
-    rest = near if len(near) >= _FEW else [host for host in others if host not in alike]
-    return alike, rest[:: len(rest) // MOST_PEERS + 1]
+        return _sample(alike), []
+    others = [host for host in candidates if host not in alike]
+    related = [host for host in others if own_groups.intersection(groups[host])]
+    return alike, _sample(related if len(related) >= _FEW else others)
+
+
+def _sample(hosts: list[str]) -> list[str]:
+    """At most MOST_PEERS of the hosts, evenly spread."""
+    return hosts[:: len(hosts) // MOST_PEERS + 1]
 
 
 def differences(
@@ -91,62 +114,34 @@ def differences(
     alike: Sequence[str],
     others: Sequence[str],
     features_of: Callable[[str, Collection[str] | None], Features],
-    once_of: Callable[[str], Features] = lambda _host: {},
+    earlier_features_of: Callable[[str], Features] = lambda _host: {},
 ) -> tuple[Difference, ...]:
     """The main differences from other hosts and from the last healthy run, rarest first.
 
-    features_of  a host's features: at least those of the given subsystems, or for None all, including those of its raw evidence
-    once_of      a host's features in the last healthy run; empty if unknown
+    features_of          a host's features: at least those of the given subsystems, or for None all, including those of its raw evidence
+    earlier_features_of  a host's features in the last healthy run; empty if unknown
     """
-    suspects = {host: (features_of(host, None), once_of(host)) for host in hosts[:_MOST_SUSPECTS]}
-    compared, closest = [*alike, *others], alike if others else None
-    known = {host: features_of(host, None) for host in compared[:_FEW]}
-    if rest := compared[_FEW:]:
-        unusual = {line.place.path.partition(".")[0] for line in _lines(suspects, known, closest, _WORTH_A_LOOK)}
-        known |= {host: features_of(host, unusual) for host in rest}
-    return tuple(islice(_best(_lines(suspects, known, closest, _WORTH_TELLING)), _MOST_LINES))
+    suspects = [_Suspect(host, features_of(host, None), earlier_features_of(host)) for host in hosts[:_MOST_SUSPECTS]]
+    compared = [*alike, *others]
+    closest = alike if others else None
+    features_by_peer = {host: features_of(host, None) for host in compared[:_FEW]}
+    if len(compared) > _FEW:
+        candidates = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_A_LOOK)
+        subsystems = {outlier.place.path.partition(".")[0] for outlier in candidates}
+        features_by_peer |= {host: features_of(host, subsystems) for host in compared[_FEW:]}
+    outliers = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_REPORTING)
+    return tuple(islice(_best(outliers), _MOST_LINES))
 
 
-def _lines(
-    suspects: Mapping[str, tuple[Features, Features]], known: Mapping[str, Features], alike: Sequence[str] | None, least: float
-) -> list[_Line]:
-    """The differences that score more than `least`. alike: the peers of the suspects' own groups, if there are others too."""
-    values: dict[Place, list[Any]] = defaultdict(list)
-    for theirs in known.values():
-        for place, value in theirs.items():
-            values[place].append(value)
-    # In some lists, such as sockets, many hosts have a row of their own.
-    varied = Counter(path for one in known.values() for path in {place.path for place in one if not place.name and len(values[place]) == 1})
-    found: list[_Line] = []
-    for host, (mine, once) in suspects.items():
-        for place in (*mine, *(place for place in values | once if place not in mine)):
-            if not _is_comparable(place, mine):
-                continue
-            has_peers = place.around in values
-            score = _rarity(place, mine, values) if has_peers else 0.0
-            if score and alike is not None:
-                twins = [known[one] for one in alike if place.around in known[one]]
-                # Without a host of the same groups, an extra row may just be part of the role.
-                score *= mean(not _same(place, one, mine) for one in twins) ** 2 if twins else 1 if place.name else 0.7
-            if score and not place.name and not place.path.endswith("log:"):
-                score *= 1 - varied[place.path] / len(values[place.around])
-            score = _since(place, mine, once, score, has_peers)
-            if score > least:
-                text = _text(place, mine.get(place), values) + _once(place, mine, once)
-                found.append(_Line(score, place, mine.get(place), Difference(host, text)))
-    return found
+class _Suspect(NamedTuple):
+    """A host with its features now and in the last healthy run."""
+
+    host: str
+    now: Features
+    earlier: Features
 
 
-def _is_comparable(place: Place, mine: Features) -> bool:
-    """Leaves out section headings, facts that are merely unknown, absent log messages, and extra rules that allow traffic."""
-    if place.around not in mine:
-        return False
-    if place.path.endswith(":"):
-        return place in mine if place.path.endswith("log:") else bool(place.name)
-    return not place.row.endswith("-j ACCEPT") if place in mine else bool(place.row)
-
-
-class _Line(NamedTuple):
+class _Outlier(NamedTuple):
     score: float
     place: Place
     value: Any
@@ -156,65 +151,172 @@ class _Line(NamedTuple):
     def gist(self) -> str:
         """Equal for one setting that shows in several places."""
         is_flag = self.value is None or isinstance(self.value, bool) or self.value in ("on", "off")
-        return (self.place.name or self.place.row.rpartition(" ")[2]) if is_flag else str(self.value).removesuffix("Mb/s").lower()
+        if is_flag:
+            return self.place.name or self.place.row.rpartition(" ")[2]
+        return str(self.value).removesuffix("Mb/s").lower()
 
 
-def _best(lines: list[_Line]) -> Iterator[Difference]:
-    """The lines by score, without repetitions."""
-    while lines:
-        best = max(lines, key=lambda one: one.score)
+class _Peers:
+    """The hosts that a suspect is compared with.
+
+    closest  the peers of the suspect's own groups, if there are others too
+    """
+
+    def __init__(self, features_by_host: Mapping[str, Features], closest: Sequence[str] | None) -> None:
+        self._features_by_host = features_by_host
+        self._closest = closest
+        self.values: dict[Place, list[Any]] = {}
+        for host_features in features_by_host.values():
+            for place, value in host_features.items():
+                self.values.setdefault(place, []).append(value)
+        # In some lists, such as sockets, many hosts have a row of their own.
+        self._hosts_with_unique_row: Counter[str] = Counter()
+        for host_features in features_by_host.values():
+            rows = (place for place in host_features if not place.name)
+            self._hosts_with_unique_row.update({row.path for row in rows if len(self.values[row]) == 1})
+
+    def score(self, place: Place, own: Features) -> float:
+        """How much a host stands out in this place (0 to 1)."""
+        if place.parent not in self.values:
+            return 0.0
+        score = self._rarity(place, own.get(place))
+        if not score:
+            return 0.0
+        score *= self._difference_from_closest(place, own)
+        if not place.name and not place.is_log:
+            score *= 1 - self._hosts_with_unique_row[place.path] / len(self.values[place.parent])
+        return score
+
+    def _difference_from_closest(self, place: Place, own: Features) -> float:
+        """A factor that is low if hosts of the same groups have the same value."""
+        if self._closest is None:
+            return 1
+        closest = (self._features_by_host[host] for host in self._closest)
+        comparable = [peer for peer in closest if place.parent in peer]
+        if comparable:
+            return mean(not _is_same(place, peer, own) for peer in comparable) ** 2
+        # Without a host of the same groups, an extra row may just be part of the role.
+        return 1 if place.name else 0.7
+
+    def _rarity(self, place: Place, value: Any) -> float:
+        """How unusual a value is among the peers (0 to 1). It is lower for properties that few peers have."""
+        peer_values = self.values.get(place, [])
+        total = len(self.values[place.parent])
+        lacking = total - len(peer_values)
+        if value is None:
+            agreeing = lacking
+        elif place.name:
+            agreeing = peer_values.count(value)
+        else:
+            agreeing = len(peer_values)
+        if 2 * agreeing > total:
+            return 0.0
+        if place.name and _is_measurement(value, peer_values):
+            score = _distance(value, peer_values) * len(peer_values) / total
+        else:
+            counts = Counter(peer_values).values() if place.name else [len(peer_values)]
+            majority = max([lacking, *counts])
+            score = math.log((total + 1) / (agreeing + 0.5), 2 * (total + 1)) * majority / total
+        # Few peers count only a little less than many: a ZooKeeper server has just two.
+        weight = _WEIGHTS.get(_kind(place), 1.0) * total / (total + 0.6)
+        if value is None:
+            weight *= 0.6
+        if place.is_raw:
+            return score * weight
+        prevalence = min(1, 2 * total / len(self.values[Place(place.path)]))
+        return score * weight * prevalence
+
+
+def _is_measurement(value: Any, peer_values: Sequence[Any]) -> bool:
+    """Whether it is a number that also varies among the peers."""
+    return is_number(value) and len(set(peer_values)) > 1 and all(map(is_number, peer_values))
+
+
+def _distance(value: float, peer_values: Sequence[float]) -> float:
+    """How far a number is outside the peers' range (0 to 1), on a logarithmic scale and relative to their spread."""
+    size = math.log2(1 + abs(value))
+    sizes = sorted(math.log2(1 + abs(peer_value)) for peer_value in peer_values)
+    middle = median_high(sizes)
+    spread = median_high(abs(peer_size - middle) for peer_size in sizes)
+    beyond = max(size - sizes[-1], sizes[0] - size, 0)
+    return 1 - math.exp(-beyond / (1 + 2 * spread))
+
+
+def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float) -> list[_Outlier]:
+    """The differences that score more than the threshold."""
+    outliers = []
+    for suspect in suspects:
+        for place in dict.fromkeys([*suspect.now, *compared.values, *suspect.earlier]):
+            if not _is_comparable(place, suspect.now):
+                continue
+            score = compared.score(place, suspect.now)
+            score = _adjust_for_history(score, place, suspect, has_peers=place.parent in compared.values)
+            if score > threshold:
+                value = suspect.now.get(place)
+                text = _difference_text(place, value, compared.values) + _history_text(place, suspect)
+                outliers.append(_Outlier(score, place, value, Difference(suspect.host, text)))
+    return outliers
+
+
+def _is_comparable(place: Place, own: Features) -> bool:
+    """Leaves out section headings, facts that are merely unknown, absent log messages, and extra rules that allow traffic."""
+    if place.parent not in own:
+        return False
+    if place.is_log:
+        return place in own
+    if place.is_raw:
+        return bool(place.name)
+    if place in own:
+        return not place.row.endswith("-j ACCEPT")
+    return bool(place.row)
+
+
+def _best(outliers: list[_Outlier]) -> Iterator[Difference]:
+    """The differences by score, without repetitions."""
+    while outliers:
+        gist = max(outliers, key=attrgetter("score")).gist
+        repetitions = [outlier for outlier in outliers if outlier.gist == gist]
         # "eth1: master br0" says more than that br0 exists.
-        best = max((one for one in lines if one.gist == best.gist), key=lambda one: (bool(one.place.name), one.score))
+        best = max(repetitions, key=lambda outlier: (bool(outlier.place.name), outlier.score))
         yield best.difference
-        rest = (one._replace(score=one.score * _SAME_SUBSYSTEM) if one.place.path == best.place.path else one for one in lines)
-        lines = [one for one in rest if one.score > _WORTH_TELLING and one.gist != best.gist]
+        remaining = []
+        for outlier in outliers:
+            score = outlier.score
+            if outlier.place.path == best.place.path:
+                score *= _SAME_SUBSYSTEM
+            if score > _WORTH_REPORTING and outlier.gist != gist:
+                remaining.append(outlier._replace(score=score))
+        outliers = remaining
 
 
-def _same(place: Place, one: Features, other: Features) -> bool:
-    if isinstance(one.get(place), float) and isinstance(other.get(place), float):
-        return math.isclose(one[place], other[place], rel_tol=0.1)
-    return one.get(place) == other.get(place) if place.name else (place in one) == (place in other)
+def _is_same(place: Place, first: Features, second: Features) -> bool:
+    if isinstance(first.get(place), float) and isinstance(second.get(place), float):
+        return math.isclose(first[place], second[place], rel_tol=0.1)
+    if place.name:
+        return first.get(place) == second.get(place)
+    return (place in first) == (place in second)
 
 
 def _kind(place: Place) -> str:
-    if place.path.endswith(":"):
-        return "kernel log" if "kernel_log" in place.path else "log" if place.path.endswith("log:") else "setting"
-    return kind_of(f"{place.path}.{place.name}" if place.name else place.path)
+    if not place.is_raw:
+        return kind_of(f"{place.path}.{place.name}" if place.name else place.path)
+    if "kernel_log" in place.path:
+        return "kernel log"
+    return "log" if place.is_log else "setting"
 
 
-def _since(place: Place, mine: Features, once: Features, score: float, has_peers: bool) -> float:
+def _adjust_for_history(score: float, place: Place, suspect: _Suspect, has_peers: bool) -> float:
     """Lower the score of a value that is unchanged since the last healthy run, and raise it for a changed setting."""
-    if place.around not in once:
+    if place.parent not in suspect.earlier:
         return score
-    if _same(place, once, mine):
+    if _is_same(place, suspect.earlier, suspect.now):
         return score / 2
-    lasting = _kind(place) == "setting" or (_kind(place) == "state" and not _is_number(mine.get(place)))
-    return max(score, _CHANGED) if lasting and (score >= _WORTH_TELLING / 2 or not has_peers) else score
-
-
-def _rarity(place: Place, mine: Features, values: Mapping[Place, Sequence[Any]]) -> float:
-    """How unusual a value is among the peers (0 to 1). It is lower for properties that few peers have."""
-    own, theirs, count = mine.get(place), values.get(place, ()), len(values[place.around])
-    lacking = count - len(theirs)
-    same = lacking if own is None else theirs.count(own) if place.name else len(theirs)
-    if 2 * same > count:
-        return 0.0
-    if place.name and _is_number(own) and len(set(theirs)) > 1 and all(map(_is_number, theirs)):
-        size, *sizes = (math.log2(1 + abs(value)) for value in (own, *sorted(theirs, key=abs)))
-        middle = sizes[len(sizes) // 2]
-        spread = sorted(abs(value - middle) for value in sizes)[len(sizes) // 2]
-        beyond = max(size - sizes[-1], sizes[0] - size, 0)
-        score = (1 - math.exp(-beyond / (1 + 2 * spread))) * len(theirs) / count
-    else:
-        most = max(lacking, *Counter(theirs).values()) if place.name and theirs else max(lacking, len(theirs))
-        score = math.log((count + 1) / (same + 0.5), 2 * (count + 1)) * most / count
-    # Few peers count only a little less than many: a ZooKeeper server has just two.
-    weight = _WEIGHTS.get(_kind(place), 1.0) * count / (count + 0.6) * (0.6 if own is None else 1)
-    return score * weight * (1 if place.path.endswith(":") else min(1, 2 * count / len(values[Place(place.path)])))
-
-
-def _is_number(value: Any) -> bool:
-    return isinstance(value, (int, float)) and not isinstance(value, bool)
+    kind = _kind(place)
+    is_lasting = kind == "setting" or (kind == "state" and not is_number(suspect.now.get(place)))
+    is_common = has_peers and score < _WORTH_REPORTING / 2
+    if is_lasting and not is_common:
+        return max(score, _CHANGED)
+    return score
 
 
 # ---- facts as places and values
@@ -223,7 +325,11 @@ def _is_number(value: Any) -> bool:
 @cache
 def _kinds() -> list[tuple[re.Pattern[str], str]]:
     document = yaml.load(Path(__file__).with_name("kinds.yml").read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    return [(re.compile(translate(pattern)), kind) for entry in document for kind, patterns in entry.items() for pattern in patterns]
+    kinds = []
+    for entry in document:
+        for kind, patterns in entry.items():
+            kinds += [(re.compile(translate(pattern)), kind) for pattern in patterns]
+    return kinds
 
 
 @cache
@@ -233,88 +339,116 @@ def kind_of(path: str) -> str:
 
 
 @lru_cache(maxsize=1024)
-def _compared(path: str, before: str, *keys: str) -> list[tuple[str, str, str]]:
+def _comparable_properties(path: str, prefix: str, *keys: str) -> list[tuple[str, str, str]]:
     """(key, name, path) of the properties that can be compared."""
-    named = ((key, before + key, f"{path}.{before}{key}" if path else before + key) for key in sorted(keys))
-    return [one for one in named if kind_of(one[2]) not in ("identity", "name")]
+    properties = []
+    for key in sorted(keys):
+        name = prefix + key
+        full_path = f"{path}.{name}" if path else name
+        if kind_of(full_path) not in ("identity", "name"):
+            properties.append((key, name, full_path))
+    return properties
 
 
 @lru_cache(maxsize=1024)
-def _naming(path: str, *keys: str) -> list[str]:
+def _naming_keys(path: str, *keys: str) -> list[str]:
+    """The properties whose values name a row."""
     return [key for key in sorted(keys) if kind_of(f"{path}.{key}") == "name"]
 
 
 def features(facts: Mapping[str, Any], evidence: Mapping[str, str], only: Collection[str] | None = None) -> Features:
     """All comparable values of a host, or `only` those of some subsystems. `evidence` maps command IDs to their output."""
-    found: Features = {}
-    shared = _Shared(facts)
-    idle = {one["name"] for one in facts["links"] or () if not one["carrier"]}
+    collector = _FeatureCollector(facts)
+    subsystems = {name: facts[name] for name in facts if only is None or name in only}
+    collector.add_values(subsystems, "", "")
+    for command_id, output in evidence.items():
+        if command_id.endswith("log"):
+            collector.add_log(command_id, output)
+        elif command_id in READERS and output:
+            collector.add_settings(command_id, output)
+    return collector.features
 
-    def add_values(values: Mapping[str, Any], path: str, row: str, before: str = "") -> None:
-        for key, name, full in _compared(path, before, *values):
+
+class _FeatureCollector:
+    """Flattens a host's facts, logs and settings. Links without a carrier are left out."""
+
+    def __init__(self, facts: Mapping[str, Any]) -> None:
+        self.features: Features = {}
+        self._generalise = _Generaliser(facts)
+        self._idle_links = {link["name"] for link in facts["links"] or () if not link["carrier"]}
+
+    def add_values(self, values: Mapping[str, Any], path: str, row: str, prefix: str = "") -> None:
+        for key, name, full_path in _comparable_properties(path, prefix, *values):
             value = values[key]
             if value is None:
                 continue
             if isinstance(value, list):
-                add_rows(value, full, row)
-            elif isinstance(value, dict) and path:
-                add_values(value, path, row, f"{name}.")
-            elif isinstance(value, dict):
-                found[Place(key)] = True
-                add_values(value, key, "")
-            else:
-                place = tuple.__new__(Place, (path, row, name))
-                known = shared(value) if isinstance(value, str) else round(100 * value, 1) if name.endswith("_ratio") else value
-                # Rows that share their names count as one, with the largest number.
-                found[place] = max(known, found[place]) if place in found and _is_number(known) else known
+                self._add_rows(value, full_path, row)
+            elif not isinstance(value, dict):
+                self._add_scalar(Place(path, row, name), value)
+            elif path:
+                self.add_values(value, path, row, f"{name}.")
+            else:  # a subsystem
+                self.features[Place(key)] = True
+                self.add_values(value, key, "")
 
-    def add_rows(rows: Iterable[Any], path: str, around: str) -> None:
-        found[Place(path)] = True
+    def _add_scalar(self, place: Place, value: Any) -> None:
+        if isinstance(value, str):
+            value = self._generalise(value)
+        elif place.name.endswith("_ratio"):
+            value = round(100 * value, 1)
+        if place in self.features and is_number(value):
+            # Rows that share their names count as one, with the largest number.
+            value = max(value, self.features[place])
+        self.features[place] = value
+
+    def _add_rows(self, rows: Iterable[Any], path: str, parent_row: str) -> None:
+        self.features[Place(path)] = True
         for row in rows:
             values = row if isinstance(row, dict) else {}
-            names = [str(values[key]) for key in _naming(path, *values) if values[key] is not None]
-            names += [] if values else [str(row)]
-            if not idle.intersection(names):
-                label = shared(" ".join([around, *names]).strip())
-                found[Place(path, label)] = True
-                add_values(values, path, label)
+            names = [str(values[key]) for key in _naming_keys(path, *values) if values[key] is not None]
+            if not values:  # a plain value is its own name
+                names = [str(row)]
+            if self._idle_links.isdisjoint(names):
+                label = self._generalise(" ".join([parent_row, *names]).strip())
+                self.features[Place(path, label)] = True
+                self.add_values(values, path, label)
 
-    add_values({name: facts[name] for name in facts if only is None or name in only}, "", "")
-    return found | dict(_unparsed(evidence, shared, idle))
+    def add_log(self, command_id: str, output: str) -> None:
+        path = f"{command_id}:"
+        self.features[Place(path)] = True
+        for line in output.splitlines():
+            message = _STAMP.sub("", line[: 2 * _LONGEST])[:_LONGEST]
+            if message and not _LOG_NOISE.search(message):
+                pattern = _NUMBER.sub("#", self._generalise(message))
+                self.features[Place(path, pattern)] = message
 
-
-def _unparsed(evidence: Mapping[str, str], shared: _Shared, idle: Collection[str]) -> Iterator[tuple[Place, Any]]:
-    """Log messages and settings, straight from the evidence."""
-    for item, text in evidence.items():
-        path = f"{item}:"  # not the fact of the same name
-        if item.endswith("log"):
-            yield Place(path), True
-            for line in text.splitlines():
-                line = _STAMP.sub("", line[: 2 * _LONGEST])[:_LONGEST]  # noqa: PLW2901
-                if line and not _NO_NEWS.search(line):
-                    yield Place(path, _NUMBER.sub("#", shared(line))), line
-        elif item in READERS and text:
-            yield Place(path), True
-            for section, name, value in settings(item, text):
-                if section not in idle:
-                    # Each gateway has different BGP neighbours.
-                    own = _OWN.sub("…", name) if item == "bgp.config" else shared(name)
-                    yield Place(path, shared(section)), True
-                    yield Place(path, shared(section), own), value if isinstance(value, bool) else shared(value, identifiers=False)
+    def add_settings(self, command_id: str, output: str) -> None:
+        path = f"{command_id}:"
+        self.features[Place(path)] = True
+        for section, name, value in settings(command_id, output):
+            if section in self._idle_links:
+                continue
+            row = self._generalise(section)
+            # Each gateway has different BGP neighbours.
+            general_name = _HOST_SPECIFIC.sub("…", name) if command_id == "bgp.config" else self._generalise(name)
+            general_value = value if isinstance(value, bool) else self._generalise(value, identifiers=False)
+            self.features[Place(path, row)] = True
+            self.features[Place(path, row, general_name)] = general_value
 
 
 @lru_cache(maxsize=2048)
-def _may_be_own(text: str) -> bool:
-    return not text.isalpha() and bool(_OWN.search(text) or _COUNTERS.match(text))
+def _may_be_host_specific(text: str) -> bool:
+    return not text.isalpha() and bool(_HOST_SPECIFIC.search(text) or _COUNTERS.match(text))
 
 
-class _Shared:
+class _Generaliser:
     """Replaces host-specific names, numbers and addresses with placeholders."""
 
     def __init__(self, facts: Mapping[str, Any]) -> None:
         host = facts["host"] or {}
         self._names = {name for name in (host.get("name"), host.get("hostname")) if name}
-        self._addresses = {str(one["address"]): t("outlier.own_address", link=one["link"]) for one in facts["addresses"] or ()}
+        self._addresses = {str(address["address"]): t("outlier.own_address", link=address["link"]) for address in facts["addresses"] or ()}
         for route in facts["routes"] or ():
             if route["gateway"]:
                 self._addresses[route["gateway"]] = t("outlier.gateway", link=route["link"])
@@ -327,51 +461,71 @@ class _Shared:
         for name in self._names:
             if name in text:
                 text = re.sub(rf"(?<![\w-]){re.escape(name)}(?![\w-])", t("outlier.own_name"), text)
-        return _OWN.sub(self._word, _COUNTERS.sub("", text)) if _may_be_own(text) else text
+        if not _may_be_host_specific(text):
+            return text
+        return _HOST_SPECIFIC.sub(self._placeholder, _COUNTERS.sub("", text))
 
-    def _word(self, found: re.Match[str]) -> str:
-        return self._addresses.get(found[0]) or (found[0] if "." in found[0] else "…")
+    def _placeholder(self, match: re.Match[str]) -> str:
+        """A description for the host's own addresses, and "…" for IDs. Other IP addresses are kept."""
+        identifier = match[0]
+        if identifier in self._addresses:
+            return self._addresses[identifier]
+        return identifier if "." in identifier else "…"
 
 
 # ---- words
 
 
-def _text(place: Place, mine: Any, values: Mapping[Place, Sequence[Any]]) -> str:
-    theirs, count = values.get(place, ()), len(values.get(place.around, ()))
-    if place.path.endswith(":"):  # a command's ID, and a setting as the host prints it
-        path, name = place.path[:-1], place.name
-    else:
-        path, name = (re.sub("[._]", " ", part.replace("delta.", "")) for part in (place.path, place.name))
-        name = name.removesuffix(" " + place.name.rpartition("_")[2]) if _unit(place) else name
+def _difference_text(place: Place, value: Any, values_of_peers: Mapping[Place, Sequence[Any]]) -> str:
+    peer_values = values_of_peers.get(place, ())
+    total = len(values_of_peers.get(place.parent, ()))
+    path, name = _readable(place)
     if not name:
-        what = mine if isinstance(mine, str) else place.row
-        return t("outlier.no_row" if mine is None else "outlier.row", where=path, what=what, n=len(theirs), total=count)
-    others = _summary([*theirs, *[None] * (count - len(theirs))], place)
-    return t("outlier.value", where=f"{path} {place.row}".strip(), name=name, value=_value(mine, place), n=count, others=others)
+        what = value if isinstance(value, str) else place.row
+        key = "outlier.no_row" if value is None else "outlier.row"
+        return t(key, where=path, what=what, n=len(peer_values), total=total)
+    lacking = [None] * (total - len(peer_values))
+    others = _summary([*peer_values, *lacking], place)
+    return t("outlier.value", where=f"{path} {place.row}".strip(), name=name, value=_value_text(value, place), n=total, others=others)
 
 
-def _once(place: Place, mine: Features, once: Features) -> str:
+def _readable(place: Place) -> tuple[str, str]:
+    """A place's path and property in words."""
+    if place.is_raw:  # a command's ID, and a setting as the host prints it
+        return place.path.removesuffix(":"), place.name
+    name = _as_words(place.name)
+    if _unit(place):
+        name = name.removesuffix(" " + place.name.rpartition("_")[2])
+    return _as_words(place.path), name
+
+
+def _as_words(identifier: str) -> str:
+    return re.sub("[._]", " ", identifier.replace("delta.", ""))
+
+
+def _history_text(place: Place, suspect: _Suspect) -> str:
     """A property's value in the last healthy run, if it has changed."""
-    if place.around not in once or _same(place, once, mine):
+    if place.parent not in suspect.earlier or _is_same(place, suspect.earlier, suspect.now):
         return ""
     if not place.name:
-        return t("outlier.new" if place in mine else "outlier.gone")
-    return t("outlier.was", value=_value(once.get(place), place))
+        return t("outlier.new" if place in suspect.now else "outlier.gone")
+    return t("outlier.was", value=_value_text(suspect.earlier.get(place), place))
 
 
-def _summary(theirs: Sequence[Any], place: Place) -> str:
-    common = Counter(theirs).most_common()
-    if len(common) > 2 and all(map(_is_number, theirs)):
-        return t("outlier.range", low=f"{min(theirs):,}", high=_value(max(theirs), place))
-    return ", ".join(_value(value, place) for value, _number in common[:2])
+def _summary(peer_values: Sequence[Any], place: Place) -> str:
+    """The range of the peers' numbers, or their two most common values."""
+    common = Counter(peer_values).most_common()
+    if len(common) > 2 and all(map(is_number, peer_values)):
+        return t("outlier.range", low=f"{min(peer_values):,}", high=_value_text(max(peer_values), place))
+    return ", ".join(_value_text(value, place) for value, _count in common[:2])
 
 
 def _unit(place: Place) -> str:
     return str(catalogue()["unit"].get(place.name.rpartition("_")[2], ""))
 
 
-def _value(value: Any, place: Place) -> str:
-    if _is_number(value):
+def _value_text(value: Any, place: Place) -> str:
+    if is_number(value):
         return f"{value:,} {_unit(place)}".strip()
     if isinstance(value, bool):
         return t("word.yes" if value else "word.no")

@@ -8,17 +8,18 @@ those that servers report about each other, are then one fault. PRIVATE to the c
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from ..model import Finding
 from ..texts import t
 from .conditions import agrees
 from .edges import Rules
-from .fleet import FAILED, PASSED, Fleet
+from .fleet import EVALUATED, FAILED, Fleet
+from .grouping import Labels, hosts_by_label, other_side, without
 
 # The minimum number of hosts per side. A single host is more likely to be faulty itself.
-_SEVERAL = 2
+_MIN_HOSTS = 2
 
 
 @dataclass(frozen=True)
@@ -35,52 +36,65 @@ class Partition:
     effects: tuple[Finding, ...]
 
 
-def partitions(fleet: Fleet, rules: Rules, labels: Mapping[str, Mapping[str, str]]) -> list[Partition]:
+def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
-    lost = [one.subject for one in _tried(fleet, rules, quiet=False) if _is_lost(one, rules, fleet)]
-    if not lost or set.intersection(*({one.host, one.peer} for one in lost)):  # one host alone is no group
+    probes = _probes(fleet, rules, quiet=False)
+    lost_pairs = [{probe.subject.host, probe.subject.peer} for probe in probes if _is_lost(probe, rules, fleet)]
+    if not lost_pairs or set.intersection(*lost_pairs):  # one host alone is no group
         return []
-    reached = [(one.subject.host, one.subject.peer) for one in _tried(fleet, rules) if not _is_lost(one, rules, fleet)]
-    missed = [(one.host, one.peer) for one in lost]
-    neighbours: dict[str, list[str]] = {}
-    for host, peer in reached:
-        neighbours.setdefault(host, []).append(peer)
-        neighbours.setdefault(peer, []).append(host)
+    neighbours = _neighbours(fleet, rules)
+    if not neighbours:
+        return []
     # Servers that only report on each other also belong to a side.
-    everybody = frozenset(neighbours).union(*missed, *(fleet.judged(check) for check in rules.across))
-    found: list[Partition] = []
-    told: set[int] = set()
-    for hosts, value, rest in _groups(everybody, rules, labels):
-        if not reached or not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
+    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, rules.across))
+    cut_off: list[Partition] = []
+    attributed: list[Finding] = []
+    for name, hosts in _locations(all_hosts, rules, labels):
+        if not _is_cut_off(hosts, neighbours, lost_pairs):
             continue
-        across = {end for host, peer in missed if (host in hosts) != (peer in hosts) for end in (host, peer)}
-        if min(len(across & hosts), len(across - hosts)) < _SEVERAL:
-            continue
-        failures = [one for one in _between(hosts, fleet, rules) if id(one) not in told]
+        failures = without(_failures_across(hosts, fleet, rules), attributed)
         if failures:
-            told.update(map(id, failures))
-            shown_by = tuple(one for one in failures if one.check == failures[0].check)
-            effects = tuple(one for one in failures if one.check != failures[0].check)
-            found.append(Partition(t("title.between", one=value, other=rest), hosts, shown_by, effects))
-    return found
+            attributed += failures
+            shown_by = tuple(failure for failure in failures if failure.check == failures[0].check)
+            cut_off.append(Partition(name, hosts, shown_by, effects=tuple(without(failures, shown_by))))
+    return cut_off
 
 
-def _groups(everybody: frozenset[str], rules: Rules, labels: Mapping[str, Mapping[str, str]]) -> Iterator[tuple[frozenset[str], str, str]]:
-    """Hosts grouped by location, with names for both sides. The most significant labels and the smallest groups come first."""
+def _neighbours(fleet: Fleet, rules: Rules) -> dict[str, list[str]]:
+    """The hosts that each host reached or was reached by."""
+    neighbours: dict[str, list[str]] = {}
+    for probe in _probes(fleet, rules):
+        if not _is_lost(probe, rules, fleet):
+            neighbours.setdefault(probe.subject.host, []).append(probe.subject.peer)
+            neighbours.setdefault(probe.subject.peer, []).append(probe.subject.host)
+    return neighbours
+
+
+def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pairs: Iterable[set[str]]) -> bool:
+    """Whether no probe crossed the boundary of these hosts, and several hosts on each side tried."""
+    if not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
+        return False
+    tried: set[str] = set()
+    for pair in lost_pairs:
+        if len(pair & hosts) == 1:
+            tried |= pair
+    return min(len(tried & hosts), len(tried - hosts)) >= _MIN_HOSTS
+
+
+def _locations(hosts: set[str], rules: Rules, labels: Labels) -> Iterator[tuple[str, frozenset[str]]]:
+    """(name of the boundary, hosts inside) for each location. The most significant labels and the smallest groups come first."""
     for label in rules.places:
-        members: dict[str, set[str]] = {}
-        for host in everybody:
-            members.setdefault(labels.get(host, {}).get(label, ""), set()).add(host)
-        for value in sorted(set(members) - {""}, key=lambda one: (len(members[one]), one)):
-            others = list(set(members) - {value})
-            yield frozenset(members[value]), value, others[0] if len(others) == 1 and others[0] else t("title.rest")
+        members = hosts_by_label(hosts, label, labels)
+        for _size, value in sorted((len(inside), value) for value, inside in members.items() if value):
+            yield t("title.between", one=value, other=other_side(value, members)), frozenset(members[value])
 
 
-def _tried(fleet: Fleet, rules: Rules, quiet: bool = True) -> Iterator[Finding]:
+def _probes(fleet: Fleet, rules: Rules, quiet: bool = True) -> Iterator[Finding]:
     """Completed probes from one host to another."""
     for check in rules.across:
         for finding in fleet.of_check(check, quiet):
-            if finding.subject.peer and finding.subject.peer != finding.subject.host and finding.status in FAILED | PASSED:
+            has_peer = finding.subject.peer not in ("", finding.subject.host)
+            if has_peer and finding.status in EVALUATED:
                 yield finding
 
 
@@ -88,11 +102,13 @@ def _is_lost(finding: Finding, rules: Rules, fleet: Fleet) -> bool:
     return finding.status in FAILED and agrees(finding, rules.across[finding.check], fleet)
 
 
-def _between(hosts: frozenset[str], fleet: Fleet, rules: Rules) -> Iterator[Finding]:
+def _failures_across(hosts: frozenset[str], fleet: Fleet, rules: Rules) -> Iterator[Finding]:
     """Failures between the two sides, in edges.yml order. A server's report counts if its peers are on both sides."""
     for check in rules.across:
-        spread = 0 < len(hosts.intersection(fleet.judged(check))) < len(fleet.judged(check))
+        evaluated = fleet.evaluated_hosts(check)
+        is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)
         for finding in fleet.of_check(check, quiet=False):
-            host, peer = finding.subject.host, finding.subject.peer
-            if _is_lost(finding, rules, fleet) and ((host in hosts) != (peer in hosts) if peer else spread):
+            subject = finding.subject
+            crosses = (subject.host in hosts) != (subject.peer in hosts) if subject.peer else is_on_both_sides
+            if crosses and _is_lost(finding, rules, fleet):
                 yield finding

@@ -11,8 +11,8 @@ from itertools import islice
 # Section, name and value; the value is True for a word or line that is simply present.
 Setting = tuple[str, str, "str | bool"]
 
-_LONGEST = 160
-_MOST = 3000
+_MAX_LENGTH = 160
+_MAX_SETTINGS = 3000
 _HEADING = re.compile(r"### (.*)|(?:Settings|Features) for (\S+):")
 _PAIR = re.compile(r'"?([\w/-][^=:"]*?)"? ?[=:]\s*"?(.*?)"?')
 _SIZE = re.compile(r"(-X(?:m[xsn]|ss))(\w+)")
@@ -26,69 +26,89 @@ _IGNORED = re.compile(
 )
 
 
-def settings(item: str, text: str) -> Iterator[Setting]:
+def settings(command_id: str, text: str) -> Iterator[Setting]:
     """The settings in the output of a command that READERS names."""
-    for section, name, value in islice(READERS[item](text.splitlines()), _MOST):
+    for section, name, value in islice(READERS[command_id](text.splitlines()), _MAX_SETTINGS):
         if not _IGNORED.search(f"{section} {name}"):
-            yield section[:_LONGEST], name[:_LONGEST], value
+            yield section[:_MAX_LENGTH], name[:_MAX_LENGTH], value
 
 
-def _pair(text: str) -> tuple[str, str | bool]:
-    found = _SIZE.fullmatch(text[:_LONGEST]) or _PAIR.fullmatch(text[:_LONGEST])
-    return (found[1], found[2]) if found else (text, True)
+def _name_and_value(text: str) -> tuple[str, str | bool]:
+    match = _SIZE.fullmatch(text[:_MAX_LENGTH]) or _PAIR.fullmatch(text[:_MAX_LENGTH])
+    if match:
+        return match[1], match[2]
+    return text, True
 
 
-def _lines(lines: Iterable[str]) -> Iterator[Setting]:
+def _config_lines(lines: Iterable[str]) -> Iterator[Setting]:
     section = ""
-    for line in (" ".join(line.split()) for line in lines):
-        if heading := _HEADING.fullmatch(line):
+    for raw_line in lines:
+        line = " ".join(raw_line.split())
+        heading = _HEADING.fullmatch(line)
+        if heading:
             section = heading[1] or heading[2] or ""
-        elif line and line[0] not in "#!;[}" and line[-1] not in "{:":
-            yield section, *_pair(line)
+        elif _is_setting(line):
+            yield section, *_name_and_value(line)
+
+
+def _is_setting(line: str) -> bool:
+    """False for blank lines, comments, and lines that open or close a block."""
+    return bool(line) and line[0] not in "#!;[}" and line[-1] not in "{:"
 
 
 def _java_options(lines: Iterable[str]) -> Iterator[Setting]:
-    for words in (line.split()[3:] for line in lines):
-        if words and words[0].endswith("java"):
-            main = next((word.rpartition(".")[2] for word in words if word.startswith("org.")), "java")
-            yield main, "runs with", words[0][:_LONGEST]
-            yield from ((main, *_pair(word.removeprefix("-XX:"))) for word in words if word.startswith("-"))
+    for line in lines:
+        words = line.split()[3:]
+        if not words or not words[0].endswith("java"):
+            continue
+        main_class = next((word.rpartition(".")[2] for word in words if word.startswith("org.")), "java")
+        yield main_class, "runs with", words[0][:_MAX_LENGTH]
+        for word in words:
+            if word.startswith("-"):
+                yield main_class, *_name_and_value(word.removeprefix("-XX:"))
 
 
 def _permissions(lines: Iterable[str]) -> Iterator[Setting]:
     for words in map(str.split, lines):
         if len(words) == 5:
             _changed, size, mode, owner, path = words
-            yield path, "mode and owner", f"{mode} {owner}"[:_LONGEST]
+            yield path, "mode and owner", f"{mode} {owner}"[:_MAX_LENGTH]
             if size == "0" and path.startswith("/etc/"):
                 yield path, "empty", True
 
 
 def _link_options(lines: Iterable[str]) -> Iterator[Setting]:
-    name = ""
+    link = ""
     for line in lines:
-        if head := _LINK.fullmatch(line[: 2 * _LONGEST]):
-            name = head[1]
-            words = (*head[2].split(","), *head[3].split())
-            yield from ((name, word, True) for word in words if word in ("NOARP", "PROMISC") or word.startswith("xdp"))
-        yield from ((name, *found) for found in _LINK_OPTION.findall(line[: 5 * _LONGEST]))
+        heading = _LINK.fullmatch(line[: 2 * _MAX_LENGTH])
+        if heading:
+            link, flags, attributes = heading.groups()
+            for word in (*flags.split(","), *attributes.split()):
+                if word in ("NOARP", "PROMISC") or word.startswith("xdp"):
+                    yield link, word, True
+        for name, value in _LINK_OPTION.findall(line[: 5 * _MAX_LENGTH]):
+            yield link, name, value
 
 
 def _route_options(lines: Iterable[str]) -> Iterator[Setting]:
     for line in lines:
-        yield from ((line.split()[0], *found) for found in _ROUTE_OPTION.findall(line[:_LONGEST]))
+        for name, value in _ROUTE_OPTION.findall(line[:_MAX_LENGTH]):
+            destination = line.split()[0]
+            yield destination, name, value
 
 
-def _module(lines: Iterable[str]) -> Iterator[Setting]:
-    return (one for one in _lines(lines) if one[1] in ("version", "intree"))
+def _module_origin(lines: Iterable[str]) -> Iterator[Setting]:
+    for section, name, value in _config_lines(lines):
+        if name in ("version", "intree"):
+            yield section, name, value
 
 
 READERS: dict[str, Callable[[Iterable[str]], Iterator[Setting]]] = {
-    **dict.fromkeys(("agent.config", "agent.settings", "api.config", "bgp.config", "cassandra.config", "zookeeper.config"), _lines),
-    **dict.fromkeys(("underlay.link_settings", "underlay.resources"), _lines),
+    **dict.fromkeys(("agent.config", "agent.settings", "api.config", "bgp.config", "cassandra.config", "zookeeper.config"), _config_lines),
+    **dict.fromkeys(("underlay.link_settings", "underlay.resources"), _config_lines),
     "agent.processes": _java_options,
     "agent.files": _permissions,
     "underlay.ip_link": _link_options,
     "underlay.ip_route": _route_options,
-    "underlay.kernel_modules": _module,
+    "underlay.kernel_modules": _module_origin,
 }

@@ -11,12 +11,12 @@ A failed finding is also a suspect if only an unreadable value of the root preve
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from ..model import Finding, PossibleCause
-from .conditions import AnyOf, Condition, HostCondition, Test, elements, value_of
+from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, elements, is_missing, value_of
 from .edges import Edge, Edges
-from .fleet import PASSED, Fleet
+from .fleet import PASSED, Fleet, by_check
 from .joins import Key, cause_keys, effect_keys, links_of
 
 
@@ -28,79 +28,87 @@ def suspects(
     doubtful  unknown or unconfirmed findings, in a fixed order
     failed    findings that may explain others
     """
-    unjudged: dict[str, list[Finding]] = defaultdict(list)
-    for finding in doubtful:
-        unjudged[finding.check].append(finding)
-    judged: dict[str, list[Finding]] = defaultdict(list)
-    for finding in failed:
-        judged[finding.check].append(finding)
-    positions: dict[str, list[int]] = defaultdict(list)
-    for position, root in enumerate(roots):
-        positions[root.check].append(position)
-    found: list[dict[int, PossibleCause]] = [{} for _unused in roots]
+    roots_by_check = by_check(roots)
+    doubtful_by_check = by_check(doubtful)
+    failed_by_check = by_check(failed)
     passing = _Passing(edges, fleet)
+    by_root: dict[int, dict[int, PossibleCause]] = defaultdict(dict)  # by the id() of the root and of the suspect
     for edge in edges:
-        mine = positions.get(edge.effect, ())
-        if mine and edge.cause in judged:
-            _unread_effects(edge, roots, mine, judged[edge.cause], fleet, found)
-        if mine and edge.cause in unjudged:
-            _unjudged_causes(edge, roots, mine, unjudged[edge.cause], passing, found)
-    return [list(some.values()) for some in found]
-
-
-def _unjudged_causes(
-    edge: Edge,
-    roots: Sequence[Finding],
-    mine: Iterable[int],
-    causes: Sequence[Finding],
-    passing: _Passing,
-    found: list[dict[int, PossibleCause]],
-) -> None:
-    """Add unevaluated findings that would explain a root if they had failed."""
-    fleet = passing.fleet
-    published: dict[Key, list[Finding]] = defaultdict(list)
-    for one in causes:
-        if all(_may_hold(condition, one, fleet) for condition in edge.on_cause) and not passing.refute(one):
-            for key in set(cause_keys(one, edge.join, (), fleet)):
-                if not (edge.always and key in passing.effects_of(edge)):
-                    published[key].append(one)
-    for position in mine if published else ():
-        root = roots[position]
-        if all(condition.holds(root, fleet) for condition in edge.on_effect):
-            for key in effect_keys(root, edge.join, (), fleet):
-                for one in published.get(key, ()):
-                    if _may_match(edge, one, root, fleet):
-                        found[position].setdefault(id(one), PossibleCause(one, edge.because))
-
-
-def _unread_effects(
-    edge: Edge,
-    roots: Sequence[Finding],
-    mine: Iterable[int],
-    causes: Sequence[Finding],
-    fleet: Fleet,
-    found: list[dict[int, PossibleCause]],
-) -> None:
-    """Add failures that would explain a root if its missing values matched."""
-    tests = [test for condition in edge.on_effect for test in (condition.tests if isinstance(condition, AnyOf) else (condition,))]
-    names = {match.name for match in edge.matches} | {test.name for test in tests if isinstance(test, Test)}
-    unread = [place for place in mine if any(name in roots[place].values and roots[place].values[name] is None for name in names)]
-    able = [one for one in causes if all(condition.holds(one, fleet) for condition in edge.on_cause)] if unread else []
-    keys = {id(one): set(cause_keys(one, edge.join, (), fleet)) for one in able}
-    for position in unread:
-        root = roots[position]
-        if not all(condition.holds(root, fleet) or _is_unread(condition, root) for condition in edge.on_effect):
+        effects = roots_by_check.get(edge.effect)
+        if not effects:
             continue
+        links = [
+            *_links_to_unread_roots(edge, failed_by_check[edge.cause], effects, fleet),
+            *_links_from_unevaluated(edge, doubtful_by_check[edge.cause], effects, fleet, passing),
+        ]
+        for cause, root in links:
+            by_root[id(root)].setdefault(id(cause), PossibleCause(cause, edge.because))
+    return [list(by_root[id(root)].values()) for root in roots]
+
+
+def _links_from_unevaluated(
+    edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet, passing: _Passing
+) -> Iterator[tuple[Finding, Finding]]:
+    """(cause, root) for each unevaluated finding that would explain a root if it had failed."""
+    published = _publish_unevaluated(edge, causes, fleet, passing)
+    if not published:
+        return
+    for root in roots:
+        if not all_hold(edge.on_effect, root, fleet):
+            continue
+        for key in effect_keys(root, edge.join, (), fleet):
+            for cause in published.get(key, ()):
+                if _may_match(edge, cause, root, fleet):
+                    yield cause, root
+
+
+def _publish_unevaluated(edge: Edge, causes: Sequence[Finding], fleet: Fleet, passing: _Passing) -> dict[Key, list[Finding]]:
+    """The unevaluated causes that nothing rules out, by key."""
+    published: dict[Key, list[Finding]] = defaultdict(list)
+    for cause in causes:
+        may_apply = all(_may_hold(condition, cause, fleet) for condition in edge.on_cause)
+        if not may_apply or passing.refutes(cause):
+            continue
+        keys = set(cause_keys(cause, edge.join, (), fleet))
+        if edge.always:
+            keys = keys - passing.effects_of(edge)
+        for key in keys:
+            published[key].append(cause)
+    return published
+
+
+def _links_to_unread_roots(
+    edge: Edge, failures: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet
+) -> Iterator[tuple[Finding, Finding]]:
+    """(cause, root) for each failure that would explain a root if the root's missing values matched."""
+    if not failures:
+        return
+    unread_roots = [root for root in roots if _may_be_effect(edge, root, fleet)]
+    if not unread_roots:
+        return
+    causes = [(cause, set(cause_keys(cause, edge.join, (), fleet))) for cause in failures if all_hold(edge.on_cause, cause, fleet)]
+    for root in unread_roots:
         wanted = set(effect_keys(root, edge.join, (), fleet))
-        for one in able:
-            if (one.status == "fail" or root.status == "warn") and wanted & keys[id(one)] and _may_match(edge, one, root, fleet):
-                found[position].setdefault(id(one), PossibleCause(one, edge.because))
+        for cause, keys in causes:
+            is_severe_enough = cause.status == "fail" or root.status == "warn"
+            if is_severe_enough and wanted & keys and _may_match(edge, cause, root, fleet):
+                yield cause, root
 
 
-def _is_unread(condition: Condition, finding: Finding) -> bool:
+def _may_be_effect(edge: Edge, root: Finding, fleet: Fleet) -> bool:
+    """Whether the edge needs a value that could not be read, and the root meets its other conditions."""
+    if not any(_is_unread(condition, root) for condition in (*edge.matches, *edge.on_effect)):
+        return False
+    return all(condition.holds(root, fleet) or _is_unread(condition, root) for condition in edge.on_effect)
+
+
+def _is_unread(condition: Condition | Match, finding: Finding) -> bool:
+    """Whether the condition needs a value that the finding has as null."""
     if isinstance(condition, AnyOf):
         return any(_is_unread(test, finding) for test in condition.tests)
-    return isinstance(condition, Test) and condition.name in finding.values and finding.values[condition.name] is None
+    if isinstance(condition, HostCondition):
+        return False
+    return condition.name in finding.values and finding.values[condition.name] is None
 
 
 class _Passing:
@@ -108,25 +116,31 @@ class _Passing:
 
     def __init__(self, edges: Edges, fleet: Fleet) -> None:
         self._refuted_by = edges.rules.refuted_by
-        self.fleet = fleet
+        self._fleet = fleet
         self._effects: dict[tuple[str, str], set[Key]] = {}
 
-    def refute(self, finding: Finding) -> bool:
+    def refutes(self, finding: Finding) -> bool:
         """Whether something passed that would have failed with it."""
-        host, links = finding.subject.host, set(links_of(finding))
-        return host != "" and any(
-            other.status in PASSED and (not links or links & {*links_of(other)})
-            for check in self._refuted_by.get(finding.check, ())
-            for other in self.fleet.on_host(check, host)
-        )
+        host = finding.subject.host
+        if not host:
+            return False
+        links = set(links_of(finding))
+        for check in self._refuted_by.get(finding.check, ()):
+            for other in self._fleet.on_host(check, host):
+                is_same_link = not links or links.intersection(links_of(other))
+                if other.status in PASSED and is_same_link:
+                    return True
+        return False
 
     def effects_of(self, edge: Edge) -> set[Key]:
         """The keys under which an effect of the edge passed."""
-        known = self._effects.get((edge.effect, edge.join))
-        if known is None:
-            passed = (one for one in self.fleet.of_check(edge.effect) if one.status in PASSED)
-            known = self._effects[edge.effect, edge.join] = {key for one in passed for key in effect_keys(one, edge.join, (), self.fleet)}
-        return known
+        if (edge.effect, edge.join) not in self._effects:
+            keys: set[Key] = set()
+            for finding in self._fleet.of_check(edge.effect):
+                if finding.status in PASSED:
+                    keys.update(effect_keys(finding, edge.join, (), self._fleet))
+            self._effects[edge.effect, edge.join] = keys
+        return self._effects[edge.effect, edge.join]
 
 
 def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
@@ -134,19 +148,21 @@ def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
     if isinstance(condition, AnyOf):
         return any(_may_hold(test, finding, fleet) for test in condition.tests)
     if isinstance(condition, HostCondition):
-        host = finding.subject.host if condition.end == "host" else finding.subject.peer
-        open_ = condition.asks == "unanimous" or (condition.asks == "failed" and not fleet.passed(condition.check, host))
-        return open_ or condition.holds(finding, fleet)
+        if condition.asks == "unanimous":
+            return True
+        if condition.asks == "failed" and not fleet.passed(condition.check, condition.host_of(finding)):
+            return True
+        return condition.holds(finding, fleet)
     if condition.name in ("status", "share"):
         return True
-    value = value_of(finding, condition.name, fleet)
-    return value is None or value in ([], "") or condition.holds(finding, fleet)
+    return is_missing(value_of(finding, condition.name, fleet)) or condition.holds(finding, fleet)
 
 
 def _may_match(edge: Edge, cause: Finding, effect: Finding, fleet: Fleet) -> bool:
     """Whether the values that must match could be equal."""
     for match in edge.matches:
-        one, other = elements(cause, match.name, fleet), elements(effect, match.name, fleet)
-        if one and other and not {*one} & {*other}:
+        of_cause = set(elements(cause, match.name, fleet))
+        of_effect = set(elements(effect, match.name, fleet))
+        if of_cause and of_effect and of_cause.isdisjoint(of_effect):
             return False
     return True

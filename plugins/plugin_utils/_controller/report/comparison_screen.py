@@ -36,10 +36,10 @@ class _Comparison(Page):
         causes = compared["causes"]
         self._causes(" +  ", "new", causes["new"], "red")
         self._causes(" =  ", "still", causes["still"], "yellow")
-        self._causes(" -  ", "gone", [one for one in causes["gone"] if one["judged"]], "green")
-        self._causes(" ?  ", "unsure", [one for one in causes["gone"] if not one["judged"]], "yellow")
+        self._causes(" -  ", "gone", [cause for cause in causes["gone"] if cause["judged"]], "green")
+        self._causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
         self._others(compared)
-        self._coverage(compared)
+        self._context(compared)
         if not any(causes.values()) and not any(compared["findings"].values()):
             self.blank()
             self.put(" ok ", t("compare.same"), "green")
@@ -52,66 +52,80 @@ class _Comparison(Page):
             sides.append(t(f"compare.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
         self.columns([t("compare.title"), *sides], "bold")
 
-    def _causes(self, lead: str, what: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
+    def _causes(self, lead: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
         if not causes:
             return
         self.blank()
         for cause in causes[:_CAUSES]:
-            self.put(lead, t(f"compare.{what}", title=plain(cause["title"])), style, most=2)
-            if what != "new":
-                continue
-            for one in cause["findings"][:_FACTS]:
-                self._was(one)
-            if len(cause["findings"]) > _FACTS:
-                self.put("      ", t("word.more", n=len(cause["findings"]) - _FACTS), "dim")
-            if cause["explains"]:
-                self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
-            self.fix(cause["remedy"], most=3)
+            self.put(lead, t(f"compare.{kind}", title=plain(cause["title"])), style, most=2)
+            if kind == "new":
+                self._details(cause)
         if len(causes) > _CAUSES:
             self.put(lead, t("word.more", n=len(causes) - _CAUSES), style)
 
-    def _was(self, one: Mapping[str, Any]) -> None:
+    def _details(self, cause: Mapping[str, Any]) -> None:
+        for finding in cause["findings"][:_FACTS]:
+            self._previous_state(finding)
+        if len(cause["findings"]) > _FACTS:
+            self.put("      ", t("word.more", n=len(cause["findings"]) - _FACTS), "dim")
+        if cause["explains"]:
+            self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
+        self.fix(cause["remedy"], most=3)
+
+    def _previous_state(self, finding: Mapping[str, Any]) -> None:
         """Describe the previous state of a finding."""
-        where = plain(one["subject"]["text"])
-        changed = [_change(name, value) for name, value in one["values"].items()]
-        status = one["before"] and t(f"status.{one['before']}")
+        where = plain(finding["subject"]["text"])
+        changed = [_change(name, value) for name, value in finding["values"].items()]
+        status = finding["before"] and t(f"status.{finding['before']}")
         text = f"{where}: {', '.join(changed[:_FACTS])}" if changed else t("compare.was", where=where, status=status)
-        self.put("      ", text, most=2, right=one["check"])
+        self.put("      ", text, most=2, right=finding["check"])
 
     def _others(self, compared: Mapping[str, Any]) -> None:
         """Problems other than the causes, by check."""
         self.blank()
-        for name, (lead, style) in _CHANGES.items():
-            kinds = Counter(one["check"] for one in compared["findings"][name] if not one["cause"])
-            shown = sorted(kinds.items(), key=lambda kind: (-kind[1], kind[0]))
-            if shown:
-                named = [f"{label(check)} ({number:,})" for check, number in shown[:_OTHERS]]
-                more = [count(len(shown) - _OTHERS, "other kind")] if len(shown) > _OTHERS else []
-                self.put(lead, t(f"compare.{name}", kinds=listed([*named, *more])), style, most=2)
+        for kind, (lead, style) in _CHANGES.items():
+            counts = Counter(change["check"] for change in compared["findings"][kind] if not change["cause"])
+            checks = sorted(sorted(counts), key=counts.__getitem__, reverse=True)
+            names = [f"{label(check)} ({counts[check]:,})" for check in checks[:_OTHERS]]
+            if len(checks) > _OTHERS:
+                names.append(count(len(checks) - _OTHERS, "other kind"))
+            if names:
+                self.put(lead, t(f"compare.{kind}", kinds=listed(names)), style, most=2)
 
-    def _coverage(self, compared: Mapping[str, Any]) -> None:
-        found, names = compared["hosts"], compared["checks"]
+    def _context(self, compared: Mapping[str, Any]) -> None:
+        """Changes that are not problems: values, hosts, checks and thresholds."""
         self.blank()
-        values = sorted(compared["values"], key=lambda one: -one["count"])
-        for one in values[:_OTHERS]:
-            where = hosts(one["hosts"], 3) if one["count"] <= len(one["hosts"]) else count(one["count"], "host")
-            self.put(" ~  ", t("compare.value", change=_change(one["value"], one), hosts=where), "dim", most=1, right=one["check"])
-        if len(values) > _OTHERS:
-            self.put(" ~  ", t("compare.more_values", n=len(values) - _OTHERS), "dim")
-        for name in ("added", "removed"):
-            if found[name]:
-                self.put(" ~  ", t(f"compare.hosts_{name}", hosts=hosts(found[name])), "dim", most=1)
-            if names[name]:
-                self.put(" ~  ", t(f"compare.checks_{name}", n=len(names[name]), checks=listed(names[name])), "dim", most=1)
+        self._values(compared["values"])
+        for kind in ("added", "removed"):
+            host_names = compared["hosts"][kind]
+            if host_names:
+                self.put(" ~  ", t(f"compare.hosts_{kind}", hosts=hosts(host_names)), "dim", most=1)
+            checks = compared["checks"][kind]
+            if checks:
+                self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", most=1)
         for state in _ANSWERS:
-            changed = [one for one in found["changed"] if one["after"] == state]
-            if changed:
-                reason = shorten(plain(changed[0]["reason"]), 80) if len(changed) == 1 else ""
-                text = t("compare.answer", state=t(f"answer.{state}"), hosts=hosts(one["host"] for one in changed), reason=reason)
-                self.put(" ~  ", text, "" if state == "complete" else "yellow", most=2)
+            self._hosts_now_in(state, compared["hosts"]["changed"])
         for name, limit in list(compared["limits"].items())[:_OTHERS]:
             self.put(" ~  ", t("compare.threshold", change=_change(name, limit)), "yellow", most=1)
         self.put(" ~  ", t("compare.secrets"), "dim")
+
+    def _values(self, changes: Sequence[Mapping[str, Any]]) -> None:
+        for change in sorted(changes, key=lambda change: -change["count"])[:_OTHERS]:
+            all_are_named = change["count"] <= len(change["hosts"])
+            where = hosts(change["hosts"], 3) if all_are_named else count(change["count"], "host")
+            text = t("compare.value", change=_change(change["value"], change), hosts=where)
+            self.put(" ~  ", text, "dim", most=1, right=change["check"])
+        if len(changes) > _OTHERS:
+            self.put(" ~  ", t("compare.more_values", n=len(changes) - _OTHERS), "dim")
+
+    def _hosts_now_in(self, state: str, changed_hosts: Sequence[Mapping[str, Any]]) -> None:
+        changes = [change for change in changed_hosts if change["after"] == state]
+        if not changes:
+            return
+        reason = shorten(plain(changes[0]["reason"]), 80) if len(changes) == 1 else ""
+        names = hosts(change["host"] for change in changes)
+        style = "" if state == "complete" else "yellow"
+        self.put(" ~  ", t("compare.answer", state=t(f"answer.{state}"), hosts=names, reason=reason), style, most=2)
 
 
 def _change(name: str, change: Mapping[str, Any]) -> str:

@@ -8,17 +8,16 @@ The output is deterministic: lists are sorted, and timestamps are kept under "ti
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
-from typing import Any
 
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
 from ..texts import t
 from . import verdict
 from .confirm import on_host, prove, rerun, trace
 from .plain import hosts as host_list
-from .plain import natural
+from .plain import natural, natural_order
 from .types import (
     CauseEntry,
     CheckCoverage,
@@ -27,6 +26,7 @@ from .types import (
     HostCoverage,
     IncompleteHost,
     NextStep,
+    NotChecked,
     Note,
     NumberedCause,
     PossibleCause,
@@ -48,7 +48,7 @@ REACHABILITY = ("underlay.ping.peer", "overlay.tunnel.reachable")
 
 _MOST_EVIDENCE = 20  # places named per finding
 _WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
-_VERDICTS = ("pass", "info", "warn", "fail")
+_EVALUATED = ("pass", "info", "warn", "fail")
 
 
 @dataclass(frozen=True)
@@ -60,6 +60,10 @@ class HostSummary:
     state: str = "complete"
     reason: str = ""
     missing: tuple[str, ...] = ()
+
+    @property
+    def answered(self) -> bool:
+        return self.state in ("complete", "partial")
 
 
 @dataclass(frozen=True)
@@ -107,14 +111,14 @@ class Material:
 
 def diagnosis(material: Material) -> Diagnosis:
     """Build the diagnosis, with the most important results first."""
-    sorted_out = _sort_out(material.findings, material.counts)
-    clues = {identity(one) for one in sorted_out.of("info")}  # a clue that explains something has become a warning
-    sorted_out.kept.setdefault("warn", []).extend(one for cause in material.causes for one in cause.findings if identity(one) in clues)
-    _set_aside(material, sorted_out)
-    failed_causes, warned_causes = _causes(material, sorted_out)
-    broken = [finding_dict(one) for one in sorted_out.of("error")]
-    tool_errors = sorted({*material.tool_errors, *(f"{one['check']} on {one['subject']['text']}: {one['reason']}" for one in broken)})
-    hosts = _hosts(material.hosts, sorted_out)
+    index = _index_findings(material.findings, material.counts)
+    _promote_clues(material.causes, index)
+    _drop_waived_symptoms(material, index)
+    failed_causes, warned_causes = _causes(material, index)
+    crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
+    tool_errors = sorted({*material.tool_errors, *crashes})
+    hosts = _host_coverage(material.hosts, index)
+    silent = {host.name for host in material.hosts if not host.answered}
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": material.version},
@@ -122,25 +126,25 @@ def diagnosis(material: Material) -> Diagnosis:
         "times": material.times,
         "coverage": {
             "hosts": hosts,
-            "checks": _check_coverage(material.asserts, sorted_out.by_check),
+            "checks": _check_coverage(material.asserts, index),
             "unread": list(material.unread),
         },
         "counts": {
-            "by_layer": {layer: _counts(sorted_out.by_layer.get(layer, Counter())) for layer in LAYERS},
-            "by_check": {check: _counts(by_status) for check, by_status in sorted(sorted_out.by_check.items())},
+            "by_layer": {layer: _counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
+            "by_check": {check: _counts(by_status) for check, by_status in sorted(index.by_check.items())},
         },
         "asserts": dict(sorted(material.asserts.items())),
         "causes": failed_causes,
-        "unconfirmed": [finding_dict(one) for one in _in_order(material.unconfirmed)],
-        "warnings": _warnings(sorted_out, warned_causes, material.causes),
-        "waived": [finding_dict(one) for one in sorted_out.waived],
-        "waived_causes": [_cause(one) for one in material.waived],
-        "unknown": _unknown(sorted_out.of("unknown"), {one["host"] for one in hosts["incomplete"] if one["state"] != "partial"}),
-        "notes": _notes(_in_order(sorted_out.of("info"))),
-        "broken": broken,
+        "unconfirmed": [finding_dict(finding) for finding in _in_order(material.unconfirmed)],
+        "warnings": _warnings(index, warned_causes, material.causes),
+        "waived": [finding_dict(finding) for finding in index.waived],
+        "waived_causes": [_cause(cause) for cause in material.waived],
+        "unknown": _unknown(index.of("unknown"), silent),
+        "notes": _notes(_in_order(index.of("info"))),
+        "broken": [finding_dict(finding) for finding in index.of("error")],
         "tool_errors": tool_errors,
-        "verdict": _verdict(sorted_out, material, bool(tool_errors)),
-        "next": _next(bool(tool_errors), bool(failed_causes), hosts["incomplete"], material),
+        "verdict": _verdict(index, material, silent, bool(tool_errors)),
+        "next": _next_steps(bool(tool_errors), bool(failed_causes), silent, material),
     }
     return result
 
@@ -153,6 +157,7 @@ def identity(finding: Finding) -> tuple[str, Subject]:
 def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
+    evidence = finding.evidence[:_MOST_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
         "subject": {
@@ -169,17 +174,21 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
         "remedy": finding.remedy,
         "reason": finding.reason,
         "values": finding.values,
-        "evidence": [{"host": host, "item": item} for host, item in finding.evidence[:_MOST_EVIDENCE]] if with_evidence else [],
+        "evidence": [{"host": host, "item": command_id} for host, command_id in evidence],
         "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
     }
 
 
-def _notes(infos: Sequence[Finding]) -> list[Any]:
+def _notes(infos: Sequence[Finding]) -> list[Note]:
     """Notes on hosts without an agent, on the whole fleet, and on the first hosts that drop traffic."""
-    drops = [one for one in infos if one.check == "overlay.flow.drops"]
-    bare = {one.subject.host for one in infos if one.check == "meta.inventory.agent"}
-    notes = [{"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(bare)), "remedy": ""}] if bare else []
-    return notes + [_note(one) for one in (*(one for one in infos if one.subject.kind == "fleet"), *drops[:3])]
+    notes: list[Note] = []
+    without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
+    if without_agent:
+        notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
+    fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
+    drops = [info for info in infos if info.check == "overlay.flow.drops"]
+    notes += map(_note, fleet_wide + drops[:3])
+    return notes
 
 
 def _note(finding: Finding) -> Note:
@@ -190,7 +199,7 @@ def _note(finding: Finding) -> Note:
 
 
 @dataclass
-class _SortedOut:
+class _FindingIndex:
     """Counts of all findings, and the findings that did not pass."""
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
@@ -203,49 +212,84 @@ class _SortedOut:
     def of(self, status: str) -> list[Finding]:
         return self.kept.get(status, [])
 
+    def add_probe(self, probe: Finding) -> None:
+        """Note whether the probe's host reached its peer."""
+        subject = probe.subject
+        if probe.status in ("pass", "info", "warn"):
+            self.reached_by.setdefault(subject.peer, set()).add(subject.host)
+        elif probe.status == "fail":
+            self.missed_by.setdefault(subject.peer, set()).add(subject.host)
 
-def _sort_out(findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]]) -> _SortedOut:
-    result = _SortedOut()
-    for (layer, check), told in counts.items():
-        result.by_layer.setdefault(layer, Counter()).update(told)
-        result.by_check.setdefault(check, Counter()).update(told)
+
+def _index_findings(findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]]) -> _FindingIndex:
+    index = _FindingIndex()
+    for (layer, check), by_status in counts.items():
+        index.by_layer.setdefault(layer, Counter()).update(by_status)
+        index.by_check.setdefault(check, Counter()).update(by_status)
     for finding in findings:
         status = finding.status
         if not counts:
-            result.by_layer.setdefault(finding.layer, Counter())[status] += 1
-            result.by_check.setdefault(finding.check, Counter())[status] += 1
+            index.by_layer.setdefault(finding.layer, Counter())[status] += 1
+            index.by_check.setdefault(finding.check, Counter())[status] += 1
         if finding.check in REACHABILITY and finding.subject.peer:
-            book = result.reached_by if status in ("pass", "info", "warn") else result.missed_by if status == "fail" else {}
-            book.setdefault(finding.subject.peer, set()).add(finding.subject.host)
+            index.add_probe(finding)
         if finding.waiver:
-            result.waived.append(finding)
+            index.waived.append(finding)
         elif status not in ("pass", "skipped"):
-            result.kept.setdefault(status, []).append(finding)
-    result.waived = _in_order(result.waived)
-    result.kept = {status: _in_order(kept) for status, kept in result.kept.items()}
-    return result
+            index.kept.setdefault(status, []).append(finding)
+    index.waived = _in_order(index.waived)
+    index.kept = {status: _in_order(kept) for status, kept in index.kept.items()}
+    return index
 
 
-def _set_aside(material: Material, sorted_out: _SortedOut) -> None:
+def _promote_clues(causes: Iterable[Cause], index: _FindingIndex) -> None:
+    """Add the clues that explain something: they were info findings and have become warnings."""
+    infos = set(map(identity, index.of("info")))
+    warnings = index.kept.setdefault("warn", [])
+    warnings += [root for root in _roots_of(causes) if identity(root) in infos]
+
+
+def _drop_waived_symptoms(material: Material, index: _FindingIndex) -> None:
     """Drop the findings that only a waived cause explains."""
-    by_waived = {identity(one.finding) for cause in material.waived for one in cause.symptoms}
-    if not by_waived:
+    hidden = set(map(identity, _symptoms_of(material.waived)))
+    if not hidden:
         return
-    by_shown = {identity(one.finding) for cause in material.causes for one in cause.symptoms}
-    by_shown |= {identity(one) for cause in material.causes for one in cause.findings}
-    by_waived -= by_shown
+    shown = chain(_roots_of(material.causes), _symptoms_of(material.causes))
+    hidden.difference_update(map(identity, shown))
     for status in ("fail", "warn"):
-        sorted_out.kept[status] = [one for one in sorted_out.of(status) if identity(one) not in by_waived]
+        index.kept[status] = [finding for finding in index.of(status) if identity(finding) not in hidden]
+
+
+def _roots_of(causes: Iterable[Cause]) -> Iterator[Finding]:
+    for cause in causes:
+        yield from cause.findings
+
+
+def _symptoms_of(causes: Iterable[Cause]) -> Iterator[Finding]:
+    for cause in causes:
+        for symptom in cause.symptoms:
+            yield symptom.finding
+
+
+def _not_waived(causes: Iterable[Cause]) -> list[Cause]:
+    return [cause for cause in causes if not all(root.waiver for root in cause.findings)]
+
+
+def _host_names(findings: Iterable[Finding]) -> list[str]:
+    return natural_order({finding.subject.host for finding in findings} - {""})
 
 
 def _in_order(findings: Iterable[Finding]) -> list[Finding]:
     by_check = defaultdict(list)  # sorted one by one, because the keys of all would take more memory than the findings
-    for one in findings:
-        by_check[LAYERS.index(one.layer), one.check].append(one)
-    return [one for check in sorted(by_check) for one in sorted(by_check[check], key=_place)]
+    for finding in findings:
+        by_check[LAYERS.index(finding.layer), finding.check].append(finding)
+    ordered = []
+    for check in sorted(by_check):
+        ordered += sorted(by_check[check], key=_subject_order)
+    return ordered
 
 
-def _place(finding: Finding) -> tuple[str, ...]:
+def _subject_order(finding: Finding) -> tuple[str, ...]:
     kind, host, name, peer, key = finding.subject
     return natural(host), natural(name), natural(peer), key, kind
 
@@ -257,87 +301,105 @@ def _counts(counter: Counter[str]) -> dict[str, int]:
 # ---- coverage
 
 
-def _hosts(summaries: Sequence[HostSummary], sorted_out: _SortedOut) -> HostCoverage:
-    states = Counter(one.state for one in summaries)
-    incomplete: list[IncompleteHost] = []
-    for one in sorted(summaries, key=lambda host: natural(host.name)):
-        if one.state == "complete":
-            continue
-        others = one.state != "partial"
-        incomplete.append(
-            {
-                "host": one.name,
-                "groups": sorted(one.groups),
-                "state": one.state,
-                "reason": one.reason,
-                "missing": sorted(one.missing),
-                "reached_by": sorted(sorted_out.reached_by.get(one.name, ()), key=natural) if others else [],
-                "missed_by": sorted(sorted_out.missed_by.get(one.name, ()), key=natural) if others else [],
-            }
-        )
+def _host_coverage(hosts: Sequence[HostSummary], index: _FindingIndex) -> HostCoverage:
+    states = Counter(host.state for host in hosts)
+    incomplete = [host for host in hosts if host.state != "complete"]
+    incomplete.sort(key=lambda host: natural(host.name))
     return {
-        "total": len(summaries),
+        "total": len(hosts),
         "complete": states["complete"],
         "partial": states["partial"],
         "not_reached": states["not_reached"],
         "failed": states["failed"],
-        "incomplete": incomplete,
+        "incomplete": [_incomplete_host(host, index) for host in incomplete],
     }
 
 
-def _check_coverage(asserts: Mapping[str, str], by_check: Mapping[str, Counter[str]]) -> CheckCoverage:
-    ids = {*asserts, *by_check}
-    judged = {check for check in ids if any(by_check.get(check, Counter())[status] for status in _VERDICTS)}
-    unknown = {check for check in ids if by_check.get(check, Counter())["unknown"]}
+def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
+    entry: IncompleteHost = {
+        "host": host.name,
+        "groups": sorted(host.groups),
+        "state": host.state,
+        "reason": host.reason,
+        "missing": sorted(host.missing),
+        "reached_by": [],
+        "missed_by": [],
+    }
+    if not host.answered:
+        entry["reached_by"] = sorted(index.reached_by.get(host.name, ()), key=natural)
+        entry["missed_by"] = sorted(index.missed_by.get(host.name, ()), key=natural)
+    return entry
+
+
+def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
+    checks = {*asserts, *index.by_check}
+    evaluated = _checks_with(_EVALUATED, index)
+    unknown = _checks_with(["unknown"], index)
+    crashed = _checks_with(["error"], index)
     return {
-        "total": len(ids),
-        "judged": len(judged),
-        "partly_judged": len(judged & unknown),
-        "not_judged": len(unknown - judged),
-        "not_applicable": len(ids - judged - unknown - {check for check in ids if by_check.get(check, Counter())["error"]}),
+        "total": len(checks),
+        "judged": len(evaluated),
+        "partly_judged": len(evaluated & unknown),
+        "not_judged": len(unknown - evaluated),
+        "not_applicable": len(checks - evaluated - unknown - crashed),
     }
+
+
+def _checks_with(statuses: Sequence[str], index: _FindingIndex) -> set[str]:
+    """The checks that have a finding with one of these statuses."""
+    return {check for check, counts in index.by_check.items() if any(counts[status] for status in statuses)}
 
 
 # ---- causes
 
 
 def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Finding]:
-    left = set(map(identity, findings))
-    left.difference_update(map(identity, others))
-    return [one for one in findings if identity(one) in left]
+    remaining = set(map(identity, findings))
+    remaining.difference_update(map(identity, others))
+    return [finding for finding in findings if identity(finding) in remaining]
 
 
-def _causes(material: Material, sorted_out: _SortedOut) -> tuple[list[NumberedCause], list[CauseEntry]]:
+def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCause], list[CauseEntry]]:
     """Causes that failed, and those that only warn; a failure that no cause covers becomes a cause of its own."""
-    failed: list[CauseEntry] = []
-    warned: list[CauseEntry] = []
-    shown = [cause for cause in material.causes if not all(one.waiver for one in cause.findings)]
-    symptoms = (one.finding for cause in shown for one in cause.symptoms)
-    alone = _without(sorted_out.of("fail"), chain(material.unconfirmed, symptoms, *(cause.findings for cause in shown)))
-    for cause in shown:
-        (failed if cause.fails else warned).append(_cause(cause))
-    failed += [_cause(Cause(title=f"{one.subject}: {one.message}", findings=(one,), remedy=one.remedy)) for one in alone]
-    again = rerun(material.login, material.options, material.record)
-    members = {group: host.name for host in reversed(material.hosts) if host.state in ("complete", "partial") for group in host.groups}
-    return [
-        {"number": number, "prove": prove(cause, material.login, members), "confirm": [again], **cause}
+    shown = _not_waived(material.causes)
+    failed = [_cause(cause) for cause in shown if cause.fails]
+    warned = [_cause(cause) for cause in shown if not cause.fails]
+    covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
+    for finding in _without(index.of("fail"), covered):
+        title = f"{finding.subject}: {finding.message}"
+        failed.append(_cause(Cause(title, (finding,), remedy=finding.remedy)))
+    recheck = rerun(material.login, material.options, material.record)
+    members = _first_host_by_group(material.hosts)
+    numbered: list[NumberedCause] = [
+        {"number": number, "prove": prove(cause, material.login, members), "confirm": [recheck], **cause}
         for number, cause in enumerate(failed, start=1)
-    ], warned
+    ]
+    return numbered, warned
+
+
+def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
+    """For each inventory group, the first host that answered."""
+    first: dict[str, str] = {}
+    for host in hosts:
+        if host.answered:
+            for group in host.groups:
+                first.setdefault(group, host.name)
+    return first
 
 
 def _cause(cause: Cause) -> CauseEntry:
     symptoms = _symptoms(cause.symptoms)
-    hosts = sorted({host for one in symptoms for host in one["hosts"]}, key=natural)
+    hosts = _host_names(_symptoms_of([cause]))
     return {
         "title": cause.title,
         "certainty": cause.certainty,
         "may_follow_from": _suspects(cause),
-        "layer": min((one.layer for one in cause.findings), key=LAYERS.index),
-        "findings": [finding_dict(one) for one in cause.findings],
-        "explains": {"findings": sum(one["count"] for one in symptoms), "hosts": hosts},
+        "layer": min((root.layer for root in cause.findings), key=LAYERS.index),
+        "findings": [finding_dict(root) for root in cause.findings],
+        "explains": {"findings": sum(group["count"] for group in symptoms), "hosts": hosts},
         "symptoms": symptoms,
         "remedy": cause.remedy,
-        "differences": [{"host": one.host, "text": one.text} for one in cause.differences],
+        "differences": [{"host": difference.host, "text": difference.text} for difference in cause.differences],
         "folded": cause.folded,
         "group": cause.group,
     }
@@ -345,85 +407,86 @@ def _cause(cause: Cause) -> CauseEntry:
 
 def _suspects(cause: Cause) -> list[PossibleCause]:
     """Unchecked findings that could explain the cause, grouped by check and reason."""
-    found: dict[tuple[str, str, str, bool], set[str]] = {}
-    for one in cause.suspects:
-        suspect = one.finding
-        key = (suspect.check, suspect.reason or suspect.message, one.because, suspect.status in _VERDICTS)
-        found.setdefault(key, set()).add(suspect.subject.host)
+    grouped: dict[tuple[str, str, str, bool], list[Finding]] = defaultdict(list)
+    for suspect in cause.suspects:
+        finding = suspect.finding
+        reason = finding.reason or finding.message
+        grouped[finding.check, reason, suspect.because, finding.status in _EVALUATED].append(finding)
     return [
-        {"check": check, "hosts": sorted(hosts - {""}, key=natural), "reason": reason, "because": because, "judged": judged}
-        for (check, reason, because, judged), hosts in found.items()
+        {"check": check, "hosts": _host_names(findings), "reason": reason, "because": because, "judged": evaluated}
+        for (check, reason, because, evaluated), findings in grouped.items()
     ]
 
 
 def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
-    by_check: dict[str, list[Symptom]] = {}
-    for one in symptoms:
-        by_check.setdefault(one.finding.check, []).append(one)
-    groups: list[SymptomGroup] = []
-    for check, ways in by_check.items():
-        found: dict[Subject, Finding] = {}
-        for way in ways:
-            found.setdefault(way.finding.subject, way.finding)
-        findings = _in_order(found.values())
-        groups.append(
-            {
-                "check": check,
-                "layer": ways[0].finding.layer,
-                "count": len(found),
-                "hosts": sorted({way.finding.subject.host for way in ways if way.finding.subject.host}, key=natural),
-                "explained_by": sorted({way.explained_by for way in ways}),
-                "because": sorted({way.because for way in ways}),
-                "findings": [finding_dict(one, number < _WITH_EVIDENCE) for number, one in enumerate(findings)],
-            }
-        )
+    by_check: dict[str, list[Symptom]] = defaultdict(list)
+    for symptom in symptoms:
+        by_check[symptom.finding.check].append(symptom)
+    groups = [_symptom_group(check, of_check) for check, of_check in by_check.items()]
     return sorted(groups, key=lambda group: (-group["count"], group["check"]))
+
+
+def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
+    by_subject: dict[Subject, Finding] = {}
+    for symptom in symptoms:
+        by_subject.setdefault(symptom.finding.subject, symptom.finding)
+    findings = _in_order(by_subject.values())
+    return {
+        "check": check,
+        "layer": symptoms[0].finding.layer,
+        "count": len(findings),
+        "hosts": _host_names(findings),
+        "explained_by": sorted({symptom.explained_by for symptom in symptoms}),
+        "because": sorted({symptom.because for symptom in symptoms}),
+        "findings": [finding_dict(finding, number < _WITH_EVIDENCE) for number, finding in enumerate(findings)],
+    }
 
 
 # ---- warnings, what is not known, the verdict
 
 
-def _warnings(sorted_out: _SortedOut, warned: Sequence[CauseEntry], causes: Sequence[Cause]) -> list[WarningGroup]:
+def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequence[Cause]) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
-    shown = [cause for cause in causes if not all(one.waiver for one in cause.findings)]
-    symptoms = (one.finding for cause in shown for one in cause.symptoms)
-    explained = chain(symptoms, *(cause.findings for cause in shown if cause.fails))
-    titles: dict[str, list[str]] = {}
+    shown = _not_waived(causes)
+    explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
+    titles: dict[str, list[str]] = defaultdict(list)
     for cause in warned:
-        titles.setdefault(cause["findings"][0]["check"], []).append(cause["title"])
-    by_check: dict[str, list[FindingEntry]] = {}
-    for finding in _without(sorted_out.of("warn"), explained):
-        by_check.setdefault(finding.check, []).append(finding_dict(finding))
-    return [
+        titles[cause["findings"][0]["check"]].append(cause["title"])
+    by_check: dict[str, list[Finding]] = defaultdict(list)
+    for finding in _without(index.of("warn"), explained):
+        by_check[finding.check].append(finding)
+    groups: list[WarningGroup] = [
         {
             "check": check,
-            "layer": found[0]["layer"],
-            "title": _warning_title(found, titles.get(check, [])),
-            "count": len(found),
-            "hosts": sorted({one["subject"]["host"] for one in found if one["subject"]["host"]}, key=natural),
-            "remedy": found[0]["remedy"],
-            "findings": found,
+            "layer": warnings[0].layer,
+            "title": _warning_title(warnings, titles[check]),
+            "count": len(warnings),
+            "hosts": _host_names(warnings),
+            "remedy": warnings[0].remedy,
+            "findings": list(map(finding_dict, warnings)),
         }
-        for check, found in sorted(by_check.items(), key=lambda item: _warning_rank(item[1][0]))
+        for check, warnings in by_check.items()
     ]
+    return sorted(groups, key=_warning_rank)
 
 
-def _warning_rank(finding: FindingEntry) -> tuple[bool, int, str]:
+def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
     """The screen has room for few warnings. Those about a virtual port come first: they say why one VM has no network."""
-    is_about_virtual_port = finding["subject"]["kind"] == "port" and finding["layer"] == "topology"
-    return not is_about_virtual_port, LAYERS.index(finding["layer"]), finding["check"]
+    is_about_virtual_port = group["findings"][0]["subject"]["kind"] == "port" and group["layer"] == "topology"
+    return not is_about_virtual_port, LAYERS.index(group["layer"]), group["check"]
 
 
-def _warning_title(found: Sequence[FindingEntry], titles: Sequence[str]) -> str:
+def _warning_title(warnings: Sequence[Finding], titles: Sequence[str]) -> str:
     """Summarise a check's warnings: their shared message, or a count and an example."""
     if len(titles) == 1:
         return titles[0]
-    messages = {one["message"] for one in found}
-    if len(messages) == 1:
-        (message,) = messages
-        hosts = {one["subject"]["host"] for one in found if one["subject"]["host"]}
-        return f"{host_list(hosts)}: {message}" if any(host not in message for host in hosts) else message
-    return t("cause.similar", n=len(found), example=titles[0] if titles else found[0]["message"])
+    message = warnings[0].message
+    if any(warning.message != message for warning in warnings):
+        return t("cause.similar", n=len(warnings), example=titles[0] if titles else message)
+    hosts = _host_names(warnings)
+    if all(host in message for host in hosts):
+        return message
+    return f"{host_list(hosts)}: {message}"
 
 
 def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup]:
@@ -431,33 +494,25 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
     by_reason: dict[tuple[str, str], list[str]] = defaultdict(list)
     for finding in findings:
         by_reason[finding.reason, finding.subject.host].append(finding.check)
-    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    groups: dict[tuple[str, frozenset[str]], set[str]] = defaultdict(set)
     for (reason, host), checks in by_reason.items():
-        groups.setdefault((reason, tuple(sorted(set(checks)))), []).append(host)
+        groups[reason, frozenset(checks)].add(host)
     entries: list[UnknownGroup] = [
         {
             "reason": reason,
-            "checks": list(checks),
-            "hosts": sorted((host for host in hosts if host), key=natural),
+            "checks": sorted(checks),
+            "hosts": natural_order(hosts - {""}),
             "count": sum(len(by_reason[reason, host]) for host in hosts),
-            "no_answer": all(host in silent for host in hosts),
+            "no_answer": hosts <= silent,
         }
         for (reason, checks), hosts in groups.items()
     ]
-    return sorted(entries, key=lambda one: (one["no_answer"], -one["count"], one["reason"], one["checks"]))
+    return sorted(entries, key=lambda entry: (entry["no_answer"], -entry["count"], entry["reason"], entry["checks"]))
 
 
-def _verdict(sorted_out: _SortedOut, material: Material, tool_failed: bool) -> Verdict:
-    unconfirmed = {identity(one) for one in material.unconfirmed}
-    failed = [one for one in sorted_out.of("fail") if identity(one) not in unconfirmed]
-    worst: Status = "fail" if failed else next((status for status in _LESSER if sorted_out.of(status)), "pass")
-    silent = {one.name for one in material.hosts if one.state not in ("complete", "partial")}
-    gaps = verdict.gaps(sorted_out.of("unknown"), material.essential, silent, material.uids)
-    aside = [one for one in _in_order(material.unconfirmed) if one.status == "fail" and not {one.subject.host, one.subject.peer} & silent]
-    gaps += [verdict.unconfirmed(one) for one in aside[:1]]
-    gaps = [verdict.interrupted(), *gaps] if material.interrupted else gaps
-    if not gaps and not any(counts[status] for counts in sorted_out.by_check.values() for status in _VERDICTS):
-        gaps = [{"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")}]
+def _verdict(index: _FindingIndex, material: Material, silent: set[str], tool_failed: bool) -> Verdict:
+    worst = _worst_status(index, material.unconfirmed)
+    gaps = _gaps(index, material, silent)
     outcome = verdict.outcome(worst, material.threshold, gaps)
     return {
         "outcome": outcome,
@@ -470,16 +525,39 @@ def _verdict(sorted_out: _SortedOut, material: Material, tool_failed: bool) -> V
     }
 
 
-def _next(tool_failed: bool, has_causes: bool, incomplete: Sequence[IncompleteHost], material: Material) -> list[NextStep]:
+def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Status:
+    if _without(index.of("fail"), unconfirmed):
+        return "fail"
+    return next(filter(index.of, _LESSER), "pass")
+
+
+def _gaps(index: _FindingIndex, material: Material, silent: set[str]) -> list[NotChecked]:
+    """The reasons why the run is incomplete."""
+    gaps = verdict.gaps(index.of("unknown"), material.essential, silent, material.uids)
+    if material.interrupted:
+        gaps.insert(0, verdict.interrupted())
+    for finding in _in_order(material.unconfirmed):
+        if finding.status == "fail" and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
+            gaps.append(verdict.unconfirmed(finding))
+            break
+    if not gaps and not _checks_with(_EVALUATED, index):
+        gaps.append({"text": t("gap.nothing"), "hosts": [], "fix": t("gap.nothing_fix")})
+    return gaps
+
+
+def _next_steps(tool_failed: bool, has_causes: bool, silent: set[str], material: Material) -> list[NextStep]:
     """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
     if has_causes and material.kind != "role":
         steps.append({"why": t("next.recheck"), "do": rerun(material.login, material.options, material.record)})
-    silent = [one["host"] for one in incomplete if one["state"] != "partial" and on_host("uptime", one["host"], material.login)]
-    if silent:
-        steps.append({"why": t("next.silent", host=silent[0]), "do": f"{on_host('uptime', silent[0], material.login)} -vvv"})
-    if not has_causes and {"api", "compute"} <= {group for host in material.hosts for group in host.groups}:
+    for name in natural_order(silent):
+        command = on_host("uptime", name, material.login)
+        if command:
+            steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
+            break
+    groups = set(chain.from_iterable(host.groups for host in material.hosts))
+    if not has_causes and {"api", "compute"} <= groups:
         steps.append({"why": t("next.trace"), "do": trace(material.login)})
     return steps

@@ -12,6 +12,7 @@ import hashlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote as url_quote
@@ -20,6 +21,7 @@ from ..model import LAYERS, STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, verdict
+from .entries import entry_key, symptoms_of
 from .path_screen import Notes, described
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, with_commands
 from .quotes import Quote, key_lines, quotes_of
@@ -49,21 +51,22 @@ def html(
     probes  findings of pictures.PICTURE_CHECKS, including passes
     fine    (host, peer) of further tunnel checks that passed
     """
-    labels, causes = labels or {}, diagnosis["causes"][:_CAUSES]
+    labels = labels or {}
+    causes = diagnosis["causes"][:_CAUSES]
     drawn = pictures.draw(diagnosis, probes, labels, fine)
-    parts = _parts(diagnosis, drawn["states"], quote)
+    sections = _host_sections(diagnosis, drawn["states"], quote)
     lists = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
 
     def link(host: str) -> str:
         """The section of a host, or else its files in the record."""
-        return f"#{_anchor(host)}" if host in parts else _files(host)
+        return f"#{_anchor(host)}" if host in sections else _files(host)
 
     return _render(
         "report",
         d=diagnosis,
-        causes=[{**one, "tree": pictures.tree(one), "key_lines": quote and key_lines(one, quote)} for one in causes],
+        causes=[{**cause, "tree": pictures.tree(cause), "key_lines": quote and key_lines(cause, quote)} for cause in causes],
         checks=_checks(diagnosis),
-        parts=parts,
+        parts=sections,
         labels=labels,
         drawn=drawn,
         link=link,
@@ -78,10 +81,9 @@ def comparison_html(compared: Mapping[str, Any]) -> str:
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
     """A trace as a complete HTML document: the answer, and a drawing of each way with a box for each host."""
-    ways = {
-        way: [(host, list(hops)) for host, hops in groupby(some, key=lambda hop: hop["host"])]
-        for way, some in groupby(path["hops"], key=lambda hop: hop["way"])
-    }
+    ways = {}
+    for way, hops in groupby(path["hops"], key=itemgetter("way")):
+        ways[way] = [(host, list(on_host)) for host, on_host in groupby(hops, key=itemgetter("host"))]
     return _render("path", ends=[(end["asked"], described(end)) for end in ends], path=path, ways=ways, causes=list(causes), notes=notes)
 
 
@@ -97,7 +99,8 @@ def _render(name: str, **values: Any) -> str:
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES, layers=LAYERS)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
-    script, style = ((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", "report.css"))
+    script = (_TEMPLATES / "report.js").read_text("utf-8")
+    style = (_TEMPLATES / "report.css").read_text("utf-8")
     return environment.get_template(f"{name}.html.j2").render(
         **values, script=script, style=style, script_hash=_hash(script), style_hash=_hash(style)
     )
@@ -135,31 +138,41 @@ def _worst(counts: Mapping[str, int]) -> str:
     return next((status for status in STATUSES if counts[status]), "pass")
 
 
-def _parts(diagnosis: Mapping[str, Any], states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
+def _host_sections(diagnosis: Mapping[str, Any], states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
     """Each host's findings and evidence, worst host first. Fleet-wide findings use the empty name."""
-    parts: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
-    most, quoted, seen = min(_FINDINGS_PER_HOST, _LINES // len(parts)), 0, set()
-    per_check: Counter[tuple[int, str]] = Counter()
+    sections: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
+    per_host = min(_FINDINGS_PER_HOST, _LINES // len(sections))
+    seen = set()
+    quoted: Counter[tuple[int, str]] = Counter()  # by cause and check
     for finding, cause, follows in _findings(diagnosis):
-        part = parts.get(finding["subject"]["host"])
-        if part is None or (same := (finding["check"], *finding["subject"].values())) in seen:
+        section = sections.get(finding["subject"]["host"])
+        key = entry_key(finding)
+        if section is None or key in seen:
             continue
-        seen.add(same)
-        if len(part["findings"]) >= most:
-            part["more"] += 1
+        seen.add(key)
+        if len(section["findings"]) >= per_host:
+            section["more"] += 1
             continue
-        per_check[cause, finding["check"]] += 1
         quotes = []
-        if quote and quoted < _QUOTED_FINDINGS and per_check[cause, finding["check"]] <= _QUOTED_PER_CHECK:
-            quotes, quoted = quotes_of(finding, quote), quoted + 1
-        part["findings"].append({"finding": finding, "cause": cause if cause <= _CAUSES else 0, "follows": follows, "quotes": quotes})
-    return {host: part for host, part in parts.items() if part["findings"]}
+        has_room = quoted.total() < _QUOTED_FINDINGS and quoted[cause, finding["check"]] < _QUOTED_PER_CHECK
+        if quote and has_room:
+            quotes = quotes_of(finding, quote)
+            quoted[cause, finding["check"]] += 1
+        linked_cause = cause if cause <= _CAUSES else 0
+        section["findings"].append({"finding": finding, "cause": linked_cause, "follows": follows, "quotes": quotes})
+    return {host: section for host, section in sections.items() if section["findings"]}
 
 
 def _findings(diagnosis: Mapping[str, Any]) -> Iterator[tuple[Mapping[str, Any], int, bool]]:
     """Yield (finding, cause number or 0, is a symptom), most important first."""
-    causes = diagnosis["causes"]
-    yield from ((one, cause["number"], False) for cause in causes for one in cause["findings"])
-    yield from ((one, 0, False) for one in diagnosis["unconfirmed"])
-    yield from ((one, 0, False) for warning in diagnosis["warnings"] for one in warning["findings"])
-    yield from ((one, cause["number"], True) for cause in causes for group in cause["symptoms"] for one in group["findings"])
+    for cause in diagnosis["causes"]:
+        for finding in cause["findings"]:
+            yield finding, cause["number"], False
+    for finding in diagnosis["unconfirmed"]:
+        yield finding, 0, False
+    for warning in diagnosis["warnings"]:
+        for finding in warning["findings"]:
+            yield finding, 0, False
+    for cause in diagnosis["causes"]:
+        for finding in symptoms_of(cause):
+            yield finding, cause["number"], True

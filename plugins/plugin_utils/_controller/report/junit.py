@@ -13,10 +13,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from html import escape
+from itertools import chain
 from typing import Any
 
 from ..model import LAYERS, Finding, Quiet, Subject
 from ..texts import t
+from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import perhaps_from, plain
 
 # Characters that XML 1.0 does not allow.
@@ -50,6 +52,9 @@ class _Case:
         if len(lines) < _MOST_LINES and line not in lines:
             lines.append(line)
 
+    def is_full(self, kind: str) -> bool:
+        return len(self.lines.get(kind, ())) == _MOST_LINES
+
     @property
     def kind(self) -> str:
         return next(kind for kind in _ELEMENTS if self.counts[kind])
@@ -59,63 +64,68 @@ def junit(
     diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet] = ()
 ) -> Iterator[str]:
     """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
-    causes, doubts = _explained(diagnosis), _doubts(diagnosis)
-    suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in LAYERS}
-    for some in quiet:
-        for (role, status, reason), number in some.counts.items():
-            example = Finding(some.check, Subject(some.kind), status, some.layer, "", reason=reason)
-            suites[some.layer][some.check, role].add(*_outcome(example, causes, doubts), number)
-    for finding in findings:
-        role = roles.get(finding.subject.host, "fleet")
-        case, kind = suites[finding.layer][finding.check, role], None if finding.waiver else _KINDS.get(finding.status)
-        if kind and len(case.lines.get(kind, ())) == _MOST_LINES:
-            case.counts[kind] += 1
-        else:
-            case.add(*_outcome(finding, causes, doubts))
-    if diagnosis["tool_errors"]:
-        suites["tool"] = {("internal_errors", "tool"): _Case()}
-        for error in diagnosis["tool_errors"]:
-            suites["tool"]["internal_errors", "tool"].add("broke", error)
+    suites = _suites(diagnosis, findings, roles, quiet)
     started = diagnosis["times"].get("started")
-    stamp = f" timestamp={_attribute(str(started)[:19])}" if started else ""
-    total = _totals(case for cases in suites.values() for case in cases.values())
-    yield f'<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="Diagnosis"{total}>\n'
+    timestamp = f" timestamp={_attribute(str(started)[:19])}" if started else ""
+    totals = _totals(chain.from_iterable(cases.values() for cases in suites.values()))
+    yield f'<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="Diagnosis"{totals}>\n'
     for layer, cases in suites.items():
-        if cases:
-            yield f"<testsuite name={_attribute(layer)}{_totals(cases.values())}{stamp}>\n"
-            yield from (_element(layer, check, role, case) for (check, role), case in sorted(cases.items()))
-            yield "</testsuite>\n"
+        if not cases:
+            continue
+        yield f"<testsuite name={_attribute(layer)}{_totals(cases.values())}{timestamp}>\n"
+        for (check, role), case in sorted(cases.items()):
+            yield _element(layer, check, role, case)
+        yield "</testsuite>\n"
     yield "</testsuites>\n"
 
 
-def _explained(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
+def _suites(
+    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[Quiet]
+) -> dict[str, dict[tuple[str, str], _Case]]:
+    """The cases by layer, and by check and role."""
+    causes = _cause_titles(diagnosis)
+    doubts = _doubts(diagnosis)
+    suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "tool")}
+    for summary in quiet:
+        for (role, status, reason), number in summary.counts.items():
+            example = Finding(summary.check, Subject(summary.kind), status, summary.layer, "", reason=reason)
+            suites[summary.layer][summary.check, role].add(*_outcome(example, causes, doubts), number)
+    for finding in findings:
+        role = roles.get(finding.subject.host, "fleet")
+        case = suites[finding.layer][finding.check, role]
+        kind = None if finding.waiver else _KINDS.get(finding.status)
+        if kind and case.is_full(kind):  # saves wording a line that would be dropped
+            case.counts[kind] += 1
+        else:
+            case.add(*_outcome(finding, causes, doubts))
+    for error in diagnosis["tool_errors"]:
+        suites["tool"]["internal_errors", "tool"].add("broke", error)
+    return suites
+
+
+def _cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     """Map each symptom to the title of its cause."""
-    found: dict[tuple[str, ...], str] = {}
+    titles: dict[FindingKey, str] = {}
     for cause in diagnosis["causes"]:
-        for group in cause["symptoms"]:
-            for one in group["findings"]:
-                found.setdefault(_key(one["check"], one["subject"]), cause["title"])
+        for symptom in symptoms_of(cause):
+            titles.setdefault(entry_key(symptom), cause["title"])
     for cause in diagnosis["causes"]:
-        for one in cause["findings"]:
-            found.pop(_key(one["check"], one["subject"]), None)
-    return found
+        for root in cause["findings"]:
+            titles.pop(entry_key(root), None)
+    return titles
 
 
-def _key(check: str, subject: Mapping[str, str]) -> tuple[str, ...]:
-    return (check, subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"])
-
-
-def _doubts(diagnosis: Mapping[str, Any]) -> dict[tuple[str, ...], str]:
+def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     """Map the findings of possible causes to the check that might explain them."""
-    return {
-        _key(one["check"], one["subject"]): perhaps_from(cause["may_follow_from"][0])
-        for cause in diagnosis["causes"]
-        if cause["may_follow_from"]
-        for one in cause["findings"]
-    }
+    doubts: dict[FindingKey, str] = {}
+    for cause in diagnosis["causes"]:
+        if cause["may_follow_from"]:
+            roots = map(entry_key, cause["findings"])
+            doubts.update(dict.fromkeys(roots, perhaps_from(cause["may_follow_from"][0])))
+    return doubts
 
 
-def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Mapping[tuple[str, ...], str]) -> tuple[str, str]:
+def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping[FindingKey, str]) -> tuple[str, str]:
     """Return (key of _ELEMENTS, description)."""
     if finding.status == "pass":
         return "pass", ""
@@ -128,23 +138,33 @@ def _outcome(finding: Finding, causes: Mapping[tuple[str, ...], str], doubts: Ma
         return "not applicable", finding.reason
     if finding.waiver:
         return "waived", t("junit.until", where=where, until=finding.waiver.until, reason=finding.waiver.reason)
-    if finding.status == "fail":
-        subject = finding.subject
-        key = (finding.check, subject.kind, subject.host, subject.name, subject.peer, subject.key)
-        if key in causes:
-            return "explained", t("junit.follows", cause=causes[key])
-        fix = [f"{t('word.fix')}: {finding.remedy}"] if finding.remedy else []
-        return "failed", "; ".join([f"{where}: {finding.message}", *fix, *([doubts[key]] if key in doubts else [])])
-    return ("warned", f"{where}: {finding.message}") if finding.status == "warn" else ("pass", "")
+    if finding.status == "info":
+        return "pass", ""
+    description = f"{where}: {finding.message}"
+    if finding.status == "warn":
+        return "warned", description
+    key = finding_key(finding)
+    if key in causes:
+        return "explained", t("junit.follows", cause=causes[key])
+    if finding.remedy:
+        description += f"; {t('word.fix')}: {finding.remedy}"
+    if key in doubts:
+        description += f"; {doubts[key]}"
+    return "failed", description
 
 
 def _element(layer: str, check: str, role: str, case: _Case) -> str:
-    kind, attributes = case.kind, f"classname={_attribute(f'midonet.{layer}.{role}')} name={_attribute(check)}"
-    element, number, lines = _ELEMENTS[kind], case.counts[case.kind], case.lines[case.kind]
+    attributes = f"classname={_attribute(f'midonet.{layer}.{role}')} name={_attribute(check)}"
+    kind = case.kind
+    element = _ELEMENTS[kind]
     if not element:
         return f"<testcase {attributes}/>\n"
+    number = case.counts[kind]
+    lines = case.lines[kind]
     share = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
-    body = "\n".join([*map(_text, lines), *([t("word.more", n=number - len(lines))] if len(lines) == _MOST_LINES < number else [])])
+    body = "\n".join(map(_text, lines))
+    if case.is_full(kind) and number > len(lines):
+        body += "\n" + t("word.more", n=number - len(lines))
     if element == "system-out":
         return f"<testcase {attributes}><system-out>{_text(share)}\n{body}</system-out></testcase>\n"
     return f"<testcase {attributes}><{element} message={_attribute(share + lines[0])}>{body}</{element}></testcase>\n"

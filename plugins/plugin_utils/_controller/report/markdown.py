@@ -29,10 +29,11 @@ def markdown(diagnosis: Mapping[str, Any], quote: Quote | None = None) -> str:
 
 
 def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
-    causes, verdict, coverage = diagnosis["causes"], diagnosis["verdict"], diagnosis["coverage"]["hosts"]
-    yield f"## {t('word.diagnosis')}: {count(len(causes), 'cause') if causes else t('outcome.' + verdict['outcome'])}\n"
-    started, seen = diagnosis["times"].get("started"), t("ticket.coverage", n=coverage["total"], complete=coverage["complete"])
-    yield " · ".join(_text(part) for part in (started and moment(started), seen, verdict["scope"]) if part)
+    causes = diagnosis["causes"]
+    verdict = diagnosis["verdict"]
+    result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
+    yield f"## {t('word.diagnosis')}: {result}\n"
+    yield _subtitle(diagnosis)
     if diagnosis["tool_errors"]:
         yield f"\n{t('page.tool_failed')}: {_text(diagnosis['tool_errors'][0])}"
     for cause in causes[:_CAUSES]:
@@ -43,7 +44,20 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
     if verdict["not_checked"]:
         yield f"\n### {t('page.not_checked')}\n"
         for gap in verdict["not_checked"][:_GAPS]:
-            yield f"- {_text(gap['text'])}" + (f" {_fix(gap['fix'])}" if gap["fix"] else "")
+            fix = f" {_fix(gap['fix'])}" if gap["fix"] else ""
+            yield f"- {_text(gap['text'])}{fix}"
+
+
+def _subtitle(diagnosis: Mapping[str, Any]) -> str:
+    """When the run began, and what it covered."""
+    started = diagnosis["times"].get("started")
+    coverage = diagnosis["coverage"]["hosts"]
+    parts = [
+        moment(started) if started else "",
+        t("ticket.coverage", n=coverage["total"], complete=coverage["complete"]),
+        diagnosis["verdict"]["scope"],
+    ]
+    return " · ".join(map(_text, filter(None, parts)))
 
 
 def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
@@ -51,9 +65,12 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
     if cause["remedy"]:
         yield _fix(cause["remedy"])
     yield from (t("ticket.confirm", command=_code(command)) for command in cause["confirm"])
-    if quote and (shown := key_lines(cause, quote)):
-        yield t("ticket.evidence", host=_text(shown[0]), line=" ".join(map(_code, shown[1])))
-    if at_fault := hosts_at_fault(cause["findings"]):
+    evidence = key_lines(cause, quote) if quote else None
+    if evidence:
+        host, lines = evidence
+        yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))
+    at_fault = hosts_at_fault(cause["findings"])
+    if at_fault:
         yield t("ticket.hosts", hosts=_text(hosts(at_fault, 12)))
     if cause["explains"]["findings"]:
         yield t("ticket.explains", n=cause["explains"]["findings"], hosts=_text(hosts(cause["explains"]["hosts"], 12)))
@@ -61,7 +78,8 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
 
 
 def _fix(remedy: str) -> str:
-    return t("ticket.fix", fix="".join(_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)))
+    pieces = [_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
+    return t("ticket.fix", fix="".join(pieces))
 
 
 def _text(value: object) -> str:

@@ -10,6 +10,7 @@ from ..texts import t
 from .plain import plain, width_of, wrap
 
 _NARROWEST = 40
+_NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns
 
 _COLOURS = {
     "bold": "\x1b[1m",
@@ -47,17 +48,22 @@ class Page:
         for part in parts:
             if line and width_of(line) + 3 + width_of(part) > self.width:
                 self.line("", line, style)
-                line, style = "  ", ""
+                line = "  "
+                style = ""
             line = f"{line}   {part}" if line.strip() else line + part
         self.line("", line, style)
 
     def put(self, lead: str, text: str, style: str = "", most: int = 0, right: str = "") -> None:
         """Add wrapped text after `lead`, with a hanging indent."""
-        lead = f" {t('word.ok')} " if lead == " ok " else lead
+        if lead == " ok ":
+            lead = f" {t('word.ok')} "
         room = self.width - width_of(lead)
-        if right and (room - width_of(right) - 2 < 30):
+        room_beside_right = room - width_of(right) - 2
+        if right and room_beside_right >= _NARROWEST_TEXT:
+            room = room_beside_right
+        else:
             right = ""
-        lines = wrap(text, room - (width_of(right) + 2 if right else 0), most)
+        lines = wrap(text, room, most)
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * width_of(lead), line, style)

@@ -32,10 +32,10 @@ def machine_screen(
     _notes(page, notes)
     for text in end["troubles"]:
         page.put(" !! ", plain(text), "red")
-    for one in findings:
-        lead, style = _MARKS[one["status"]]
-        page.put(lead, plain(one["message"]), style, right=one["check"])
-        page.fix(one["remedy"])
+    for finding in findings:
+        lead, style = _MARKS[finding["status"]]
+        page.put(lead, plain(finding["message"]), style, right=finding["check"])
+        page.fix(finding["remedy"])
     if end["port"] and not has_host:
         page.put(" ?  ", t("trace.no_host"), "yellow")
     elif not findings and not end["troubles"]:
@@ -58,10 +58,7 @@ def path_screen(
     page.blank()
     for hop in path["hops"]:
         lead, style = _SEEN[hop["seen"]]
-        number = f", {count(hop['packets'], 'packet')}" if hop["packets"] is not None else ""
-        said = f": {hop['why']}" if hop["why"] and hop["seen"] is None else ""
-        arrow = "→" if hop["way"] == "there" else "←"
-        page.put(lead, plain(f"{arrow} {hop['host']}: {hop['place']}{number}{said}"), style, most=2, right=hop["evidence"])
+        page.put(lead, _hop_text(hop), style, most=2, right=hop["evidence"])
     page.blank()
     _notes(page, notes)
     lead, style = _OUTCOME[path["outcome"]]
@@ -71,6 +68,16 @@ def path_screen(
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()
+
+
+def _hop_text(hop: Mapping[str, Any]) -> str:
+    arrow = "→" if hop["way"] == "there" else "←"
+    text = f"{arrow} {hop['host']}: {hop['place']}"
+    if hop["packets"] is not None:
+        text += f", {count(hop['packets'], 'packet')}"
+    if hop["why"] and hop["seen"] is None:
+        text += f": {hop['why']}"
+    return plain(text)
 
 
 def _notes(page: Page, notes: Notes) -> None:
@@ -89,18 +96,38 @@ def _machine(page: Page, end: Mapping[str, Any]) -> None:
 
 def described(end: Mapping[str, Any]) -> dict[str, str]:
     """A VM's details, by label."""
-    state = [t("trace.disabled")] if end["admin_up"] is False else [t("trace.inactive")] if end["active"] is False else []
-    host = end["host"] or end["host_id"]
-    agent = [t("trace.dead")] if end["alive"] is False else []
-    rows = {
-        "address": [*end["addresses"], *(t("trace.floating", address=address) for address in end["floating"])],
+    floating = [t("trace.floating", address=address) for address in end["floating"]]
+    attributes = {
+        "address": [*end["addresses"], *floating],
         "MAC": [end["mac"]],
         "name": end["names"],
-        "host": [host, *agent] if host else [t("trace.unbound")] if end["port"] else [],
+        "host": _host_details(end),
         "tap": [end["interface"]],
-        "port": [end["port"], *state],
+        "port": [end["port"], _port_state(end)],
         "network": [end["network_name"] or end["network"]],
         "router": end["routers"],
         "groups": end["security_group_names"],
     }
-    return {t(f"vm.{name}"): ", ".join(str(value) for value in values if value) for name, values in rows.items() if any(values)}
+    details = {}
+    for name, values in attributes.items():
+        if any(values):
+            details[t(f"vm.{name}")] = ", ".join(str(value) for value in values if value)
+    return details
+
+
+def _host_details(end: Mapping[str, Any]) -> list[str]:
+    host = end["host"] or end["host_id"]
+    if not host:
+        return [t("trace.unbound")] if end["port"] else []
+    if end["alive"] is False:
+        return [host, t("trace.dead")]
+    return [host]
+
+
+def _port_state(end: Mapping[str, Any]) -> str:
+    """Empty unless the port is known to be down."""
+    if end["admin_up"] is False:
+        return t("trace.disabled")
+    if end["active"] is False:
+        return t("trace.inactive")
+    return ""

@@ -8,10 +8,12 @@ from bisect import bisect
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
+from .entries import silent_hosts
 from .plain import natural
 
 # States of a host and of a tunnel, worst first.
@@ -94,58 +96,73 @@ class Branch(NamedTuple):
 
 def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, fine: Iterable[tuple[str, str]] = ()) -> dict[str, Any]:
     """All pictures of the fleet by name. `findings` are those of PICTURE_CHECKS, including passes; they are read once."""
-    of: dict[str, list[Finding]] = {check: [] for check in PICTURE_CHECKS}
+    by_check: dict[str, list[Finding]] = {check: [] for check in PICTURE_CHECKS}
 
     def probes() -> Iterable[Finding]:
-        for one in findings:
-            if one.check in TUNNEL_CHECKS:
-                yield one
-            elif one.status != "skipped":
-                of[one.check].append(one)
+        for finding in findings:
+            if finding.check in TUNNEL_CHECKS:
+                yield finding
+            elif finding.status != "skipped":
+                by_check[finding.check].append(finding)
 
-    measured, states = tunnels(probes(), fine), host_states(diagnosis)
+    measured = tunnels(probes(), fine)
+    states = host_states(diagnosis)
+    quorum = (finding.status for finding in by_check["zookeeper.quorum"] if finding.status in ("pass", "warn", "fail"))
     return {
         "states": states,
         "rows": host_rows(labels, states),
         "tunnels": matrix(measured, labels),
-        "bgp": _bgp(of["bgp.session"], of["bgp.prefixes"], labels),
-        "zookeeper": _worst_first(_voter(one) for one in of["zookeeper.mode"]),
-        "quorum": next((one.status for one in of["zookeeper.quorum"] if one.status in ("pass", "warn", "fail")), ""),
-        "cassandra": _worst_first(_ring_node(one) for one in of["cassandra.ring"]),
-        "clocks": _clocks(of["underlay.time.fleet"]),
+        "bgp": _bgp(by_check["bgp.session"], by_check["bgp.prefixes"], labels),
+        "zookeeper": _worst_first(_voter(finding) for finding in by_check["zookeeper.mode"]),
+        "quorum": next(quorum, ""),
+        "cassandra": _worst_first(_ring_node(finding) for finding in by_check["cassandra.ring"]),
+        "clocks": _clocks(by_check["underlay.time.fleet"]),
     }
 
 
 def host_states(diagnosis: Mapping[str, Any]) -> dict[str, str]:
     """The worst state of each host, worst first. Hosts without findings are left out."""
     states: dict[str, str] = {}
-    incomplete = diagnosis["coverage"]["hosts"]["incomplete"]
-    found: tuple[tuple[str, Iterable[str]], ...] = (
-        ("cause", [host for cause in diagnosis["causes"] for host in hosts_at_fault(cause["findings"])]),
-        ("silent", [one["host"] for one in incomplete if one["state"] != "partial"]),
-        ("affected", [host for cause in diagnosis["causes"] for host in _hosts(cause["findings"]) | {*cause["explains"]["hosts"]}]),
-        ("affected", _hosts(diagnosis["unconfirmed"])),
-        ("warning", [host for warning in diagnosis["warnings"] for host in warning["hosts"]]),
-        ("partial", [one["host"] for one in incomplete]),
-        ("partial", [host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"]]),
-    )
-    for state, hosts in found:
-        states.update(dict.fromkeys(sorted({*hosts} - {*states}, key=natural), state))
+
+    def mark(state: str, hosts: Iterable[str]) -> None:
+        for host in sorted(set(hosts), key=natural):
+            states.setdefault(host, state)
+
+    at_fault: set[str] = set()
+    affected: set[str] = set()
+    for cause in diagnosis["causes"]:
+        at_fault.update(hosts_at_fault(cause["findings"]))
+        affected.update(_hosts(cause["findings"]), cause["explains"]["hosts"])
+    mark("cause", at_fault)
+    mark("silent", (entry["host"] for entry in silent_hosts(diagnosis)))
+    mark("affected", affected)
+    mark("affected", _hosts(diagnosis["unconfirmed"]))
+    mark("warning", chain.from_iterable(warning["hosts"] for warning in diagnosis["warnings"]))
+    mark("partial", (entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"]))
+    mark("partial", chain.from_iterable(gap["hosts"] for gap in diagnosis["verdict"]["not_checked"]))
     return states
 
 
 def _hosts(findings: Iterable[Mapping[str, Any]]) -> set[str]:
-    return {one["subject"]["host"] for one in findings} - {""}
+    return {finding["subject"]["host"] for finding in findings} - {""}
 
 
 def hosts_at_fault(findings: Sequence[Mapping[str, Any]]) -> set[str]:
     """The hosts that findings blame. For pairs, these are the hosts that most of the pairs have in common."""
-    pairs = [one["subject"] for one in findings if one["subject"]["kind"] == "pair"]
-    ends = Counter(end for pair in pairs for end in (pair["host"], pair["peer"]) if end)
-    most = max(ends.values(), default=0)
-    both_ways = [(pair[near], pair[far]) for pair in pairs for near, far in (("host", "peer"), ("peer", "host"))]
-    blamed = {host for host, peer in both_ways if host and ends[host] >= max(ends[peer], most / 2)}
-    return _hosts(one for one in findings if one["subject"]["kind"] != "pair") | blamed
+    blamed = set()
+    pairs = []
+    for finding in findings:
+        subject = finding["subject"]
+        if subject["kind"] == "pair":
+            pairs.append((subject["host"], subject["peer"]))
+        else:
+            blamed.add(subject["host"])
+    counts = Counter(filter(None, chain.from_iterable(pairs)))
+    highest = max(counts.values(), default=0)
+    for host, peer in pairs:
+        required = max(counts[host], counts[peer], highest / 2)
+        blamed.update(end for end in (host, peer) if counts[end] >= required)
+    return blamed - {""}
 
 
 def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
@@ -159,105 +176,145 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
         counted = Counter(state for _host, state in row.hosts)
         return [-counted[state] for state in HOST_STATES[:-1]], natural(row.name)
 
-    return sorted((Row(name, hosts[at : at + _ROW]) for name, hosts in groups.items() for at in range(0, len(hosts), _ROW)), key=badness)
+    rows = []
+    for name, hosts in groups.items():
+        rows += [Row(name, hosts[start : start + _ROW]) for start in range(0, len(hosts), _ROW)]
+    return sorted(rows, key=badness)
 
 
 def tunnels(findings: Iterable[Finding], fine: Iterable[tuple[str, str]] = ()) -> dict[tuple[str, str], str]:
-    """The worst state that was measured from one host to another."""
-    found = dict.fromkeys(fine, "fine")
-    for one in findings:
-        ends = (one.subject.host, one.subject.peer)
-        if one.status == "pass":
-            found.setdefault(ends, "fine")
-        elif one.status in ("fail", "warn"):
-            state = TUNNEL_CHECKS[one.check] if one.status == "fail" else "slow"
-            found[ends] = min(state, found.get(ends, state), key=TUNNEL_STATES.index)
-    return {ends: state for ends, state in found.items() if all(ends)}
+    """The worst state that was measured from finding host to another."""
+    states = dict.fromkeys(fine, "fine")
+    for finding in findings:
+        ends = (finding.subject.host, finding.subject.peer)
+        if finding.status == "pass":
+            states.setdefault(ends, "fine")
+        elif finding.status in ("fail", "warn"):
+            state = TUNNEL_CHECKS[finding.check] if finding.status == "fail" else "slow"
+            states[ends] = min(state, states.get(ends, state), key=TUNNEL_STATES.index)
+    return {ends: state for ends, state in states.items() if all(ends)}
 
 
-def matrix(found: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | None:
+def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | None:
     """Tunnels as a table; None when none was tested. If there are too many ends, the ones with the fewest faults share a row."""
-    if not found:
+    if not states:
         return None
-    racks = {host: labels.get(host, {}).get("rack", "") for host in sorted({host for ends in found for host in ends})}
-    by_rack = len(racks) > _MOST_ENDS and len({*racks.values()} - {""}) > 1
-    end_of = {host: rack if by_rack and rack else host for host, rack in racks.items()}
-    example = {end: host for host, end in end_of.items()}
-    faults = Counter(end_of[host] for ends, state in found.items() if state != "fine" for host in ends)
-    worst = sorted(example, key=lambda end: (-faults[end], natural(end)))[:_MOST_ENDS]
-    kept = {end: example[end] for end in sorted(worst, key=natural)}
-    others = t("picture.others", n=len(example) - len(kept))
+    hosts = sorted(set(chain.from_iterable(states)))
+    racks = {host: labels.get(host, {}).get("rack", "") for host in hosts}
+    by_rack = len(hosts) > _MOST_ENDS and len(set(racks.values()) - {""}) > 1
+    end_of = {host: host for host in hosts}
+    if by_rack:
+        end_of = {host: rack or host for host, rack in racks.items()}
+    example_host = {end: host for host, end in end_of.items()}
+    shown = {end: example_host[end] for end in _worst_ends(states, end_of)}
+    others = t("picture.others", n=len(example_host) - len(shown))
     for host, end in end_of.items():
-        if end not in kept:
+        if end not in shown:
             end_of[host] = others
-            kept.setdefault(others, "")
+            shown.setdefault(others, "")
+    return Matrix(shown, _cells(states, end_of), by_rack)
+
+
+def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> list[str]:
+    """The ends with the most faulty tunnels, as many as the matrix has rows, in natural order."""
+    faults = dict.fromkeys(end_of.values(), 0)
+    for (host, peer), state in states.items():
+        if state != "fine":
+            faults[end_of[host]] += 1
+            faults[end_of[peer]] += 1
+    worst_first = sorted(faults, key=lambda end: (-faults[end], natural(end)))
+    return sorted(worst_first[:_MOST_ENDS], key=natural)
+
+
+def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> dict[tuple[str, str], Cell]:
     senders: dict[tuple[str, str], dict[str, list[str]]] = {}
-    for (host, peer), state in found.items():
-        senders.setdefault((end_of[host], end_of[peer]), {}).setdefault(state, []).append(host)
+    for (host, peer), state in states.items():
+        by_state = senders.setdefault((end_of[host], end_of[peer]), {})
+        by_state.setdefault(state, []).append(host)
     cells = {}
     for ends, by_state in senders.items():
-        state = min(by_state, key=TUNNEL_STATES.index)
-        cells[ends] = Cell(state, min(by_state[state]), len(by_state[state]), sum(map(len, by_state.values())))
-    return Matrix(kept, cells, by_rack)
+        worst = min(by_state, key=TUNNEL_STATES.index)
+        total = sum(map(len, by_state.values()))
+        cells[ends] = Cell(worst, min(by_state[worst]), len(by_state[worst]), total)
+    return cells
 
 
 def tree(cause: Mapping[str, Any]) -> list[Branch]:
     """The symptom groups of a cause, each once, below the nearest check that explains it."""
     top: list[Branch] = []
-    left = [Branch(place, group, []) for place, group in enumerate(cause["symptoms"], start=1)]
-    queue = [({one["check"] for one in cause["findings"]}, top)]
+    unplaced = [Branch(place, group, []) for place, group in enumerate(cause["symptoms"], start=1)]
+    queue = [({root["check"] for root in cause["findings"]}, top)]
     for checks, children in queue:
-        children.extend(one for one in left if checks.intersection(one.group["explained_by"]))
-        left = [one for one in left if checks.isdisjoint(one.group["explained_by"])]
-        queue.extend(({one.group["check"]}, one.children) for one in children)
-    return top + left
+        children.extend(branch for branch in unplaced if checks.intersection(branch.group["explained_by"]))
+        unplaced = [branch for branch in unplaced if checks.isdisjoint(branch.group["explained_by"])]
+        queue.extend(({branch.group["check"]}, branch.children) for branch in children)
+    return top + unplaced
 
 
 def _node(finding: Finding, name: str, detail: str) -> Node:
-    unknown = finding.status in ("unknown", "error")
-    return Node(name or t("word.unknown"), finding.subject.host, finding.status, t("status.unknown") if unknown else detail)
+    if finding.status in ("unknown", "error"):
+        detail = t("status.unknown")
+    return Node(name or t("word.unknown"), finding.subject.host, finding.status, detail)
 
 
 def _worst_first(nodes: Iterable[Node]) -> list[Node]:
-    return sorted(nodes, key=lambda one: (STATUSES.index(one.status), natural(one.name)))
+    return sorted(nodes, key=lambda node: (STATUSES.index(node.status), natural(node.name)))
 
 
 def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels) -> list[tuple[str, list[Node]]]:
     """Each gateway with its neighbours. Gateways without any come first."""
-    received = {one.subject: one for one in prefixes if one.status not in ("unknown", "error")}
-    found: dict[str, list[Node]] = {host: [] for host, known in labels.items() if sessions and "gateway" in known.get("role", "")}
-    for one in sessions:
-        routes = received.get(one.subject, one)
-        state = term(one.values.get("state", "")).replace("_", " ")
-        detail = t("picture.session", state=state, n=routes.values.get("prefixes_received"))
-        found.setdefault(one.subject.host, []).append(_node(routes if routes.status in ("fail", "warn") else one, one.subject.name, detail))
-    gateways = [(host, _worst_first(peers)) for host, peers in found.items() if host]
-    return sorted(gateways, key=lambda one: ([STATUSES.index(peer.status) for peer in one[1][:1]], natural(one[0])))
+    if not sessions:
+        return []
+    prefixes_of = {finding.subject: finding for finding in prefixes if finding.status not in ("unknown", "error")}
+    neighbours: dict[str, list[Node]] = {host: [] for host in labels if "gateway" in labels[host].get("role", "")}
+    for session in sessions:
+        node = _bgp_neighbour(session, prefixes_of.get(session.subject, session))
+        neighbours.setdefault(session.subject.host, []).append(node)
+
+    def badness(host: str) -> tuple[int, str]:
+        worst = min((STATUSES.index(node.status) for node in neighbours[host]), default=-1)
+        return worst, natural(host)
+
+    return [(host, _worst_first(neighbours[host])) for host in sorted(neighbours, key=badness) if host]
+
+
+def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:
+    state = term(session.values.get("state", "")).replace("_", " ")
+    detail = t("picture.session", state=state, n=prefixes.values.get("prefixes_received"))
+    decisive = prefixes if prefixes.status in ("fail", "warn") else session
+    return _node(decisive, session.subject.name, detail)
 
 
 def _voter(finding: Finding) -> Node:
-    mode = finding.values.get("mode") or (t("picture.not_serving") if finding.status == "fail" else t("picture.up"))
-    return _node(finding, finding.subject.host, mode)
+    without_mode = t("picture.not_serving") if finding.status == "fail" else t("picture.up")
+    return _node(finding, finding.subject.host, finding.values.get("mode") or without_mode)
 
 
 def _ring_node(finding: Finding) -> Node:
-    down = t("picture.down", n=finding.values.get("down_views"), total=finding.values.get("viewers"))
-    return _node(finding, finding.subject.host or finding.subject.name, t("picture.up") if finding.status == "pass" else down)
+    name = finding.subject.host or finding.subject.name
+    if finding.status == "pass":
+        return _node(finding, name, t("picture.up"))
+    return _node(finding, name, t("picture.down", n=finding.values.get("down_views"), total=finding.values.get("viewers")))
 
 
 def _clocks(findings: Iterable[Finding]) -> dict[str, Any] | None:
     """ "bins": a histogram of (label, worst status, hosts); "outliers": the clocks that fail or warn, furthest first."""
     bins: dict[str, list[Status]] = {label: [] for label in _CLOCK_BINS}
     outliers = []
-    for one in findings:
-        apart = one.values.get("apart_s")
-        bins.setdefault(t("picture.not_measured") if apart is None else _CLOCK_BINS[bisect(_CLOCK_LIMITS_S, apart)], []).append(one.status)
-        if apart and one.status in ("fail", "warn"):
-            offset = apart if one.values.get("ahead") else -apart
-            outliers.append((-apart, _node(one, one.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))))
+    for finding in findings:
+        apart = finding.values.get("apart_s")
+        if apart is None:
+            bins.setdefault(t("picture.not_measured"), []).append(finding.status)
+            continue
+        label = _CLOCK_BINS[bisect(_CLOCK_LIMITS_S, apart)]
+        bins[label].append(finding.status)
+        if apart and finding.status in ("fail", "warn"):
+            offset = apart if finding.values.get("ahead") else -apart
+            node = _node(finding, finding.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))
+            outliers.append((-apart, node))
     if not any(bins[label] for label in _CLOCK_BINS):
         return None
     return {
-        "bins": [(label, min({*some}, key=STATUSES.index, default="pass"), len(some)) for label, some in bins.items()],
+        "bins": [(label, min(set(statuses), key=STATUSES.index, default="pass"), len(statuses)) for label, statuses in bins.items()],
         "outliers": [node for _apart, node in sorted(outliers)],
     }

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
@@ -31,9 +31,11 @@ def plain(value: object) -> str:
 
 @lru_cache(maxsize=256)
 def _cleaned(text: str) -> str:
-    if text.isprintable() and all(char.isascii() or unicodedata.category(char)[0] != "M" for char in set(text)):
+    has_marks = any(unicodedata.category(char).startswith("M") for char in set(text))
+    if text.isprintable() and not has_marks:
         return text.strip()
-    marks, out = 0, []
+    marks = 0
+    out = []
     for char in text:
         category = unicodedata.category(char)
         marks = marks + 1 if category in ("Mn", "Me") else 0
@@ -49,21 +51,33 @@ def _cleaned(text: str) -> str:
 def _escape(code: int) -> str:
     if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
         return f"\\x{code - 0xDC00:02x}"
-    return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}" if code <= 0xFFFF else f"\\U{code:08x}"
+    if code <= 0xFF:
+        return f"\\x{code:02x}"
+    if code <= 0xFFFF:
+        return f"\\u{code:04x}"
+    return f"\\U{code:08x}"
 
 
 def width_of(text: str) -> int:
     """Columns that `text` takes on a terminal."""
     if text.isascii():
         return len(text)
-    return sum(0 if unicodedata.combining(char) else 2 if unicodedata.east_asian_width(char) in "WF" else 1 for char in text)
+    return sum(map(_char_width, text))
+
+
+def _char_width(char: str) -> int:
+    if unicodedata.combining(char):
+        return 0
+    is_wide = unicodedata.east_asian_width(char) in "WF"
+    return 2 if is_wide else 1
 
 
 def shorten(text: str, width: int) -> str:
     """Truncate `text` to `width` columns, with an ellipsis."""
     if width_of(text) <= width:
         return text
-    out, used = "", 0
+    out = ""
+    used = 0
     for char in text:
         used += width_of(char)
         if used > width - 1:
@@ -76,7 +90,7 @@ def wrap(text: str, width: int, most: int = 0) -> list[str]:
     """`text` in lines of at most `width` columns; at most `most` lines when that is not 0. A `command` stays on one line if it fits."""
     lines: list[str] = []
     line = ""
-    for word in (word for found in _WORD.findall(text) for word in ([found] if width_of(found) <= width else found.split())):
+    for word in _words(text, width):
         if line and width_of(line) + 1 + width_of(word) > width:
             lines.append(line)
             line = word
@@ -91,6 +105,15 @@ def wrap(text: str, width: int, most: int = 0) -> list[str]:
     if most and len(lines) > most:
         lines = [*lines[: most - 1], shorten(" ".join(lines[most - 1 :]), width)]
     return lines
+
+
+def _words(text: str, width: int) -> Iterator[str]:
+    """The words of a text. A `command` counts as one word if it fits on a line."""
+    for word in _WORD.findall(text):
+        if width_of(word) <= width:
+            yield word
+        else:
+            yield from word.split()
 
 
 def _head(text: str, width: int) -> str:
@@ -108,9 +131,16 @@ def natural(name: str) -> str:
     return re.sub(r"[0-9]+", lambda number: "\0" + number[0].zfill(18), name)
 
 
+def natural_order(names: Iterable[str]) -> list[str]:
+    """Names sorted by natural(). Those that differ only in leading zeros are in alphabetical order."""
+    return sorted(sorted(names), key=natural)
+
+
 def listed(names: Sequence[str]) -> str:
     """ "a", "a and b", "a, b and c"."""
-    return t("word.and", first=", ".join(names[:-1]), last=names[-1]) if len(names) > 1 else "".join(names)
+    if len(names) > 1:
+        return t("word.and", first=", ".join(names[:-1]), last=names[-1])
+    return "".join(names)
 
 
 def hosts(names: Iterable[str], most: int = 4) -> str:
@@ -122,11 +152,20 @@ def hosts(names: Iterable[str], most: int = 4) -> str:
         else:
             runs.append([name])
     entries: list[list[str]] = []
-    for run in runs:  # two neighbours are easier to read one by one
-        entries.extend([run] if len(run) > 2 else [[name] for name in run])
-    shown = ["–".join(_name(name) for name in dict.fromkeys((entry[0], entry[-1]))) for entry in entries[:most]]  # noqa: RUF001
-    rest = sum(len(entry) for entry in entries[most:])
-    return ", ".join(shown) + (f" (+{rest:,})" if rest else "")
+    for run in runs:
+        if len(run) == 2:  # two neighbours are easier to read one by one
+            entries += [run[:1], run[1:]]
+        else:
+            entries.append(run)
+    shown = ", ".join(map(_range, entries[:most]))
+    omitted = sum(map(len, entries[most:]))
+    return f"{shown} (+{omitted:,})" if omitted else shown
+
+
+def _range(run: Sequence[str]) -> str:
+    if len(run) == 1:
+        return _name(run[0])
+    return f"{_name(run[0])}–{_name(run[-1])}"  # noqa: RUF001
 
 
 def _name(name: str) -> str:
@@ -138,11 +177,17 @@ _NUMBERED = re.compile(r"(.*?)([0-9]{1,9})([^0-9]*)\Z", re.DOTALL)
 
 @lru_cache(maxsize=1 << 14)
 def _follows(before: str, after: str) -> bool:
-    first, second = _NUMBERED.match(before), _NUMBERED.match(after)
-    if not first or not second or (first.group(1), first.group(3)) != (second.group(1), second.group(3)):
+    """Whether two names differ only in that the last number of the second is one higher."""
+    first = _NUMBERED.match(before)
+    second = _NUMBERED.match(after)
+    if not first or not second:
         return False
-    same_form = len(first.group(2)) == len(second.group(2)) or not second.group(2).startswith("0")
-    return same_form and int(second.group(2)) == int(first.group(2)) + 1
+    prefix, number, suffix = first.groups()
+    next_prefix, next_number, next_suffix = second.groups()
+    if (prefix, suffix) != (next_prefix, next_suffix):
+        return False
+    is_padded_alike = len(number) == len(next_number) or not next_number.startswith("0")
+    return is_padded_alike and int(next_number) == int(number) + 1
 
 
 def label(check: str) -> str:
@@ -164,7 +209,7 @@ def with_commands(remedy: str) -> list[tuple[str, bool]]:
 def value_text(value: object, path: str = "") -> str:
     """Format the value of the fact at `path`."""
     if isinstance(value, list):
-        return ", ".join(value_text(one, path) for one in value) or t("word.none")
+        return ", ".join(value_text(element, path) for element in value) or t("word.none")
     if value is None or isinstance(value, bool):
         return t({None: "word.unknown", True: "word.yes", False: "word.no"}[value])
     if isinstance(value, float) and path.endswith("_ratio"):

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..texts import count, t
+from .entries import silent_hosts
 from .page import Page
 from .plain import hosts, label, perhaps_from, plain, shorten, width_of, wrap
 from .verdict import coverage, headline, witnesses
@@ -41,6 +42,14 @@ def screen(diagnosis: Mapping[str, Any], width: int = 100, colour: bool = False,
     return _Screen(width, colour).draw(diagnosis, report)
 
 
+class _Fact(NamedTuple):
+    """One line under a cause's title."""
+
+    where: str
+    message: str
+    check: str
+
+
 class _Screen(Page):
     def draw(self, diagnosis: Mapping[str, Any], report: str) -> str:
         self.columns([t("word.diagnosis"), *coverage(diagnosis)], "bold")
@@ -48,10 +57,13 @@ class _Screen(Page):
         if not causes:
             self._no_cause(diagnosis)
         for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
-            self._cause(cause, number <= _FULL_CAUSES, _FACTS.get(len(causes), _FEWEST_FACTS))
+            if number <= _FULL_CAUSES:
+                self._full_cause(cause, _FACTS.get(len(causes), _FEWEST_FACTS))
+            else:
+                self._short_cause(cause)
         if len(causes) > _SHORT_CAUSES:
             rest = causes[_SHORT_CAUSES:]
-            failures = sum(one["explains"]["findings"] for one in rest)
+            failures = sum(cause["explains"]["findings"] for cause in rest)
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
         self.blank()
@@ -62,7 +74,8 @@ class _Screen(Page):
     # ---- the parts, top to bottom
 
     def _no_cause(self, diagnosis: Mapping[str, Any]) -> None:
-        verdict, (status, sentence) = diagnosis["verdict"], headline(diagnosis)
+        verdict = diagnosis["verdict"]
+        status, sentence = headline(diagnosis)
         lead, style = _HEADLINES[status]
         self.blank()
         self.put(lead, sentence, style)
@@ -72,83 +85,111 @@ class _Screen(Page):
             self.put("    ", plain(gap["text"]), most=2)
             self.fix(gap["fix"], most=2)
 
-    def _cause(self, cause: Mapping[str, Any], in_full: bool, most_facts: int) -> None:
+    def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
+        self._title(cause, keep_certainty=True)
+        facts = self._facts(cause)
+        for fact in facts[:most_facts]:
+            self._fact(fact)
+        if len(facts) > most_facts:
+            self.put("      ", t("screen.more_facts", n=len(facts) - most_facts), "dim")
+        for suspect in cause["may_follow_from"][:_SUSPECTS]:
+            self.put("    ?   ", perhaps_from(suspect), "yellow", most=2)
+        if cause["explains"]["findings"]:
+            self._explains(cause)
+        for difference in cause["differences"]:
+            text = t("cause.differs", host=difference["host"], difference=difference["text"])
+            self.put("      ", plain(text), "dim", most=1)
+        has_room = most_facts > _FEWEST_FACTS
+        if has_room and cause["prove"]:
+            self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
+        self.fix(cause["remedy"], most=5 if has_room else 2)
+
+    def _short_cause(self, cause: Mapping[str, Any]) -> None:
+        self._title(cause, keep_certainty=False)
+        if cause["may_follow_from"]:
+            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0]), "yellow", most=1)
+        if cause["explains"]["findings"]:
+            self.put("    ", _symptom_count(cause), "dim", most=1)
+        self.fix(cause["remedy"], most=1)
+
+    def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
+        """With keep_certainty, the title is wrapped early if needed, so that the certainty fits on the first line."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
-        # Wrap the title early if needed, so that the certainty fits on the first line.
         room = self.width - 4
-        title = wrap(plain(cause["title"]), room, most=2)
-        if in_full and width_of(title[0]) > room - width_of(certainty) - 2:
-            title = wrap(plain(cause["title"]), room - width_of(certainty) - 2, most=2)
+        room_beside_certainty = room - width_of(certainty) - 2
+        lines = wrap(plain(cause["title"]), room, most=2)
+        if keep_certainty and width_of(lines[0]) > room_beside_certainty:
+            lines = wrap(plain(cause["title"]), room_beside_certainty, most=2)
         style = "yellow" if cause["certainty"] == "possible" else "red"
-        self.line(f" {cause['number']:<2} ", title[0], style, right=certainty)
-        for line in title[1:]:
+        self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
+        for line in lines[1:]:
             self.line("    ", line, style)
-        facts = self._facts(cause)
-        if in_full:
-            for fact in facts[:most_facts]:
-                self._fact(*fact)
-            if len(facts) > most_facts:
-                self.put("      ", t("screen.more_facts", n=len(facts) - most_facts), "dim")
-        for one in cause["may_follow_from"][: _SUSPECTS if in_full else 1]:
-            self.put("    ?   ", perhaps_from(one), "yellow", most=2 if in_full else 1)
-        if cause["explains"]["findings"]:
-            self._explains(cause, in_full)
-        for one in cause["differences"] if in_full else ():
-            self.put("      ", plain(t("cause.differs", host=one["host"], difference=one["text"])), "dim", most=1)
-        roomy = most_facts > _FEWEST_FACTS
-        for command in cause["prove"][:1] if roomy else ():
-            self.line(f"    {t('word.prove')} ", plain(command))
-        self.fix(cause["remedy"], most=5 if roomy else 2 if in_full else 1)
 
-    def _facts(self, cause: Mapping[str, Any]) -> list[tuple[str, str, str]]:
-        """(where, message, check) for the cause's findings. Identical messages share a line."""
+    def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
+        """The cause's findings. Identical messages share a line."""
         title = plain(cause["title"])
-        same: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
-        for one in cause["findings"]:
-            same.setdefault((plain(one["message"]), one["check"]), []).append(one["subject"])
-        facts = [self._fact_line(what, check, subjects, what in title) for (what, check), subjects in same.items()]
-        return [fact for fact in facts if fact[0] or fact[1]]  # a fact about the whole fleet may be all in the title
+        by_message: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
+        for finding in cause["findings"]:
+            by_message.setdefault((plain(finding["message"]), finding["check"]), []).append(finding["subject"])
+        facts = []
+        for (message, check), subjects in by_message.items():
+            is_in_title = message in title
+            fact = _Fact(self._subjects_text(subjects, is_in_title), "" if is_in_title else message, check)
+            if fact.where or fact.message:  # a fact about the whole fleet may be all in the title
+                facts.append(fact)
+        return facts
 
-    def _fact_line(self, what: str, check: str, subjects: Sequence[Mapping[str, Any]], said: bool) -> tuple[str, str, str]:
+    def _subjects_text(self, subjects: Sequence[Mapping[str, Any]], is_in_title: bool) -> str:
+        names = {subject["host"] or subject["name"] for subject in subjects}
+        if len(names) > 1:
+            for most in (4, 3, 2):
+                text = hosts(names, most)
+                if width_of(text) <= self.width // 2:
+                    return text
+            return hosts(names, 1)
         where = self._where(subjects[0])
-        names = [subject["host"] or subject["name"] for subject in subjects]
-        if len(set(names)) > 1:
-            where = next(text for most in (4, 3, 2, 1) if width_of(text := hosts(names, most)) <= self.width // 2 or most == 1)
-        elif len(subjects) > 1:
-            where = t("screen.times", where=where, n=len(subjects))
-        elif said:  # the title has the message, so name the subject
-            where = f"{where} {plain(subjects[0]['name'])}".strip()
-        return where, "" if said else what, check
+        if len(subjects) > 1:
+            return t("screen.times", where=where, n=len(subjects))
+        if is_in_title:  # the title has the message, so name the subject
+            return f"{where} {plain(subjects[0]['name'])}".strip()
+        return where
 
     @staticmethod
     def _where(subject: Mapping[str, Any]) -> str:
-        host, peer = plain(subject["host"]), plain(subject["peer"])
-        return f"{host} → {peer}" if host and peer else host or plain(subject["name"])
+        host = plain(subject["host"])
+        peer = plain(subject["peer"])
+        if host and peer:
+            return f"{host} → {peer}"
+        return host or plain(subject["name"])
 
-    def _fact(self, where: str, what: str, check: str) -> None:
-        lead = f"      {shorten(where, self.width // 2)}  " if where else "      "
+    def _fact(self, fact: _Fact) -> None:
+        lead = "      "
+        if fact.where:
+            lead += f"{shorten(fact.where, self.width // 2)}  "
         room = self.width - width_of(lead)
-        if room < max(width_of(what), 1) + len(check) + 2 and room - len(check) - 2 < self.width // 4:
-            check = ""
-        lines = wrap(what, room - (len(check) + 2 if check else 0), most=2)
+        room_beside_check = room - len(fact.check) - 2
+        # The check's ID is shown if the message still fits on one line, or keeps a quarter of the width.
+        shows_check = room_beside_check >= min(max(width_of(fact.message), 1), self.width // 4)
+        check = fact.check if shows_check else ""
+        lines = wrap(fact.message, room_beside_check if check else room, most=2)
         self.line(lead, lines[0], right=check)
         for line in lines[1:]:
             self.line(" " * width_of(lead), line)
 
-    def _explains(self, cause: Mapping[str, Any], in_full: bool) -> None:
-        explains, groups = cause["explains"], cause["symptoms"]
-        text = t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"]))
-        if not in_full:
-            self.put("    ", text, "dim", most=1)
-            return
-        names = hosts(explains["hosts"])
+    def _explains(self, cause: Mapping[str, Any]) -> None:
+        text = _symptom_count(cause)
+        names = hosts(cause["explains"]["hosts"])
+        groups = cause["symptoms"]
         if len(groups) == 1:
-            kind = label(groups[0]["check"])
-            self.put("    ", f"{text}: {kind} ({names})" if names else f"{text}: {kind}", most=2)
+            text += f": {label(groups[0]['check'])}"
+            if names:
+                text += f" ({names})"
+            self.put("    ", text, most=2)
             return
-        fits = names and width_of(f"    {text}: {names}") <= self.width
-        self.put("    ", f"{text}: {names}" if fits else text, most=1)
+        if names and width_of(f"    {text}: {names}") <= self.width:
+            text += f": {names}"
+        self.put("    ", text, most=1)
         kinds = [(label(group["check"]), group["count"]) for group in groups]
         self.put("      ", _enumerated(kinds, self.width - 6), "dim", most=1)
 
@@ -157,53 +198,52 @@ class _Screen(Page):
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
         if len(diagnosis["tool_errors"]) > _BROKEN:
             self.put(" !! ", t("word.more", n=len(diagnosis["tool_errors"]) - _BROKEN), "magenta")
-        self._silent([one for one in diagnosis["coverage"]["hosts"]["incomplete"] if one["state"] != "partial"])
+        self._silent(silent_hosts(diagnosis))
         self._unknown(diagnosis)
         unread = diagnosis["coverage"]["unread"]
         if unread:
             self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", most=2)
         self._warnings(diagnosis["warnings"])
-        for one in diagnosis["notes"][:_NOTES]:
-            self.put(" -  ", f"{plain(one['message'])}. {plain(one['remedy'])}", "dim", most=3)
+        for note in diagnosis["notes"][:_NOTES]:
+            self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]
         if waived:
-            until = min(one["waiver"]["until"] for one in waived)
+            until = min(finding["waiver"]["until"] for finding in waived)
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", most=1)
 
     def _silent(self, silent: Sequence[Mapping[str, Any]]) -> None:
         by_reason: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
-        for one in silent:
-            by_reason.setdefault((one["state"], _ADDRESS.sub("…", one["reason"].replace(one["host"], "…"))), []).append(one)
-        entries = list(by_reason.items())
-        for (state, shared), several in entries[:_SILENT]:
-            what = t(f"answer.{state}")
-            reason = several[0]["reason"] if len(several) == 1 else shared
-            text = f"{what}: {hosts(one['host'] for one in several)}" + (f" ({shorten(plain(reason), 100)})" if reason else "")
-            if len(several) == 1:
-                text += f"; {witnesses(several[0])}"
-            self.put(" !  ", text, "yellow", most=2)
-        rest = [one["host"] for _unused, several in entries[_SILENT:] for one in several]
-        if rest:
-            text = t("screen.more_silent", n=len(rest), hosts=hosts(rest, 3))
-            self.put(" !  ", text, "yellow", most=1)
+        for entry in silent:
+            masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
+            by_reason.setdefault((entry["state"], masked_reason), []).append(entry)
+        omitted = []
+        for number, ((state, masked_reason), entries) in enumerate(by_reason.items()):
+            if number < _SILENT:
+                self.put(" !  ", _silent_text(state, masked_reason, entries), "yellow", most=2)
+            else:
+                omitted += [entry["host"] for entry in entries]
+        if omitted:
+            self.put(" !  ", t("screen.more_silent", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", most=1)
 
     def _unknown(self, diagnosis: Mapping[str, Any]) -> None:
-        shown = [one for one in diagnosis["unknown"] if not one["no_answer"]]
-        most = _UNKNOWN + (len(shown) == _UNKNOWN + 1)  # one more reason takes no more room than its summary
-        for number, one in enumerate(shown[:most]):
-            what = one["checks"][0] if len(one["checks"]) == 1 else count(len(one["checks"]), "check")
-            text = t("gap.not_checked", what=what, hosts=hosts(one["hosts"], 3), reason=plain(one["reason"]))
+        groups = [group for group in diagnosis["unknown"] if not group["no_answer"]]
+        most = _UNKNOWN
+        if len(groups) == most + 1:  # one more reason takes no more room than its summary
+            most += 1
+        for number, group in enumerate(groups[:most]):
+            what = group["checks"][0] if len(group["checks"]) == 1 else count(len(group["checks"]), "check")
+            text = t("gap.not_checked", what=what, hosts=hosts(group["hosts"], 3), reason=plain(group["reason"]))
             self.put(" ?  ", text, "yellow", most=2 if number < _UNKNOWN else 1)
-        rest = shown[most:]
-        if rest:
-            names = {host for one in rest for host in one["hosts"]}
-            checks = {check for one in rest for check in one["checks"]}
-            self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(rest)), "yellow", most=1)
+        omitted = groups[most:]
+        if omitted:
+            names = set().union(*(group["hosts"] for group in omitted))
+            checks = set().union(*(group["checks"] for group in omitted))
+            self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(omitted)), "yellow", most=1)
 
     def _warnings(self, warnings: Sequence[Mapping[str, Any]]) -> None:
-        for one in warnings[:_WARNINGS]:
-            text = plain(one["title"])
-            right = one["check"] if width_of(text) + len(one["check"]) + 6 <= self.width else ""
+        for warning in warnings[:_WARNINGS]:
+            text = plain(warning["title"])
+            right = warning["check"] if width_of(text) + len(warning["check"]) + 6 <= self.width else ""
             self.put(" ~  ", text, most=1, right=right)
         if len(warnings) > _WARNINGS:
             self.put(" ~  ", t("screen.more_warnings", n=len(warnings) - _WARNINGS), "dim")
@@ -216,11 +256,30 @@ class _Screen(Page):
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
 
 
+def _symptom_count(cause: Mapping[str, Any]) -> str:
+    explains = cause["explains"]
+    return t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"]))
+
+
+def _silent_text(state: str, masked_reason: str, entries: Sequence[Mapping[str, Any]]) -> str:
+    """Hosts that did not answer for one reason. A single host is shown with its exact reason, and whether others reach it."""
+    is_single = len(entries) == 1
+    text = f"{t(f'answer.{state}')}: {hosts(entry['host'] for entry in entries)}"
+    reason = entries[0]["reason"] if is_single else masked_reason
+    if reason:
+        text += f" ({shorten(plain(reason), 100)})"
+    if is_single:
+        text += f"; {witnesses(entries[0])}"
+    return text
+
+
 def _enumerated(kinds: Sequence[tuple[str, int]], width: int) -> str:
     """ "sessions 6 · agents 4 · others 3": as many kinds as fit on a line, four at most."""
     for shown in range(min(len(kinds), _KINDS), 0, -1):
         rest = sum(number for _unused, number in kinds[shown:])
-        words = [f"{name} {number:,}" for name, number in kinds[:shown]] + ([t("screen.others", n=rest)] if rest else [])
+        words = [f"{name} {number:,}" for name, number in kinds[:shown]]
+        if rest:
+            words.append(t("screen.others", n=rest))
         line = " · ".join(words)
         if width_of(line) <= width:
             break

@@ -31,7 +31,11 @@ def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked]) -> Outcome:
 
 def exceeded(verdict: str, threshold: str, accept_incomplete: bool) -> bool:
     """Whether the run ends with exit code 2."""
-    return threshold != "never" and (verdict == FAULTS or (verdict == INCOMPLETE and not accept_incomplete))
+    if threshold == "never":
+        return False
+    if verdict == INCOMPLETE:
+        return not accept_incomplete
+    return verdict == FAULTS
 
 
 def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collection[str], uids: Mapping[str, int]) -> list[NotChecked]:
@@ -42,23 +46,33 @@ def gaps(unknown: Iterable[Finding], essential: Collection[str], silent: Collect
     silent     hosts that gave no usable answer
     uids       by host, the user that ran the commands there
     """
-    found = [_silent(silent)] if silent else []
-    open_checks = [one for one in unknown if one.subject.host not in silent]
-    missing = [one for one in open_checks if one.check in essential]
-    unprivileged = {one.subject.host for one in missing if uids.get(one.subject.host, _ROOT) != _ROOT}
-    if unprivileged:
-        found.append(_needs_root(open_checks, unprivileged))
+    unchecked = [finding for finding in unknown if finding.subject.host not in silent]
+    unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
-    for one in missing:
-        if one.subject.host not in unprivileged:
-            by_reason.setdefault((one.reason, one.remedy), []).append(one)
-    for (reason, fix), several in sorted(by_reason.items(), key=lambda item: (-len(item[1]), item[0])):
-        names = {one.subject.host for one in several} - {""}
-        checks = {one.check for one in open_checks if one.reason == reason}
-        what = several[0].check if len(checks) == 1 else count(len(checks), "check")
-        text = reason if several[0].message == reason else t("gap.not_checked", what=what, hosts=hosts(names), reason=reason)
-        found.append({"text": text, "hosts": sorted(names, key=natural), "fix": fix})
-    return found
+    for finding in unchecked:
+        if finding.check not in essential:
+            continue
+        if uids.get(finding.subject.host, _ROOT) != _ROOT:
+            unprivileged.add(finding.subject.host)
+        else:
+            by_reason.setdefault((finding.reason, finding.remedy), []).append(finding)
+    entries = [_silent(silent)] if silent else []
+    if unprivileged:
+        entries.append(_needs_root(unchecked, unprivileged))
+    largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
+    return entries + [_essential_gap(by_reason[key], unchecked) for key in largest_first]
+
+
+def _essential_gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
+    """The gap for essential findings with one reason and remedy. Its text counts all checks that have this reason."""
+    first = findings[0]
+    names = {finding.subject.host for finding in findings} - {""}
+    text = first.reason
+    if first.message != first.reason:
+        checks = {finding.check for finding in unchecked if finding.reason == first.reason}
+        what = first.check if len(checks) == 1 else count(len(checks), "check")
+        text = t("gap.not_checked", what=what, hosts=hosts(names), reason=first.reason)
+    return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
 
 
 def _silent(names: Collection[str]) -> NotChecked:
@@ -66,7 +80,7 @@ def _silent(names: Collection[str]) -> NotChecked:
 
 
 def _needs_root(findings: Iterable[Finding], names: Collection[str]) -> NotChecked:
-    checks = {one.check for one in findings if one.subject.host in names}
+    checks = {finding.check for finding in findings if finding.subject.host in names}
     text = t("gap.root", n=len(checks), hosts=hosts(names))
     return {"text": text, "hosts": sorted(names, key=natural), "fix": t("gap.root_fix")}
 
@@ -84,46 +98,67 @@ def interrupted() -> NotChecked:
 
 def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
-    parts = [t("gap.smoke")] if kind == "smoke" else []
-    parts += [t("gap.layers", layers=", ".join(catalogue()["layer"].get(one, one) for one in layers))] if layers else []
-    parts += [t("gap.path" if kind in ("locate", "trace") else "gap.limit", n=hosts_left_out)] if hosts_left_out else []
+    parts = []
+    if kind == "smoke":
+        parts.append(t("gap.smoke"))
+    if layers:
+        names = [catalogue()["layer"].get(layer, layer) for layer in layers]
+        parts.append(t("gap.layers", layers=", ".join(names)))
+    if hosts_left_out:
+        key = "gap.path" if kind in ("locate", "trace") else "gap.limit"
+        parts.append(t(key, n=hosts_left_out))
     return "; ".join(parts)
 
 
 def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
     """(status, sentence) of a run that found no cause."""
-    layers, result = diagnosis["counts"]["by_layer"].values(), diagnosis["verdict"]["outcome"]
-    passed = sum(layer["pass"] for layer in layers)
+    result = diagnosis["verdict"]["outcome"]
+    passed = sum(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
     if diagnosis["tool_errors"]:
         return "fail", t("verdict.tool_failed")
     if result == FAULTS:
         return "fail", t("verdict.warnings", n=len(diagnosis["warnings"]))
-    if not passed or result == INCOMPLETE:
-        return "unknown", t("verdict.incomplete" if passed else "verdict.nothing")
+    if not passed:
+        return "unknown", t("verdict.nothing")
+    if result == INCOMPLETE:
+        return "unknown", t("verdict.incomplete")
     return "pass", t("verdict.healthy")
 
 
 def coverage(diagnosis: Mapping[str, Any]) -> list[str]:
     """How many hosts answered, how many checks were done, and how long the run took."""
-
-    def states(numbers: Mapping[str, int]) -> str:
-        return ", ".join(t(f"coverage.{state}", n=number) for state, number in numbers.items() if number)
-
-    seen, checks, seconds = diagnosis["coverage"]["hosts"], diagnosis["coverage"]["checks"], diagnosis["times"].get("seconds")
-    answers = {state: seen[state] for state in ("complete", "partial", "not_reached", "failed")}
-    done = {"complete": checks["judged"] - checks["partly_judged"], "partial": checks["partly_judged"]}
-    done |= {"not_done": checks["not_judged"], "not_applicable": checks["not_applicable"]}
-    return [
-        t("coverage.hosts", n=seen["total"], states=states(answers)),
-        t("coverage.checks", n=checks["total"], states=states(done)),
-        *([t("word.seconds", n=round(seconds))] if isinstance(seconds, (int, float)) else []),
+    host_counts = diagnosis["coverage"]["hosts"]
+    check_counts = diagnosis["coverage"]["checks"]
+    host_states = {state: host_counts[state] for state in ("complete", "partial", "not_reached", "failed")}
+    check_states = {
+        "complete": check_counts["judged"] - check_counts["partly_judged"],
+        "partial": check_counts["partly_judged"],
+        "not_done": check_counts["not_judged"],
+        "not_applicable": check_counts["not_applicable"],
+    }
+    parts = [
+        t("coverage.hosts", n=host_counts["total"], states=_states_text(host_states)),
+        t("coverage.checks", n=check_counts["total"], states=_states_text(check_states)),
     ]
+    seconds = diagnosis["times"].get("seconds")
+    if isinstance(seconds, (int, float)):
+        parts.append(t("word.seconds", n=round(seconds)))
+    return parts
+
+
+def _states_text(counts: Mapping[str, int]) -> str:
+    return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
 
 
 def witnesses(silent: Mapping[str, Any]) -> str:
     """Whether other hosts can reach a host that did not answer (an IncompleteHost)."""
-    missed = silent["missed_by"]
     if silent["reached_by"]:
         return t("coverage.up", hosts=hosts(silent["reached_by"], 2))
-    names = listed([plain(name) for name in missed]) if len(missed) <= 3 else count(len(missed), "host")
-    return t("coverage.down" if len(missed) > 1 else "coverage.missed" if missed else "coverage.no_witness", hosts=names)
+    missed_by = silent["missed_by"]
+    if not missed_by:
+        return t("coverage.no_witness")
+    if len(missed_by) == 1:
+        return t("coverage.missed", hosts=plain(missed_by[0]))
+    if len(missed_by) <= 3:
+        return t("coverage.down", hosts=listed([plain(name) for name in missed_by]))
+    return t("coverage.down", hosts=count(len(missed_by), "host"))

@@ -67,7 +67,7 @@ def test_further_peers_are_read_only_where_the_first_ones_differ() -> None:
     def features_of(host: str, only: Any) -> outliers.Features:
         asked.append(only)
         mtu, release = outliers.Place("links", "", "mtu"), outliers.Place("kernel", "", "release")
-        return {mtu.around: True, mtu: 1400 if host == "odd" else 1500, release.around: True, release: "4.4"}
+        return {mtu.parent: True, mtu: 1400 if host == "odd" else 1500, release.parent: True, release: "4.4"}
 
     [difference] = outliers.differences(["odd"], [f"peer{number}" for number in range(20)], [], features_of)
     assert asked == [None] * 9 + [{"links"}] * 12
@@ -93,7 +93,7 @@ def test_what_has_changed_since_all_was_well(tmp_path: Path) -> None:
     [cause] = pipeline.diagnose(after)["causes"]
     assert any("duplex Half" in one["text"] and one["text"].endswith("Full in the last healthy run") for one in cause["differences"])
     place = outliers.Place("links", "eth1", "mtu")
-    features, once = {place.around: True, place: 1400}, {place.around: True, place: 9000}
+    features, once = {place.parent: True, place: 1400}, {place.parent: True, place: 9000}
     [difference] = outliers.differences(["only"], [], [], lambda _host, _logs: features, lambda _host: once)
     assert difference.text == "links eth1: mtu 1,400; 9,000 in the last healthy run"
     assert outliers.differences(["only"], [], [], lambda _host, _logs: features, lambda _host: features) == ()

@@ -602,4 +602,4 @@ def test_everything_failing_at_once_is_no_worse() -> None:
     fleet = Fleet(findings, EDGES.rules.members, EDGES.rules.hosts)
     graph = Graph(failed(findings), EDGES, fleet, lambda _: True)
     assert graph.work < 30 * len(findings)
-    assert sum(map(len, graph.ties)) < 30 * len(findings)
+    assert sum(map(len, graph.links)) < 30 * len(findings)

@@ -1,0 +1,34 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Helpers for reading the entries of a diagnosis (types.py). PRIVATE to the collection: may change without notice."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..model import Finding
+
+FindingKey = tuple[str, ...]
+
+
+def finding_key(finding: Finding) -> FindingKey:
+    """The check and subject, which identify a finding in any record."""
+    return (finding.check, *finding.subject)
+
+
+def entry_key(entry: Mapping[str, Any]) -> FindingKey:
+    """The same key for a finding's entry in the diagnosis."""
+    subject = entry["subject"]
+    return entry["check"], subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"]
+
+
+def symptoms_of(cause: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+    """The findings that a cause explains."""
+    for group in cause["symptoms"]:
+        yield from group["findings"]
+
+
+def silent_hosts(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """The hosts that gave no usable answer."""
+    return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial"]
