@@ -233,6 +233,8 @@ bgp:
         errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
         warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
           type: int}
+        last_entry_age_s: {description: 'Age of the newest entry that was collected, harmless ones included, in seconds.',
+          type: float}
         last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
         signatures:
           description: Known messages by ID.
@@ -321,6 +323,7 @@ bgp:
       warnings: 0
       errors_last_hour: 0
       warnings_last_hour: 0
+      last_entry_age_s: null
       last_error_age_s: null
       signatures: []
       loggers: []

@@ -118,6 +118,8 @@ cassandra:
         errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
         warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
           type: int}
+        last_entry_age_s: {description: 'Age of the newest entry that was collected, harmless ones included, in seconds.',
+          type: float}
         last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
         signatures:
           description: Known messages by ID.
@@ -197,6 +199,7 @@ cassandra:
       warnings: 9
       errors_last_hour: 0
       warnings_last_hour: 9
+      last_entry_age_s: 723.0
       last_error_age_s: null
       signatures:
         - {signature: stays_when_out_of_memory, count: 1, last: 1795597493.0, age_s: 739.0, message: The JVM is not configured

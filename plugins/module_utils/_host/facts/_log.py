@@ -59,6 +59,7 @@ class Log(TypedDict):
         "Errors in the last hour (count); null if the end of the log is missing.",
     ]
     warnings_last_hour: Annotated[int | None, "Warnings in the last hour (count); null if the end of the log is missing."]
+    last_entry_age_s: Annotated[float | None, "Age of the newest entry that was collected, harmless ones included, in seconds."]
     last_error_age_s: Annotated[float | None, "Age of the newest error, in seconds; null if there is none."]
     signatures: Annotated[list[Signature], "Known messages by ID."]
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
@@ -142,6 +143,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         warnings=len(warnings),
         errors_last_hour=_count_last_hour(errors, now) if can_count_last_hour else None,
         warnings_last_hour=_count_last_hour(warnings, now) if can_count_last_hour else None,
+        last_entry_age_s=_age_of_newest(log["records"], now),
         last_error_age_s=_age_of_newest(errors, now),
         signatures=_signatures(records, now),
         loggers=_loggers(records),

@@ -164,8 +164,9 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
 
 def _logged_long_after(error: _LoggedError, log: Log) -> bool:
     """Whether a service that is down went on logging for minutes after this error, which then is not why it ended."""
-    ages = [record["age_s"] for record in log["newest"] if record["age_s"] is not None]
-    return error.age_s is not None and any(error.age_s - age_s > _MOMENT_S for age_s in ages)
+    if error.age_s is None or log["last_entry_age_s"] is None:
+        return False
+    return error.age_s - log["last_entry_age_s"] > _MOMENT_S
 
 
 def _log_of(host: Host, service: Service) -> Log | None:
