@@ -41,7 +41,7 @@ pythons_2.21 := 3.13 3.12
 pythons_2.22 := 3.13
 matrix := 2.16 2.19 2.20 2.21 2.22
 
-.PHONY: help setup demo test lint ruff mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live kernel \
+.PHONY: help setup demo test lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
 help: ## list the targets
@@ -62,10 +62,15 @@ test: setup-test ## run all linters and tests, including the live tests if you a
 	@$(MAKE) kernel
 	@$(MAKE) units
 
-lint: ruff mypy imports shellcheck yamllint ansible-lint changelog docs importer generated ## run all linters (each also has its own target)
+lint: ruff density mypy imports shellcheck yamllint ansible-lint changelog docs importer generated ## run all linters (each also has its own target)
 
 ruff: .venv/.lint ## lint Python
 	.venv/bin/ruff check .
+
+# paths/ is exempt until it is rebuilt. radon counts every and, or and clause of a comprehension, which ruff does not.
+density: .venv/.lint ## allow no nested conditional expression, and no function with a complexity above 15
+	.venv/bin/ast-grep scan --rule tools/nested_conditionals.yml --globs '!**/paths/**' plugins
+	.venv/bin/flake8 --isolated --select R701 --radon-max-cc 15 --extend-exclude paths plugins
 
 mypy: .venv/.lint ## run strict type checks
 	MYPYPATH=.build .venv/bin/mypy

@@ -1966,7 +1966,7 @@ edges:
       join: port
       because: The daemon and its links live in this namespace.
     - explains: [bgp.redundancy]
-      join: server
+      join: all
       because: A gateway without its BGP namespace has no session.
       source: a real agent removes the namespace when it is stopped
 
