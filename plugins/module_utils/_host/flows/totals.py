@@ -76,10 +76,6 @@ def _rank(entry):
     return -total.size, -total.flows, str(type(key)), key if key is not None else 0
 
 
-
-
-
-
 class Top:
     """The k records with the most bytes. Earlier records win ties."""
 
