@@ -4,7 +4,7 @@ title: The cable of a compute host's tunnel interface is pulled
 hosts: {A: compute}
 expect:
   causes: [underlay.link.carrier@A#eth1]
-  never: [underlay.ping.peer, overlay.tunnel.reachable, nsdb.zookeeper.connect, overlay.host.alive]
+  never: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, overlay.host.alive]
 simulator:
   - {host: A, set: links.underlay.carrier, to: false}
 lab:

@@ -213,7 +213,7 @@ def _lane_function(lane: str, steps: Sequence[_Step]) -> str:
     numbers = {command.id: number for number, command in in_lane}
     lines: dict[str, list[str]] = {"normal": [], "low": []}
     for step in in_lane:
-        lines[step.command.priority].append(_precondition(step, numbers) + _run_line(step))
+        lines[step.command.priority].append(_precondition(step, numbers) + _call_of_command(step))
     return "\n".join([f"c_{lane}() {{", *lines["normal"], "c_low", *lines["low"], "}"])
 
 
@@ -245,7 +245,7 @@ def _precondition(step: _Step, numbers: Mapping[str, int]) -> str:
     return tests
 
 
-def _run_line(step: _Step) -> str:
+def _call_of_command(step: _Step) -> str:
     """The call of c_run for a command, with the filter that scrubs its output if it has one."""
     number, command = step
     centiseconds = max(1, round(command.timeout_s * 100))

@@ -63,7 +63,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     source = chunks.Regions(stream, size or (SEARCHED if match else CHUNK))
     for kind, data, start, end in source:
         run.layout = source.layout
-        run.read(kind, data, start, end)
+        run.read_region(kind, data, start, end)
     return run.result(keep)
 
 
@@ -104,21 +104,30 @@ class _Run:
         self.by_drop = defaultdict(_Sums)
         self.summed = 0  # flows in these three
 
-    def read(self, kind, data, start, end):
-        """Read one region, data[start:end]."""
+    def read_region(self, kind, data, start, end):
+        """Read data[start:end]. `kind` is one of those in chunks.py."""
+        # The patterns for whole flows do not allow for the escape codes of a terminal.
+        has_escape_codes = data.find(b"\x1b", start, end) >= 0
         if kind == chunks.LONG:
             self.unknown.add(data[start:end])
         elif kind == chunks.REST:
-            cut = data.rfind(b"\n", start, end) + 1 or start
-            self._read_lines(data[start:cut])
-            rest = data[cut:end]
-            self.ends_between_flows = self.ovs.end(rest) if self.layout == layouts.OVS else self.reader.end(rest, self.fast_flows)
-        elif kind == chunks.LINES or data.find(b"\x1b", start, end) >= 0:
+            self._read_last_region(data, start, end)
+        elif kind == chunks.LINES or has_escape_codes:
             self._read_lines(data[start:end])
         elif self.match:
             self._search(data, start, end)
         else:
             self._count(data, start, end)
+
+    def _read_last_region(self, data, start, end):
+        """The dump may end in the middle of a line, which then shows that it was cut off."""
+        after_last_newline = data.rfind(b"\n", start, end) + 1 or start
+        self._read_lines(data[start:after_last_newline])
+        unfinished_line = data[after_last_newline:end]
+        if self.layout == layouts.OVS:
+            self.ends_between_flows = self.ovs.end(unfinished_line)
+        else:
+            self.ends_between_flows = self.reader.end(unfinished_line, self.fast_flows)
 
     def _read_lines(self, data):
         if self.layout == layouts.OVS:

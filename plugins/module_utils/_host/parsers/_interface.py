@@ -101,7 +101,7 @@ _KINDS = frozenset(
     " ip6tnl ipip ipoib ipvlan ipvtap lowpan macsec macvlan macvtap netdevsim netkit nlmon openvswitch ovs ovpn rmnet sit"
     " team tun vcan veth virt_wifi vlan vrf vti vti6 vxcan vxlan wireguard wwan xfrm".split()
 )
-OVER_UDP = ("vxlan", "geneve")
+UDP_TUNNEL_KINDS = ("vxlan", "geneve")
 _WORD = re.compile(r"[a-z][a-z0-9_-]*")
 _ELSEWHERE = re.compile(r"if[0-9]+|NONE")
 # The end of a line about a port of a bond, which iproute2 4.x prints on a line of its own, flush left.
@@ -181,7 +181,7 @@ def read_detail(link: Link, line: str) -> bool:
     looks_like_type = not rest or " addrgenmode " in line or " numtxqueues " in line
     if first_word in _KINDS or (looks_like_type and _WORD.fullmatch(first_word)):
         link["kind"] = first_word
-        if first_word in OVER_UDP:
+        if first_word in UDP_TUNNEL_KINDS:
             link["udp_port"] = _destination_port(line.split())
         return True
     return False

@@ -113,7 +113,7 @@ def _from_json(record: Dict[str, Any]) -> Link:
         link["kind"] = link_type
     details = _json.get_object(record, "linkinfo")
     link["kind"] = _json.get_str(details, "info_kind") or link["kind"]
-    if link["kind"] in _interface.OVER_UDP:
+    if link["kind"] in _interface.UDP_TUNNEL_KINDS:
         link["udp_port"] = _json.get_int(_json.get_object(details, "info_data"), "port")
     statistics = _json.get_object(record, "stats64") or _json.get_object(record, "stats")
     for counter in _interface.COUNTERS:

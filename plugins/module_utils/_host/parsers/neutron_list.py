@@ -157,8 +157,8 @@ def _ports_and_protocol(columns: Dict[str, Any]) -> Tuple[Optional[str], Optiona
 
 
 def _port_limits(columns: Dict[str, Any]) -> Optional[str]:
-    limits = (columns.get("port_range_min"), columns.get("port_range_max"))
-    return ":".join(str(limit) for limit in limits if limit is not None) or None
+    bounds = (columns.get("port_range_min"), columns.get("port_range_max"))
+    return ":".join(str(bound) for bound in bounds if bound is not None) or None
 
 
 def _remote_network_and_group(columns: Dict[str, Any]) -> Tuple[Optional[str], Optional[str]]:

@@ -232,10 +232,12 @@ _SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
 def parse_conf(text: str) -> Parsed[Answer]:
     """The answer to conf (3.4 and newer): as parse_config reads zoo.cfg, with my_id from serverId; serving, allowed."""
     serving, allowed = refusal(text)
-    if allowed is not None:
+    was_refused = allowed is not None
+    if was_refused:
         return outcome(text, {**_config({}), "serving": serving, "allowed": allowed}, True, [])
     scan = Scan(text)
     settings = _read_settings([line for line in lines(text) if line.text.strip() != "membership:"], scan)
+    # The version of the membership comes last, so an answer that has it is complete even without a final newline.
     if "version" in settings:
         scan.truncated = False
     answered = True if settings else None

@@ -49,33 +49,33 @@ class Tally:
 class Fleet:
     """An index of all findings of a run.
 
-    findings  all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
-              out, unless edges ask who its hosts are
-    quiet     check → more findings that passed or were skipped; they are read only when needed, because there are so many
-    known     all hosts, with or without findings
-    members   check of the whole fleet → the check whose hosts it is about (edges.yml, rules.members)
-    lists     check → the value of its findings that lists several hosts (edges.yml, rules.hosts)
-    served_by  check of connections → the check that fails if a reachable server is not serving (edges.yml, rules.served_by)
+    findings            all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
+                        out, unless edges ask who its hosts are
+    member_checks       check of the whole fleet → the check whose hosts it is about (edges.yml, rules.members)
+    host_list_fields    check → the value of its findings that lists several hosts (edges.yml, rules.hosts)
+    all_hosts           with or without findings
+    served_by           check of connections → the check that fails if a reachable server is not serving (edges.yml, rules.served_by)
+    passed_findings_of  check → more findings that passed or were skipped; read only when needed, because there are so many
     """
 
     def __init__(
         self,
         findings: Iterable[Finding],
-        members: Mapping[str, str],
-        lists: Mapping[str, str],
-        known: Iterable[str] = (),
+        member_checks: Mapping[str, str],
+        host_list_fields: Mapping[str, str],
+        all_hosts: Iterable[str] = (),
         served_by: Mapping[str, str] | None = None,
-        quiet: QuietOf | None = None,
+        passed_findings_of: QuietOf | None = None,
     ) -> None:
-        self._quiet = quiet
+        self._passed_findings_of = passed_findings_of
         self._served_by = served_by or {}
-        self._members = members
-        self._lists = lists
+        self._member_checks = member_checks
+        self._host_list_fields = host_list_fields
         self._tallies: dict[str, dict[str, Tally]] = {}
         self._failed: dict[str, set[str]] = {}
         self._shares: dict[str, float] = {}
         self._by_check: dict[str, list[Finding]] = defaultdict(list)
-        hosts: set[str] = set(known)
+        hosts: set[str] = set(all_hosts)
         for finding in findings:
             hosts.add(finding.subject.host)
             self._by_check[finding.check].append(finding)
@@ -88,8 +88,8 @@ class Fleet:
     def of_check(self, check: str, quiet: bool = True) -> Iterator[Finding]:
         """All findings of one check. With quiet=False, those that passed or were skipped may be left out, which is much faster."""
         yield from self._by_check.get(check, ())
-        if quiet and self._quiet:
-            yield from self._quiet(check)
+        if quiet and self._passed_findings_of:
+            yield from self._passed_findings_of(check)
 
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
         """The findings of one check on one host."""
@@ -162,7 +162,7 @@ class Fleet:
 
     def members(self, check: str) -> tuple[str, ...]:
         """The hosts to which a finding of the whole fleet belongs."""
-        member_check = self._members.get(check)
+        member_check = self._member_checks.get(check)
         if member_check is None:
             return self.hosts
         if check not in self._member_cache:
@@ -172,9 +172,9 @@ class Fleet:
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
         """The hosts that a finding is about: its own, those it lists, or, for one of the whole fleet, its members."""
         subject = finding.subject
-        if finding.check in self._lists:
+        if finding.check in self._host_list_fields:
             hosts = {subject.host, subject.peer} - {""}
-            listed = finding.values.get(self._lists[finding.check])
+            listed = finding.values.get(self._host_list_fields[finding.check])
             if isinstance(listed, (list, tuple)):
                 hosts.update(host for host in listed if isinstance(host, str))
             return tuple(sorted(hosts))
@@ -186,9 +186,9 @@ class Fleet:
 
     def is_shared(self, finding: Finding) -> bool:
         """Whether a finding concerns a group of hosts rather than one host or object."""
-        if finding.subject.host or finding.check in self._lists:
+        if finding.subject.host or finding.check in self._host_list_fields:
             return False
-        return finding.check in self._members or not finding.subject.key
+        return finding.check in self._member_checks or not finding.subject.key
 
     def _tally(self, check: str) -> dict[str, Tally]:
         if check not in self._tallies:

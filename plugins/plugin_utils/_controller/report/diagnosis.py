@@ -44,7 +44,7 @@ THRESHOLDS: tuple[Threshold, ...] = ("fail", "warn", "never")
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
 # Checks that show whether a peer is alive.
-REACHABILITY = ("underlay.ping.peer", "overlay.tunnel.reachable")
+REACHABILITY = ("underlay.ping.peer",)
 
 _MOST_EVIDENCE = 20  # places named per finding
 _WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
