@@ -24,7 +24,6 @@ _MOST_PACKETS = 1000  # of one capture
 PROBE_REPLIES = {(1, 66), (6, 54), (6, 60)}  # (protocol, frame bytes) of the sender's replies to probes: echo replies, or resets
 
 
-
 class Step(NamedTuple):
     """One tool on one host."""
 
