@@ -170,7 +170,8 @@ def test_flows_of_a_host_without_python(shop: Shop) -> None:
     ended = shop.run(read[0], *read[1:], **SHOWN)
     assert ended.code == 0, ended.output
     dump = json.loads(ended.output[ended.output.index("{") :])["dump"]
-    assert (dump["flows"], dump["complete"], dump["matched"], dump["unknown_lines"] < 3) == (200, True, 1, True)
+    shown = dump["matched"] - dump["matched_by_wildcard"]
+    assert (dump["flows"], dump["complete"], shown, dump["unknown_lines"] < 3) == (200, True, 1, True)
     ended = shop.run(ask[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
     assert ended.code == 2, ended.output
     assert "flows_info needs Python on the host, and /nowhere/python3 cannot be run there" in ended.output

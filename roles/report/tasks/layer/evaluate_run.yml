@@ -12,6 +12,6 @@
 - name: Evaluate its checks
   midonet.diagnostics.judge:
     role: "{{ role_name }}"
-    record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
+    record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   delegate_to: localhost
   become: false
