@@ -66,9 +66,9 @@ class ActionModule(ActionBase):
 
 
 def _ansibles() -> list[str]:
-    """ansible-playbook in this environment and in the repository's other virtual environments."""
+    """ansible-playbook in this environment and in those of the other ansible-core versions."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
-    places += [path / "bin" for path in sorted(ROOT.glob(".venv-*"))]
+    places += [path / "bin" for path in sorted(ROOT.glob(".venv-[0-9]*"))]
     return [str(place / "ansible-playbook") for place in places if (place / "ansible-playbook").exists()]
 
 
