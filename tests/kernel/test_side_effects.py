@@ -124,7 +124,8 @@ def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> 
     assert found["datapath"]["exists"] is False
     assert found["about"]["upcalls"]["state"] == "not_applicable"
     assert found["firewall"]["rules"] == []
-    assert [socket["port"] for socket in found["sockets"]] == [6677]
+    # The probes run meanwhile, and tracepath has a socket of its own.
+    assert 6677 in [socket["port"] for socket in found["sockets"]]
 
 
 def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
@@ -140,7 +141,8 @@ def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
     assert found["upcalls"] == {"user_features": 1, "per_cpu": False}
     assert len(found["firewall"]["rules"]) == 1
     assert "# these are all rules" in outputs["underlay.firewall"].stdout
-    assert [socket["port"] for socket in found["sockets"]] == [6677]
+    # The probes run meanwhile, and tracepath has a socket of its own.
+    assert 6677 in [socket["port"] for socket in found["sockets"]]
 
 
 def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:
