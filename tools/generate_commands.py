@@ -60,7 +60,7 @@ def generated() -> str:
 
 def _entry(command: Any) -> str:
     """The fields that decoding and redaction need, as a dict literal."""
-    fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "redact", "settings", "arguments")}
+    fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "redact", "scrub", "settings", "arguments")}
     given = {name: value for name, value in fields.items() if value is not None}
     return pformat(given, width=120, compact=True, sort_dicts=False).replace("\n", "\n    ")
 

@@ -104,3 +104,10 @@ def test_the_script_is_the_one_of_a_controller():
     sent = compile_script(items, NONCE, 30.0, {}, token_key="cd" * 32)
     made = on_host.script(NONCE, 30.0, "cd" * 32)
     assert made.split("\n", 1)[1] == sent.split("\n", 1)[1]
+
+
+def test_gathered_facts_are_redacted_by_the_same_rules_as_a_record():
+    declared = {command.id: command for command in load_commands(sorted((ROOT / "roles").glob("*/commands.yml")))}
+    for command in on_host.commands():
+        for field in ("redact", "scrub", "settings", "arguments"):
+            assert getattr(command, field) == getattr(declared[command.id], field), (command.id, field)
