@@ -48,7 +48,7 @@ def parse(text: str) -> Parsed[List[Route]]:
 def _column_names(words: List[str]) -> Optional[List[str]]:
     """The English names of the columns if the line is a heading."""
     if words[0] == "Destination" and ("Iface" in words or words[-1] == "If"):
-        return words
+        return ["Iface" if word == "If" else word for word in words]
     if len(words) == _COLUMNS_4 and words[2] == "Genmask":
         fifth = "MSS" if "MSS" in words else "Metric"
         return [*_IPV4, fifth, *words[5:7], "Iface"]

@@ -418,7 +418,7 @@ class _RuleReader:
         words = ["fib"]
         while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
             words.append(self._next())
-        if words[1] == "saddr" and words[-1] != "type":
+        if words[:2] == ["fib", "saddr"] and words[-1] != "type":
             return "reverse_path"
         return _FIELDS.get(" ".join(words))
 
