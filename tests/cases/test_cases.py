@@ -22,7 +22,8 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import commands, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from simulator import generate, inject, write
@@ -31,6 +32,7 @@ HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
 PARSERS = "ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers"
 KNOWN_WRONG = yaml.safe_load((HERE / "known_wrong.yml").read_text("utf-8")) or {}
+COMMANDS = commands.load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
 NAMES = [str(file.parent.relative_to(HERE)) for file in sorted(HERE.glob("*/*/case.json"))]
 
 
@@ -96,10 +98,14 @@ def _generate(path: Path, fault: str, generation: str) -> list[str]:
 def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets) -> list[str]:
     base, roots = fleets.get(case["base"], case.get("generation", "v5"))
     record = Path(shutil.copytree(base, here / "record"))
+    aliases = {"ROOT": roots[:1], "ALL": Record.open(record).hosts()}
+    edited_hosts = set()
     for edit in case["edits"]:
-        hosts = edit["hosts"]
-        for host in roots[:1] if hosts == "ROOT" else Record.open(record).hosts() if hosts == "ALL" else hosts:
+        for host in aliases[edit["hosts"]] if isinstance(edit["hosts"], str) else edit["hosts"]:
             _edit(record, host, edit, directory)
+            edited_hosts.add(host)
+    for host in edited_hosts:
+        _redact(record, host)
     told = pipeline.diagnose(Record.open(record))
     return _differences(json.loads(json.dumps(case["expect"]).replace("ROOT", roots[0] if roots else "")), told)
 
@@ -113,6 +119,19 @@ def _edit(record: Path, host: str, edit: dict[str, Any], directory: Path) -> Non
     if list(before) == after:
         raise LookupError(f"{host}: nothing changed in {edit['item']}")
     file.write_text(text.append("", after, host), "utf-8", "surrogateescape")
+
+
+def _redact(record: Path, host: str) -> None:
+    """Pass all that a host said through the redaction, one round at a time, as a run does."""
+    files = sorted((record / "hosts" / host).glob("*.evidence"))
+    outputs = [output for file in files for output in text.load(file.read_text("utf-8", "surrogateescape")).outputs]
+    clean: list[Output] = []
+    for round_number in sorted({output.round for output in outputs}):
+        of_round = [output for output in outputs if output.round == round_number]
+        clean += Pseudonymiser(b"key").scrub_all(of_round, COMMANDS, 60)
+    for file in files:
+        of_role = [output for output in clean if output.item.split(".")[0] == file.stem]
+        file.write_text(text.append("", of_role, host), "utf-8", "surrogateescape")
 
 
 def _edited(output: Output, edit: dict[str, Any], directory: Path) -> Output:
