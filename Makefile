@@ -67,10 +67,10 @@ lint: ruff density mypy imports shellcheck yamllint ansible-lint changelog docs 
 ruff: .venv/.lint ## lint Python
 	.venv/bin/ruff check .
 
-# paths/ is exempt until it is rebuilt. radon counts every and, or and clause of a comprehension, which ruff does not.
+# radon counts every and, or and clause of a comprehension, which ruff does not.
 density: .venv/.lint ## allow no nested conditional expression, and no function with a complexity above 15
-	.venv/bin/ast-grep scan --rule tools/nested_conditionals.yml --globs '!**/paths/**' plugins
-	.venv/bin/flake8 --isolated --select R701 --radon-max-cc 15 --extend-exclude paths plugins
+	.venv/bin/ast-grep scan --rule tools/nested_conditionals.yml plugins
+	.venv/bin/flake8 --isolated --select R701 --radon-max-cc 15 plugins
 
 mypy: .venv/.lint ## run strict type checks
 	MYPYPATH=.build .venv/bin/mypy

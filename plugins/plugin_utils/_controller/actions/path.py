@@ -145,15 +145,16 @@ class ActionModule(FleetAction):
         service = _service(options)
         tool_results = {host: paths.tools.read(record.outputs(host), ends, paths.names_by_id(topology)) for host in facts}
 
-        path = paths.follow(topology, facts, start, goal, service, tool_results, link_rule)
+        verdict = paths.follow(topology, facts, start, goal, service, tool_results, link_rule)
         if record.manifest.get("probe") and not paths.tools.can_probe(source, destination, service):
-            path = paths.without_probes(path)
-        path, causes = paths.explained(path, ends, diagnosis["causes"])
+            verdict = paths.without_probes(verdict)
+        verdict, causes = paths.explained(verdict, ends, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
             sites = [paths.sites(topology, facts, end, host) for end, host in ends_with_hosts]
             firewall_findings = pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL_CHECK)
-            path = paths.with_tunnel_rule(path, sites, firewall_findings, host_rule)
+            verdict = paths.with_tunnel_rule(verdict, sites, firewall_findings, host_rule)
+        path = paths.worded(verdict)
         notes = _notes(tool_results, diagnosis)
         if service.protocol:
             _allowed, explanation = paths.security.verdict(topology, source, destination, service)

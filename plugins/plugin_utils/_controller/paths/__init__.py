@@ -2,31 +2,39 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Where a VM is, and where its traffic to another one ends. PRIVATE to the collection: may change without notice.
 
-find     what a person calls a VM → its port, host, network and addresses
-follow   the facts of the hosts between two VMs → each hop, and the place where packets end
-         by flows and counters in walk.py, by captures in captured.py; edge.py adds the gateways, and answer.py the wording
-         blocked.py overrules them where the topology alone stops the traffic
-tools    the opt-in tools: what to run where, and what they saw; tracer.py reads the agent's own account
+A trace is observations, then a verdict, then text:
+
+ends, sites     what a person calls a VM → its port, host and addresses → its tap, with the facts of that host
+direction       what flows, counters and captures show of one direction; frozen
+hops            one function for each hop, Direction → Step (the hops seen, and a Loss at a Place); taps and tunnels hold some of them
+counted         the verdict from the flows and counters of both directions; edge chooses among the uplinks
+captured        the verdict from single packets, where there are captures
+follow          chooses between the two; causes and firewall add what the diagnosis knows
+verdict         the conclusion, whose sentences are phrases until `worded` turns them into English
+tools           the opt-in tools: what to run where, and what they saw; tracer reads the agent's own account
 """
 
 from __future__ import annotations
 
 from . import security, tools
-from .answer import AGENT_CHECKS, PLACES, Path, explained, without_probes
-from .ends import End, NotFound, Service, Site, find, inventory_name, names_by_id, sites
+from .causes import explained
+from .ends import End, NotFound, find, inventory_name, names_by_id
 from .firewall import with_tunnel_rule
 from .follow import follow
-from .walk import Hop
+from .places import AGENT_CHECKS, Place
+from .services import Service
+from .sites import Site, sites
+from .verdict import Path, Verdict, without_probes, worded
 
 __all__ = [
     "AGENT_CHECKS",
-    "PLACES",
     "End",
-    "Hop",
     "NotFound",
     "Path",
+    "Place",
     "Service",
     "Site",
+    "Verdict",
     "explained",
     "find",
     "follow",
@@ -37,4 +45,5 @@ __all__ = [
     "tools",
     "with_tunnel_rule",
     "without_probes",
+    "worded",
 ]

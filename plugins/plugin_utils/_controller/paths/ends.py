@@ -5,28 +5,23 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
-from functools import cache, lru_cache
-from typing import Literal, TypedDict
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import chain
+from typing import Any, TypedDict
 
-from ....module_utils._host.facts import HostFacts
-from ....module_utils._host.facts.datapath import Port as DatapathPort
-from ....module_utils._host.facts.links import Link
-from ....module_utils._host.facts.path_flows import Counters, PathFlow
-from ....module_utils._host.facts.routes import Route
-from ....module_utils._host.facts.topology import Host, NeutronObjects, NeutronPort, Port, Topology
+from ....module_utils._host.facts.topology import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
 from ..texts import t
 from . import vm_macs
+from .networks import holds
 
 # Any address outside.
 EXTERNAL = "external"
 
-ICMP, TCP, UDP = 1, 6, 17
-_ANSWERED = (53, 123, 161)  # UDP ports of DNS, NTP and SNMP
-
-Way = Literal["there", "back"]
-Side = Literal["received", "sent"]  # as the host counts: it receives what the VM sends
+_CANDIDATES = 4  # that are listed for an ambiguous name
+_NO_NEUTRON = NeutronObjects(networks=None, ports=None, security_group_rules=None, floating_ips=None, security_groups=None)
+_NO_TWIN = NeutronPort(
+    id="", name=None, status=None, mac=None, addresses=None, security_groups=None, network=None, kind=None, host=None, admin_up=None
+)
 
 
 class End(TypedDict):
@@ -55,162 +50,6 @@ class End(TypedDict):
     troubles: list[str]  # why it has no network as far as MidoNet tells, and what Neutron says differently
 
 
-@dataclass(frozen=True)
-class Service:
-    """What of the traffic is followed: everything, or one protocol (its number), or one port of the goal."""
-
-    protocol: int | None = None
-    port: int | None = None
-
-    @property
-    def may_be_one_way(self) -> bool:
-        """Whether it is normal for the receiver to send nothing back."""
-        return self.protocol not in (None, ICMP, TCP) and self.port not in _ANSWERED
-
-    def has(self, flow: PathFlow, way: Way) -> bool:
-        """Whether packets of a flow belong to it. ARP goes before everything."""
-        if flow["arp"]:
-            return True
-        port = flow["to_port"] if way == "there" else flow["from_port"]
-        return flow["protocol"] in (None, self.protocol or flow["protocol"]) and port in (None, self.port or port)
-
-
-@dataclass(eq=False)
-class Site:
-    """Where an end's traffic enters and leaves the cloud: a tap or an uplink, with the facts of its host."""
-
-    end: End
-    host: str
-    facts: HostFacts | None
-    tunnel_addresses: frozenset[str]
-
-    @property
-    def name(self) -> str:
-        return t("hop.outside") if self.end["asked"] == EXTERNAL else self.end["asked"]
-
-    @property
-    def where(self) -> str:
-        return self.host or self.end["host"] or t("hop.unknown_host")
-
-    @property
-    def port(self) -> DatapathPort | None:
-        """The tap in the datapath."""
-        datapath = self.facts and self.facts["datapath"]
-        return next((port for port in (datapath and datapath["ports"]) or () if port["name"] == self.end["interface"]), None)
-
-    @property
-    def link(self) -> Link | None:
-        """The tap as an interface."""
-        return next((one for one in (self.facts and self.facts["links"]) or () if one["name"] == self.end["interface"]), None)
-
-    @property
-    def seconds(self) -> float:
-        """Time between the two samples of flows."""
-        sampled = self.facts and self.facts["path_flows"]
-        return max(1.0, sampled["seconds"] if sampled else 0)
-
-    @property
-    def counters(self) -> Counters | None:
-        """What the host's side of the tap counted while flows were sampled: it receives what the VM sends."""
-        sampled = self.facts and self.facts["path_flows"]
-        return next((one for one in (sampled["counters"] if sampled else ()) if one["link"] == self.end["interface"]), None)
-
-    @property
-    def window(self) -> list[float]:
-        """When the counters were read, by the host's clock: two times, or none. All captures were running meanwhile."""
-        sampled = self.facts and self.facts["path_flows"]
-        return sampled["window"] if sampled and len(sampled["window"]) == 2 else []
-
-    def in_flows(self, side: Side) -> int:
-        """The tap's packets that flows counted between the samples, whoever they were for; a lower bound."""
-        sampled, number = self.facts and self.facts["path_flows"], self.port["number"] if self.port else None
-        total = next((one[side] for one in (sampled["ports"] if sampled else ()) if one["number"] == number), 0)
-        listed = (one for one in self.flows() or () if number in ([one["in_port"]] if side == "received" else one["out_ports"]))
-        return max(total, sum(one["more"] for one in listed))
-
-    def outside_flows(self, side: Side) -> int | None:
-        """The tap's packets that no flow counted; an upper bound, and negative if the tap lost some. None without counters."""
-        return self.counters[side] - self.in_flows(side) if self.counters else None
-
-    def without_flow(self) -> float:
-        """An estimate of the packets from the VM that left no flow, with the counter scaled to the time between the samples."""
-        return self._scaled(self.counters["received"]) - self.in_flows("received") if self.counters else 0
-
-    def forwarded_by_agent(self) -> float:
-        """The same estimate for all VMs and uplinks of the host together."""
-        sampled, datapath = (self.facts["path_flows"], self.facts["datapath"]) if self.facts else (None, None)
-        if not sampled or not datapath:
-            return 0
-        received = {counters["link"]: counters["received"] for counters in sampled["counters"]}
-        in_flows = {totals["number"]: totals["received"] for totals in sampled["ports"]}
-        ports = [port for port in datapath["ports"] or () if port["kind"] == "netdev"]
-        return max(0, sum(self._scaled(received.get(port["name"], 0)) - in_flows.get(port["number"], 0) for port in ports))
-
-    def _scaled(self, packets: int) -> float:
-        """A count over the window of the counters, scaled down to the shorter time between the samples of flows."""
-        longer = (self.window[1] - self.window[0]) / self.seconds if self.window else 1
-        return packets / max(1, longer)
-
-    def sent_along_with(self, flows: Iterable[PathFlow]) -> int | None:
-        """Packets that all of the host's flows sent to the same virtual port as these; None if flows were not totalled.
-
-        Records without totals by tunnel key only show what went into the same tunnel port, for any destination.
-        """
-        sampled = self.facts and self.facts["path_flows"]
-        if not sampled or not sampled["ports"]:
-            return None
-        if sampled["tunnel_keys"]:
-            keys = {key for flow in flows for key in flow["tunnel_keys"]}
-            return sum(totals["sent"] for totals in sampled["tunnel_keys"] if totals["key"] in keys)
-        ports = {port for flow in flows for port in flow["out_ports"]}
-        return sum(totals["sent"] for totals in sampled["ports"] if totals["number"] in ports)
-
-    @property
-    def pinged(self) -> bool:
-        """Whether its host tested the path MTU."""
-        return bool(self.facts and self.facts["probes"] and self.facts["probes"]["ping_full_size"])
-
-    def flows(self) -> list[PathFlow] | None:
-        told = self.facts and self.facts["path_flows"]
-        return told["flows"] if told else None
-
-    def passes_small_only(self, peers: frozenset[str]) -> bool:
-        """Whether pings to a tunnel address get through, and full-size ones do not."""
-        probes = self.facts and self.facts["probes"]
-        small = [one["received"] for one in (probes and probes["ping"]) or () if one["peer"] in peers]
-        full = [one["received"] for one in (probes and probes["ping_full_size"]) or () if one["peer"] in peers]
-        return any(small) and bool(full) and not any(full)
-
-    def _routes(self, peers: frozenset[str]) -> list[Route]:
-        routes = (self.facts and self.facts["routes"]) or ()
-        return [one for one in routes for peer in peers if one["destination"] == "default" or holds(one["destination"], peer)]
-
-    def route_to(self, other: Site) -> Route | None:
-        """The host's route to the other's tunnel address; None if it has no unicast route, or policy rules may choose another."""
-        if not self.facts or len(other.tunnel_addresses) != 1 or not all(one["usual"] for one in self.facts["routing_rules"] or ()):
-            return None
-        routes = self._routes(other.tunnel_addresses)
-        best = max(routes, key=lambda one: (int(one["destination"].partition("/")[2] or 0), -one["metric"]), default=None)
-        return best if best and best["type"] == "unicast" else None
-
-    def static_neighbours(self, peers: frozenset[str]) -> list[str]:
-        """The peers, and the routers towards them, for which the host has a permanent ARP entry."""
-        neighbours = self.facts["neighbours"] if self.facts else None
-        hops = {*peers, *(one["gateway"] for one in self._routes(peers))}
-        return [one["address"] for one in neighbours or () if one["state"] == "PERMANENT" and one["address"] in hops]
-
-    def why(self, subsystem: str) -> str:
-        if self.facts is None:
-            return t("unseen.silent", host=self.where) if self.host or self.end["outside"] else t("unseen.inventory", host=self.where)
-        about, datapath, sampled = self.facts["about"].get(subsystem), self.facts["datapath"], self.facts["path_flows"]
-        if subsystem == "path_flows" and datapath is None:
-            return self.why("datapath")
-        if subsystem == "path_flows" and datapath and (sampled or (about and about["state"] == "not_applicable")):
-            unread = sampled and sampled["unread"]
-            return f"{self.where}: {unread}" if unread else t("unseen.flows", n=datapath["flows"] or 0, host=self.where)
-        return f"{self.where}: {about['reason']}" if about and about["reason"] else t("unseen.other", host=self.where)
-
-
 class NotFound(Exception):
     """Nothing, or more than one thing, is called so. One line."""
 
@@ -225,53 +64,75 @@ def find(topology: Topology, asked: str) -> End:
     text = asked.strip().lower()
     if text == EXTERNAL:
         return _outside(asked, [])
-    machines, neutron = _machines(topology), _neutron(topology)
-    found = [one for one in machines if text in _names_of(one)]
+    machines = _Machines(topology).all()
+    found = [machine for machine in machines if text in _names_of(machine)]
     if len(found) == 1:
-        groups = {one["id"]: one["name"] for side in (topology["neutron_copy"], neutron) if side for one in side["security_groups"] or ()}
-        return {**found[0], "asked": asked, "security_group_names": [groups.get(one) or one for one in found[0]["security_groups"] or ()]}
+        return {**found[0], "asked": asked, "security_group_names": _group_names(topology, found[0])}
     if found:
-        shown = "; ".join(t("locate.candidate", port=one["port"], network=one["network_name"] or one["network"]) for one in found[:4])
-        raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports=shown))
-    if any(one["address"] == text and not one["port"] for one in (neutron and neutron["floating_ips"]) or ()):
-        raise NotFound(t("locate.not_attached", vm=asked))
-    for one in (neutron and neutron["ports"]) or ():
-        if text in {one["id"], one["mac"], (one["name"] or "").lower(), *(one["addresses"] or ())} - {"", None}:
-            raise NotFound(t("locate.only_neutron", vm=asked, port=one["id"]))
+        raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_candidate, found[:_CANDIDATES]))))
+    for reason in _near_misses(topology, asked, text):
+        raise NotFound(reason)
+    return _outside(asked, [_outside_address(topology, asked, knows_vms=bool(machines))])
+
+
+def _candidate(machine: End) -> str:
+    return t("locate.candidate", port=machine["port"], network=machine["network_name"] or machine["network"])
+
+
+def _group_names(topology: Topology, machine: End) -> list[str]:
+    names = {}
+    for side in filter(None, (topology["neutron_copy"], _neutron(topology))):
+        names.update(_names(side["security_groups"]))
+    return [names.get(group, group) for group in machine["security_groups"] or ()]
+
+
+def _near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
+    """Why an object that is called so is no VM. `text` is the name in lower case."""
+    neutron = _neutron(topology)
+    for floating in neutron["floating_ips"] or ():
+        if floating["address"] == text and not floating["port"]:
+            yield t("locate.not_attached", vm=asked)
+    for port in neutron["ports"] or ():
+        if text in _lower([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
+            yield t("locate.only_neutron", vm=asked, port=port["id"])
     for lease in topology["leases"] or ():
-        if text in {lease["address"], lease["mac"], (lease["name"] or "").lower()} - {"", None}:
-            raise NotFound(t("locate.only_lease", vm=asked, mac=lease["mac"]))
+        if text in _lower([lease["address"], lease["mac"], lease["name"]]):
+            yield t("locate.only_lease", vm=asked, mac=lease["mac"])
+
+
+def _outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
+    """The address, if it is known to be none of the cloud's. Raises NotFound."""
     try:
-        address = ipaddress.ip_address(text)
+        address = str(ipaddress.ip_address(asked.strip()))
     except ValueError:
         raise NotFound(t("locate.no_port", vm=asked) + _doubt(topology)) from None
-    inside = next((one for one in topology["subnets"] or () if holds(one["network"], text)), None)
-    if inside or not machines or topology["leases"] is None:
-        raise NotFound(t("locate.no_address", vm=asked, network=inside and inside["network"]) + _doubt(topology))
-    return _outside(asked, [str(address)])
+    inside = next((subnet["network"] for subnet in topology["subnets"] or () if holds(subnet["network"], address)), None)
+    if inside or not knows_vms or topology["leases"] is None:
+        raise NotFound(t("locate.no_address", vm=asked, network=inside) + _doubt(topology))
+    return address
 
 
 def names_by_id(topology: Topology) -> dict[str, str]:
     """What a person calls each host, network, router and chain, by UUID. A port is "of" its VM, router or network."""
-    routers = {router["id"]: router["name"] or router["id"] for router in topology["routers"] or ()}
-    networks = {bridge["id"]: bridge["name"] or bridge["id"] for bridge in topology["bridges"] or ()}
-    names = {**routers, **networks}
-    names.update({host["id"]: host["name"] for host in topology["hosts"] or () if host["name"]})
-    names.update({chain["id"]: chain["name"] for chain in topology["chains"] or () if chain["name"]})
-    for port in topology["all_ports"] or ():
-        device = port["device"] or ""
-        if device in routers:
-            names[port["id"]] = t("owner.router", name=routers[device], address=port["address"])
-        elif device in networks:
-            names[port["id"]] = t("owner.network", name=networks[device])
-    linked = {port["id"] for port in topology["all_ports"] or () if port["peer"]}
-    for machine in _machines(topology):
+    machines = _Machines(topology)
+    routers, networks = _names(topology["routers"]), _names(topology["bridges"])
+    names = {**routers, **networks, **_names(topology["hosts"]), **_names(topology["chains"])}
+    for port in machines.ports.values():
+        if port["device"] in routers:
+            names[port["id"]] = t("owner.router", name=routers[port["device"]], address=port["address"])
+        elif port["device"] in networks:
+            names[port["id"]] = t("owner.network", name=networks[port["device"]])
+    for machine in machines.all():
+        known = _known([*machine["addresses"], *machine["names"], machine["interface"]])
         # The port of a network that leads to a router has a Neutron port too, but no VM.
-        if machine["port"] in linked:
-            continue
-        if known := _known([*machine["addresses"], *machine["names"], machine["interface"]]):
+        if known and not machines.ports[machine["port"]]["peer"]:
             names[machine["port"]] = t("owner.vm", name=known[0])
     return names
+
+
+def _names(objects: Iterable[Mapping[str, Any]] | None) -> dict[str, str]:
+    """Names by UUID. An object without one goes by its UUID."""
+    return {named["id"]: named["name"] or named["id"] for named in objects or ()}
 
 
 def inventory_name(end: End, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
@@ -279,45 +140,22 @@ def inventory_name(end: End, topology: Topology, addresses: Mapping[str, str | N
 
     addresses  of each host of the inventory, the address that Ansible uses, if it is told
     """
-    host = next((one for one in topology["hosts"] or () if one["id"] == end["host_id"]), None)
+    host = next((host for host in topology["hosts"] or () if host["id"] == end["host_id"]), None)
     if host is None:
         return None
-    short = _short(host["name"])
-    named = [name for name in addresses if _short(name) == short]
-    same = [name for name, address in addresses.items() if address and address in host["addresses"]]
-    return next(iter(named or same), None)
+    by_name = (name for name in addresses if _short(name) == _short(host["name"]))
+    by_address = (name for name, address in addresses.items() if address in host["addresses"])
+    return next(chain(by_name, by_address), None)
 
 
-def sites(topology: Topology, facts: Mapping[str, HostFacts], end: End, host: str | None) -> list[Site]:
-    """The tap of a VM; for the outside every uplink, also on gateways that did not answer."""
-
-    def site(at: End, name: str | None) -> Site:
-        addresses = (one["address"] for one in topology["members"] or () if at["host_id"] and one["host_id"] == at["host_id"])
-        return Site(at, name or "", facts.get(name or ""), frozenset(address for address in addresses if address))
-
-    if not end["outside"]:
-        return [site(end, host)]
-    asked = {agent["host_id"]: name for name, told in facts.items() if (agent := told["agent"])}
-    hosts = {one["id"]: one for one in topology["hosts"] or ()}
-    return [
-        site(
-            {
-                **end, "port": port["id"], "interface": port["interface"], "host_id": owner["id"], "host": owner["name"],
-                "alive": owner["alive"], "admin_up": port["admin_up"],
-            },
-            asked.get(owner["id"]),
-        )
-        for port in topology["all_ports"] or ()
-        if port["kind"] == "router" and (owner := hosts.get(port["host_id"] or ""))
-    ]  # fmt: skip
-
-
-def _neutron(topology: Topology) -> NeutronObjects | None:
+def _neutron(topology: Topology) -> NeutronObjects:
     """Neutron's own lists, else MidoNet's copy, whose status of a port is not kept up to date."""
     neutron, copy = topology["neutron"], topology["neutron_copy"]
     if neutron and neutron["ports"]:
         return neutron
-    return copy and {**copy, "ports": [{**port, "status": None} for port in copy["ports"] or ()]}
+    if not copy:
+        return _NO_NEUTRON
+    return {**copy, "ports": [{**port, "status": None} for port in copy["ports"] or ()]}
 
 
 def _short(name: str | None) -> str:
@@ -325,78 +163,103 @@ def _short(name: str | None) -> str:
 
 
 def _outside(asked: str, addresses: list[str]) -> End:
-    return {
-        "asked": asked, "outside": True, "port": "", "names": [], "mac": None, "addresses": addresses, "floating": [], "interface": None,
-        "host_id": None, "host": None, "alive": None, "network": "", "network_name": None, "routers": [], "admin_up": None, "active": None,
-        "status": None, "security_groups": None, "security_group_names": [], "filtered": False, "troubles": [],
-    }  # fmt: skip
+    return End(
+        asked=asked,
+        outside=True,
+        port="",
+        names=[],
+        mac=None,
+        addresses=addresses,
+        floating=[],
+        interface=None,
+        host_id=None,
+        host=None,
+        alive=None,
+        network="",
+        network_name=None,
+        routers=[],
+        admin_up=None,
+        active=None,
+        status=None,
+        security_groups=None,
+        security_group_names=[],
+        filtered=False,
+        troubles=[],
+    )
 
 
-def _machines(topology: Topology) -> list[End]:
-    """The VMs behind all ports of bridges that are bound, belong to a port of Neutron, or have a tap."""
-    ports = {port["id"]: port for port in topology["all_ports"] or ()}
-    macs = vm_macs.by_port(topology)
-    leases: dict[tuple[str, str], list[tuple[str | None, str | None]]] = {}
+class _Machines:
+    """Joins what the listings say about each VM."""
+
+    def __init__(self, topology: Topology) -> None:
+        self.ports = {port["id"]: port for port in topology["all_ports"] or ()}
+        self._macs = vm_macs.by_port(topology)
+        self._leases = _leases(topology)
+        self._twins = {port["id"]: port for port in _neutron(topology)["ports"] or ()}
+        self._floating = _floating_addresses(topology)
+        self._hosts: dict[str | None, Host] = {host["id"]: host for host in topology["hosts"] or ()}
+        self._networks = {bridge["id"]: bridge["name"] for bridge in topology["bridges"] or ()}
+        self._routers = _routers(topology, self.ports)
+
+    def all(self) -> list[End]:
+        return [self._machine(port) for port in self.ports.values() if self._has_machine(port)]
+
+    def _has_machine(self, port: Port) -> bool:
+        """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
+        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._macs))
+
+    def _machine(self, port: Port) -> End:
+        neutron_id = port["vif"] or port["id"]
+        twin = self._twins.get(neutron_id, _NO_TWIN)
+        network = port["device"] or ""
+        mac = self._macs.get(port["id"], twin["mac"])
+        leases = self._leases.get((network, mac), [])
+        leased = _known(lease["address"] for lease in leases)
+        host = self._hosts.get(port["host_id"])
+        return End(
+            asked="",
+            outside=False,
+            port=port["id"],
+            names=_known([twin["name"], *(lease["name"] for lease in leases)]),
+            mac=mac,
+            addresses=_known([*(twin["addresses"] or ()), *leased]),
+            floating=self._floating.get(neutron_id, []),
+            interface=port["interface"],
+            host_id=port["host_id"],
+            host=host["name"] if host else None,
+            alive=host["alive"] if host else None,
+            network=network,
+            network_name=self._networks.get(network),
+            routers=sorted(self._routers.get(network, ())),
+            admin_up=port["admin_up"],
+            active=port["active"],
+            status=twin["status"],
+            security_groups=twin["security_groups"],
+            security_group_names=[],
+            filtered=bool(port.get("in_filter") or port.get("out_filter")),
+            troubles=[*_troubles(port, host), *_disagreements(port, twin, mac, leased)],
+        )
+
+
+def _leases(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
+    """DHCP entries by bridge and MAC address."""
+    leases: dict[tuple[str, str | None], list[Lease]] = {}
     for lease in topology["leases"] or ():
-        leases.setdefault((lease["bridge"], lease["mac"]), []).append((lease["address"], lease["name"]))
-    neutron = _neutron(topology)
-    of_neutron = {one["id"]: one for one in (neutron and neutron["ports"]) or ()}
-    floating: dict[str, list[str]] = {}
-    # Where the two disagree, packets go where MidoNet's copy says.
-    attached = (one for side in (neutron, topology["neutron_copy"]) if side for one in side["floating_ips"] or ())
-    for address, owner in {one["address"]: one["port"] for one in attached if one["port"] and one["address"]}.items():
-        floating.setdefault(owner, []).append(address)
-    hosts = {one["id"]: one for one in topology["hosts"] or ()}
-    networks = {one["id"]: one["name"] for one in topology["bridges"] or ()}
-    routers = _routers(topology, ports)
-    found = []
-    for port in ports.values():
-        if port["kind"] != "bridge" or not (port["host_id"] or port["vif"] or port["id"] in macs):
-            continue
-        twin = of_neutron.get(port["vif"] or port["id"])
-        mac = macs.get(port["id"]) or (twin and twin["mac"]) or None
-        given = leases.get((port["device"] or "", mac or ""), [])
-        found.append(_machine(port, twin, mac, given, hosts.get(port["host_id"] or ""), floating, networks, routers))
-    return found
+        leases.setdefault((lease["bridge"], lease["mac"]), []).append(lease)
+    return leases
 
 
-def _machine(
-    port: Port,
-    twin: NeutronPort | None,
-    mac: str | None,
-    given: list[tuple[str | None, str | None]],
-    host: Host | None,
-    floating: Mapping[str, list[str]],
-    networks: Mapping[str, str | None],
-    routers: Mapping[str, list[str]],
-) -> End:
-    network = port["device"] or ""
-    return {
-        "asked": "",
-        "outside": False,
-        "port": port["id"],
-        "names": _known([twin and twin["name"], *(name for _address, name in given)]),
-        "mac": mac,
-        "addresses": _known([*((twin and twin["addresses"]) or ()), *(address for address, _name in given)]),
-        "floating": floating.get(port["vif"] or port["id"], []),
-        "interface": port["interface"],
-        "host_id": port["host_id"],
-        "host": host and host["name"],
-        "alive": host and host["alive"],
-        "network": network,
-        "network_name": networks.get(network),
-        "routers": routers.get(network, []),
-        "admin_up": port["admin_up"],
-        "active": port["active"],
-        "status": twin and twin["status"],
-        "security_groups": twin and twin["security_groups"],
-        "security_group_names": [],
-        "filtered": bool(port.get("in_filter") or port.get("out_filter")),
-        "troubles": [
-            *_troubles(port, host),
-            *(_disagreements(port, twin, mac, [address for address, _name in given if address]) if twin else ()),
-        ],
-    }
+def _floating_addresses(topology: Topology) -> dict[str, list[str]]:
+    """By Neutron's port. Where Neutron and MidoNet's copy disagree, packets go where the copy says."""
+    owners = {}
+    for side in filter(None, (_neutron(topology), topology["neutron_copy"])):
+        for floating in side["floating_ips"] or ():
+            if floating["port"] and floating["address"]:
+                owners[floating["address"]] = floating["port"]
+    addresses: dict[str, list[str]] = {}
+    for address, port in owners.items():
+        addresses.setdefault(port, []).append(address)
+    return addresses
 
 
 def _troubles(port: Port, host: Host | None) -> list[str]:
@@ -414,10 +277,10 @@ def _troubles(port: Port, host: Host | None) -> list[str]:
 def _disagreements(port: Port, twin: NeutronPort, mac: str | None, given: list[str]) -> list[str]:
     """What Neutron has otherwise than MidoNet. What either does not tell is no disagreement."""
     found = []
-    if twin["mac"] and mac and twin["mac"] != mac:
+    if twin["mac"] not in (None, "", mac):
         found.append(t("locate.other_mac", neutron=twin["mac"], midonet=mac))
-    missing = [address for address in twin["addresses"] or () if ":" not in address and given and address not in given]
-    if missing:
+    missing = [address for address in twin["addresses"] or () if ":" not in address and address not in given]
+    if given and missing:
         found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(given)))
     if twin["status"] == "active" and not port["host_id"]:
         found.append(t("locate.active_in_neutron"))
@@ -426,63 +289,36 @@ def _disagreements(port: Port, twin: NeutronPort, mac: str | None, given: list[s
     return found
 
 
-def _routers(topology: Topology, ports: Mapping[str, Port]) -> dict[str, list[str]]:
-    """By network, the routers that it is linked to."""
-    names = {one["id"]: one["name"] or one["id"] for one in topology["routers"] or ()}
-    found: dict[str, list[str]] = {}
+def _routers(topology: Topology, ports: Mapping[str, Port]) -> dict[str | None, set[str]]:
+    """By network, the names of the routers that it is linked to."""
+    names = _names(topology["routers"])
+    routers: dict[str | None, set[str]] = {}
     for port in ports.values():
-        peer = ports.get(port["peer"] or "")
-        if port["kind"] == "bridge" and peer is not None and peer["kind"] == "router":
-            found.setdefault(port["device"] or "", []).append(names.get(peer["device"] or "", peer["device"] or ""))
-    return {network: sorted(set(some)) for network, some in found.items()}
+        peer = ports.get(str(port["peer"]))
+        if peer and (port["kind"], peer["kind"]) == ("bridge", "router"):
+            router = str(peer["device"])
+            routers.setdefault(port["device"], set()).add(names.get(router, router))
+    return routers
 
 
 def _known(values: Iterable[str | None]) -> list[str]:
-    return list(dict.fromkeys(value for value in values if value))
+    return list(dict.fromkeys(filter(None, values)))
+
+
+def _lower(names: Iterable[str | None]) -> set[str]:
+    return set(map(str.lower, _known(names)))
 
 
 def _names_of(end: End) -> set[str]:
-    named = [end["port"], end["mac"], end["interface"], *end["names"], *end["addresses"], *end["floating"]]
-    return {name.lower() for name in named if name}
-
-
-def holds(network: str | None, address: str) -> bool:
-    """Whether a network (address/length) contains an address; false when either is malformed."""
-    try:
-        return ipaddress.ip_address(address) in ipaddress.ip_network(network or "", strict=False)
-    except ValueError:
-        return False
-
-
-def held_by(networks: Iterable[str | None]) -> Callable[[str], bool]:
-    """A test whether one of many IPv4 networks contains an address. Malformed networks and addresses match nothing."""
-    prefixes = {(one.prefixlen, one.network_address) for text in set(networks) if (one := _ipv4_network(text or ""))}
-    lengths = {length for length, _first in prefixes}
-
-    @cache
-    def test(address: str) -> bool:
-        return any((one := _ipv4_network(f"{address}/{length}")) and (length, one.network_address) in prefixes for length in lengths)
-
-    return test
-
-
-@lru_cache(maxsize=16384)
-def _ipv4_network(text: str) -> ipaddress.IPv4Network | None:
-    try:
-        return ipaddress.IPv4Network(text, strict=False)
-    except ValueError:
-        return None
+    return _lower([end["port"], end["mac"], end["interface"], *end["names"], *end["addresses"], *end["floating"]])
 
 
 def _doubt(topology: Topology) -> str:
     """What was not asked, so that the answer may be elsewhere."""
-    missing = [
-        text
-        for text, rows in (
-            (t("locate.no_ports"), topology["all_ports"]),
-            (t("locate.no_leases"), topology["leases"]),
-            (t("locate.no_neutron"), _neutron(topology)),
-        )
-        if rows is None
-    ]
+    is_missing = {
+        "no_ports": topology["all_ports"] is None,
+        "no_leases": topology["leases"] is None,
+        "no_neutron": _neutron(topology) is _NO_NEUTRON,
+    }
+    missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]
     return f" ({'; '.join(missing)})" if missing else ""

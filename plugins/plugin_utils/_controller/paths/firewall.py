@@ -8,66 +8,101 @@ The firewall check does not fail for a rate limit, or while other hosts get thro
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any
+from dataclasses import replace
+from typing import Any, NamedTuple
 
 from ..model import Finding
-from ..texts import t
-from .answer import MUTE, Path, with_another
-from .ends import Site
+from .phrases import Text, phrase
+from .places import MUTE, Place
+from .services import Way
+from .sites import Site
+from .verdict import Verdict
 
 # (firewall, packet) → the rule that may stop the packet, and whether it certainly does.
 HostRule = Callable[[Mapping[str, Any], Mapping[str, Any]], tuple[str, bool]]
 
-# The places that a rule can explain, with the hosts whose rules can: 0 is the sender's, 1 the receiver's.
-_SIDES = {
-    "not_sent": (0,),
-    "stuck": (0,),
-    "not_delivered": (1,),
-    **dict.fromkeys(("lossy", "lost_between", "no_replies", "hidden"), (0, 1)),
-}
+# The places that a rule on the sender's host can explain, and those that one on the receiver's can.
+_EITHER_HOST = (Place.LOSSY, Place.LOST_BETWEEN, Place.NO_REPLIES, Place.HIDDEN)
+_BY_OUTGOING_RULE = (Place.NOT_SENT, Place.STUCK, *_EITHER_HOST)
+_BY_INCOMING_RULE = (Place.NOT_DELIVERED, *_EITHER_HOST)
 
 
-def with_tunnel_rule(path: Path, ends: Sequence[Sequence[Site]], findings: Iterable[Finding], host_rule: HostRule) -> Path:
-    """The path with the rule that stops its tunnel packets: as the reason, or as a second fault if packets end earlier.
+class _Rule(NamedTuple):
+    """A rule that may stop tunnel packets."""
+
+    host: str
+    outgoing: bool
+    text: str
+    certain: bool
+    remedy: str
+
+    @property
+    def sentence(self) -> Text:
+        return phrase("trace_answer.rule_drops" if self.certain else "trace_answer.rule_may_drop", host=self.host, rule=self.text)
+
+    def explains(self, place: Place | None) -> bool:
+        return place in (_BY_OUTGOING_RULE if self.outgoing else _BY_INCOMING_RULE)
+
+
+def with_tunnel_rule(verdict: Verdict, ends: Sequence[Sequence[Site]], findings: Iterable[Finding], host_rule: HostRule) -> Verdict:
+    """The verdict with the rule that stops its tunnel packets: as the reason, or as a second fault if packets end earlier.
 
     ends      the sites of the sender and of the receiver
     findings  of the firewall check, including those that did not fail
     """
-    tunnel = [one for one in findings if one.subject.name == "tunnel"]
-    failing = next((hop["way"] for hop in path["hops"] if hop["seen"] is False), "there")
-    hosts = {*path["hosts"], *(hop["host"] for hop in path["hops"] if hop["way"] == failing)}
-    a, b = (next((site for site in sites if len(sites) == 1 or site.where in hosts), None) for sites in ends)
-    if not path["kind"] or not a or not b or a.host == b.host:
-        return path
-    for side, host, rule, certain, remedy in _rules(*((b, a) if failing == "back" else (a, b)), tunnel, host_rule):
-        if side in _SIDES.get(path["kind"], ()):
-            sentence = t("trace_answer.rule_drops" if certain else "trace_answer.rule_may_drop", host=host, rule=rule)
-            return {**path, "answer": f"{path['answer']} {sentence}", "fix": (certain and remedy) or path["fix"]}
-    passed = {hop["way"] for hop in path["hops"] if hop["seen"] and hop["host"] == (b if hop["way"] == "there" else a).where}
-    for way, pair in (("there", (a, b)), ("back", (b, a))):
-        for _side, host, rule, certain, remedy in _rules(*pair, tunnel, host_rule) if way not in passed else ():
-            if certain:
-                return _with_rule_further_on(path, t("trace_answer.rule_drops", host=host, rule=rule), host, remedy)
-    return path
+    findings = list(findings)
+    failing = _failing_way(verdict)
+    start, goal = (_site_taken(sites, verdict, failing) for sites in ends)
+    if verdict.place is None or start is None or goal is None or start.host == goal.host:
+        return verdict
+    rules = {
+        "there": list(_rules(start, goal, findings, host_rule)),
+        "back": list(_rules(goal, start, findings, host_rule)),
+    }
+    for rule in rules[failing]:
+        if rule.explains(verdict.place):
+            return replace(verdict.adding(rule.sentence), fix=rule.remedy or verdict.fix)
+    for way, receiver in (("there", goal), ("back", start)):
+        certain = [rule for rule in rules[way] if rule.certain]
+        if certain and not _gets_to(receiver, way, verdict):
+            return _with_rule_further_on(verdict, certain[0])
+    return verdict
 
 
-def _with_rule_further_on(path: Path, sentence: str, host: str, remedy: str) -> Path:
+def _failing_way(verdict: Verdict) -> Way:
+    return next((hop.way for hop in verdict.hops if hop.seen is False), "there")
+
+
+def _site_taken(sites: Sequence[Site], verdict: Verdict, way: Way) -> Site | None:
+    """A VM's only site, or the uplink that the packets take."""
+    if len(sites) == 1:
+        return sites[0]
+    hosts = {*verdict.hosts, *(hop.host for hop in verdict.hops if hop.way == way)}
+    return next((site for site in sites if site.where in hosts), None)
+
+
+def _gets_to(receiver: Site, way: str, verdict: Verdict) -> bool:
+    return any(hop.seen and (hop.way, hop.host) == (way, receiver.where) for hop in verdict.hops)
+
+
+def _with_rule_further_on(verdict: Verdict, rule: _Rule) -> Verdict:
     """A sender whose packets are all lost soon backs off, so its silence is no fault beside a rule that stops them."""
-    if path["kind"] not in MUTE:
-        return with_another(path, sentence)
-    answer = t("trace_answer.backed_off", rule=sentence, silence=path["fault"])
-    return {**path, "answer": answer, "fix": remedy or path["fix"], "hosts": [host]}
+    if verdict.place not in MUTE:
+        return verdict.within("also", other=rule.sentence)
+    answer = phrase("trace_answer.backed_off", rule=rule.sentence, silence=verdict.fault)
+    return replace(verdict, answer=answer, fix=rule.remedy or verdict.fix, hosts=(rule.host,))
 
 
-def _rules(sender: Site, receiver: Site, findings: Iterable[Finding], host_rule: HostRule) -> Iterator[tuple[int, str, str, bool, str]]:
-    """(side, host, rule, whether it is certain, remedy) of each rule that may stop tunnel packets in this direction."""
-    source, destination = (min(site.tunnel_addresses, default="") for site in (sender, receiver))
-    for one in findings:
-        protocol, _slash, port = one.subject.key.removesuffix(" out").partition("/")
-        outgoing = one.subject.key.endswith(" out")
+def _rules(sender: Site, receiver: Site, findings: Iterable[Finding], host_rule: HostRule) -> Iterator[_Rule]:
+    """The rules that may stop tunnel packets in this direction. Only a certain one has a remedy."""
+    addresses = {"source": min(sender.tunnel_addresses, default=""), "destination": min(receiver.tunnel_addresses, default="")}
+    for finding in findings:
+        outgoing = finding.subject.key.endswith(" out")
         site = sender if outgoing else receiver
-        if one.subject.host == site.host and site.facts and (firewall := site.facts["firewall"]):
-            packet = {"protocol": protocol, "port": int(port) if port else None, "source": source, "destination": destination}
-            rule, certain = host_rule(firewall, {**packet, "outgoing": outgoing})
-            if rule:
-                yield int(not outgoing), site.host, rule, certain, one.remedy
+        firewall = site.facts and site.facts["firewall"]
+        if (finding.subject.name, finding.subject.host) != ("tunnel", site.host) or not firewall:
+            continue
+        protocol, _slash, port = finding.subject.key.removesuffix(" out").partition("/")
+        text, certain = host_rule(firewall, {**addresses, "protocol": protocol, "port": int(port) if port else None, "outgoing": outgoing})
+        if text:
+            yield _Rule(site.host, outgoing, text, certain, finding.remedy if certain else "")

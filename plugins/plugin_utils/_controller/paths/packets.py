@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from .ends import ICMP, TCP, UDP
+from .services import ICMP, TCP, UDP
 
 ARP = 0x0806  # in place of an IP protocol
 PROBE = 0x4D44  # IP identification, ICMP identifier and TCP source port of probes
@@ -97,6 +97,29 @@ class Packet(NamedTuple):
         return self.icmp_type == ECHO or self.opens or self.data > 0 or (self.protocol == UDP and not self.later_fragment)
 
     @property
+    def continues(self) -> bool:
+        """Whether it is an echo reply, or a part of a TCP connection other than its first packet."""
+        return self.icmp_type == ECHO_REPLY or (self.protocol == TCP and not self.opens)
+
+    @property
+    def is_probe(self) -> bool:
+        """Whether it is a probe, or the reply to one."""
+        return PROBE in self.ports
+
+    @property
+    def flow(self) -> Hashable:
+        return self.protocol, self.source, self.destination, self.ports
+
+    @property
+    def reverse_flow(self) -> Hashable:
+        """The flow of its answers."""
+        return self.protocol, self.destination, self.source, self.ports[::-1]
+
+    def carries(self, other: Packet) -> bool:
+        """Whether the data of another TCP segment begins within this one's."""
+        return 0 < (other.sequence - self.sequence) % _SEQUENCE < self.data
+
+    @property
     def identity(self) -> Hashable:
         if self.later_fragment:
             return self.protocol, self.ident
@@ -109,7 +132,11 @@ class Packet(NamedTuple):
 Sighting = Packet | Literal[False] | None
 
 
-@dataclass
+def found(sightings: Iterable[Sighting]) -> list[Packet]:
+    return [sighting for sighting in sightings if sighting]
+
+
+@dataclass(frozen=True)
 class Capture:
     """What one tcpdump saw."""
 
@@ -122,15 +149,15 @@ class Capture:
     def select(self, wanted: Callable[[Packet], bool]) -> list[Packet]:
         """The wanted packets and their later fragments, which get the ports of the first."""
         first: dict[Hashable, Packet] = {}
-        found = []
-        for one in self.packets:
-            key = (one.source, one.destination, one.protocol, one.ident)
-            if not one.later_fragment and wanted(one):
-                first[key] = one
-                found.append(one)
-            elif one.later_fragment and key in first:
-                found.append(one._replace(words=first[key].words))
-        return found
+        selected = []
+        for packet in self.packets:
+            key = (packet.source, packet.destination, packet.protocol, packet.ident)
+            if not packet.later_fragment and wanted(packet):
+                first[key] = packet
+                selected.append(packet)
+            elif packet.later_fragment and key in first:
+                selected.append(packet._replace(words=first[key].words))
+        return selected
 
     def copies(self, packets: Sequence[Packet], window: Sequence[float]) -> list[Sighting]:
         """The same packets in this capture.
@@ -139,28 +166,28 @@ class Capture:
         window   two times by its clock, between which all captures were running
         """
         unused: dict[Hashable, list[Packet]] = {}
-        for one in reversed(self.packets):
-            unused.setdefault(one.identity, []).append(one)
-        segments = [one for one in self.packets if one.data]
+        for captured in reversed(self.packets):
+            unused.setdefault(captured.identity, []).append(captured)
+        segments = [captured for captured in self.packets if captured.data]
 
         def copy(packet: Packet) -> Packet | None:
             if unused.get(packet.identity):
                 return unused[packet.identity].pop()
             # A receiving card may merge TCP segments.
-            return next((one for one in segments if packet.data and 0 < (packet.sequence - one.sequence) % _SEQUENCE < one.data), None)
+            return next((segment for segment in segments if segment.carries(packet)), None) if packet.data else None
 
         return self._search(packets, window, copy)
 
     def answers(self, packets: Sequence[Packet], window: Sequence[float]) -> list[Sighting]:
         """The replies or ICMP errors that these packets got. The arguments are those of `copies`."""
         replies: dict[Hashable, list[Packet]] = {}
-        for one in self.packets:
-            replies.setdefault((one.protocol, one.destination, one.source, *reversed(one.ports)), []).append(one)
-        errors = {(one.destination, one.words[4]): one for one in self.packets if one.is_error}
+        for captured in self.packets:
+            replies.setdefault(captured.reverse_flow, []).append(captured)
+        errors = {(captured.destination, captured.words[4]): captured for captured in self.packets if captured.is_error}
 
         def answer(packet: Packet) -> Packet | None:
-            back = replies.get((packet.protocol, packet.source, packet.destination, *packet.ports), ())
-            return next((one for one in back if _answers(one, packet)), None) or errors.get((packet.source, packet.ident))
+            back = replies.get(packet.flow, ())
+            return next((captured for captured in back if _answers(captured, packet)), None) or errors.get((packet.source, packet.ident))
 
         return self._search(packets, window, answer)
 
@@ -168,11 +195,11 @@ class Capture:
         """A packet only counts as missing if it was sent within the window, or between two that were found."""
         # Packets that look alike are told apart by number only, so those in the window get the first pick.
         order = sorted(range(len(packets)), key=lambda place: not window[0] <= packets[place].time <= window[1])
-        found = {place: find(packets[place]) for place in order}
-        alike = Counter(one.identity for one in packets)
-        times = [one.time for place, one in enumerate(packets) if found[place] and alike[one.identity] == 1]
+        matches = {place: find(packets[place]) for place in order}
+        alike = Counter(packet.identity for packet in packets)
+        times = [packet.time for place, packet in enumerate(packets) if matches[place] and alike[packet.identity] == 1]
         first, last = min([window[0], *times]), max(times if self.full else [window[1], *times], default=0)
-        return [found[place] or (False if first <= one.time <= last else None) for place, one in enumerate(packets)]
+        return [matches[place] or (False if first <= packet.time <= last else None) for place, packet in enumerate(packets)]
 
 
 def _answers(reply: Packet, packet: Packet) -> bool:
@@ -190,7 +217,7 @@ def read(text: str) -> tuple[dict[str, Capture], dict[str, str]]:
     """By point, the captures that ran, and tcpdump's error for the others. `text` is from vm.undo; other lines are ignored."""
     errors = dict(re.findall(r"^(\S+) (tcpdump: .*)", text, re.MULTILINE))
     full = set(re.findall(r"^(\S+) full$", text, re.MULTILINE))
-    captures = {one: Capture(full=one in full) for one in re.findall(r"^(\S+) ready$", text, re.MULTILINE) if one not in errors}
+    captures = {point: Capture(full=point in full) for point in re.findall(r"^(\S+) ready$", text, re.MULTILINE) if point not in errors}
     for point, time, from_mac, to_mac, source, destination, *numbers, words, tunnel_from, tunnel_to, outer in _ROW.findall(text):
         protocol, size, ident, fragment = map(int, numbers)
         header = (*map(int, words.split(",")), *[0] * 7)[:7]
@@ -199,6 +226,6 @@ def read(text: str) -> tuple[dict[str, Capture], dict[str, str]]:
             float(time), from_mac, to_mac, source, destination, protocol, size, ident, bool(fragment & _OFFSET), header, *tunnel
         )
         # The probes that vm.probe writes into a tap have not come along the path.
-        if point in captures and not (ident == PROBE and PROBE in packet.ports):
+        if point in captures and not (ident == PROBE and packet.is_probe):
             captures[point].packets.append(packet)
     return captures, errors

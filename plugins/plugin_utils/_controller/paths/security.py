@@ -5,19 +5,16 @@
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Callable
 
-from ....module_utils._host.facts.topology import Topology
+from ....module_utils._host.facts.topology import NeutronObjects, Topology
 from ....module_utils._host.parsers.neutron_list import Rule
 from ..texts import t
-from .ends import ICMP, End, Service
+from .ends import End
 from .packets import ECHO
+from .services import ICMP, Service
 
 PROTOCOLS = {1: ("icmp", "1"), 6: ("tcp", "6"), 17: ("udp", "17"), 132: ("sctp", "132")}
-
-
-def traffic(service: Service) -> str:
-    """A service as users write it: icmp, tcp/22."""
-    return PROTOCOLS.get(service.protocol or 0, (str(service.protocol),))[0] + (f"/{service.port}" if service.port else "")
 
 
 def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool | None, str]:
@@ -25,29 +22,52 @@ def verdict(topology: Topology, a: End, b: End, service: Service) -> tuple[bool 
 
     MidoNet's copy of the groups counts before Neutron's, because that is what the agents enforce. ICMP means pings.
     """
-    source = next((one for one in (topology["neutron_copy"], topology["neutron"]) if one and one["security_group_rules"] is not None), None)
+    source = next(
+        (side for side in (topology["neutron_copy"], topology["neutron"]) if side and side["security_group_rules"] is not None), None
+    )
     unknown = None, t("groups.unknown")
     if source is None or service.protocol is None:
         return unknown
-    names = {one["id"]: one["name"] or one["id"] for one in source["security_groups"] or ()}
-    members = {one["id"]: one["security_groups"] for one in source["ports"] or ()}
     allowed = []
     by_floating = b["asked"] in b["floating"]
     for own, other, direction in ((a, _as_seen(b, by_floating), "egress"), (b, _as_seen(a, by_floating), "ingress")):
         if own["outside"]:
             continue
-        groups = members.get(own["port"], own["security_groups"])
-        known_as = [names.get(group, group) for group in groups or ()]
-        rules = [rule for rule in source["security_group_rules"] or () if rule["group"] in (*(groups or ()), *known_as)]
-        if groups == [] and not own["filtered"]:
-            allowed.append(t("groups.none", vm=own["asked"]))
-        elif not groups or not names.keys() >= set(groups) or any(rule["direction"] is None for rule in rules):
-            allowed.append("")
-        elif any(rule["direction"] == direction and _allows(rule, other, service, names) for rule in rules):
-            allowed.append(t(f"groups.allow_{direction}", vm=own["asked"], groups=", ".join(known_as), traffic=traffic(service)))
-        else:
-            return False, t(f"groups.deny_{direction}", vm=own["asked"], groups=", ".join(known_as), traffic=traffic(service))
+        passes, words = _one_side(source, own, other, direction, service)
+        if not passes:
+            return False, words
+        allowed.append(words)
     return (True, "; ".join(allowed)) if all(allowed) else unknown
+
+
+def _one_side(source: NeutronObjects, own: End, other: End, direction: str, service: Service) -> tuple[bool, str]:
+    names = {group["id"]: group["name"] or group["id"] for group in source["security_groups"] or ()}
+    groups = {port["id"]: port["security_groups"] for port in source["ports"] or ()}.get(own["port"], own["security_groups"])
+    if groups == [] and not own["filtered"]:
+        return True, t("groups.none", vm=own["asked"])
+    if not groups or not names.keys() >= set(groups):
+        return True, ""
+    known_as = list(map(names.__getitem__, groups))
+    return _by_rules(
+        source,
+        (*groups, *known_as),
+        direction,
+        lambda rule: _allows(rule, other, service, names),
+        vm=own["asked"],
+        groups=", ".join(known_as),
+        traffic=str(service),
+    )
+
+
+def _by_rules(
+    source: NeutronObjects, ids: tuple[str, ...], direction: str, allows: Callable[[Rule], bool], **words: str
+) -> tuple[bool, str]:
+    rules = [rule for rule in source["security_group_rules"] or () if rule["group"] in ids]
+    if any(rule["direction"] is None for rule in rules):
+        return True, ""
+    if any(rule["direction"] == direction and allows(rule) for rule in rules):
+        return True, t(f"groups.allow_{direction}", **words)
+    return False, t(f"groups.deny_{direction}", **words)
 
 
 def _as_seen(end: End, by_floating: bool) -> End:
@@ -68,6 +88,10 @@ def _allows(rule: Rule, other: End, service: Service, names: dict[str, str]) -> 
     # In an ICMP rule, the first number is the type.
     if service.protocol == ICMP and first.isdecimal() and int(first) != ECHO:
         return False
+    return _admits(rule, other, names)
+
+
+def _admits(rule: Rule, other: End, names: dict[str, str]) -> bool:
     if rule["remote_group"]:
         groups = [] if other["outside"] else other["security_groups"]
         return groups is None or rule["remote_group"] in {*groups, *(names.get(group) for group in groups)}

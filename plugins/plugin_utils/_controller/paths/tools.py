@@ -10,13 +10,16 @@ import struct
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Any, NamedTuple
 
 from ....module_utils._host.collector.command import Output, is_word
 from ..texts import t
 from . import packets, tracer
-from .ends import ICMP, TCP, End, Service, Site
-from .packets import PROBE, Capture
+from .ends import End
+from .packets import PROBE, Capture, Packet
+from .services import ICMP, TCP, Service
+from .sites import Site
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
 START, UNDO = 3, 4
@@ -24,7 +27,7 @@ _MOST_PACKETS = 1000  # of one capture
 PROBE_REPLIES = {(1, 66), (6, 54), (6, 60)}  # (protocol, frame bytes) of the sender's replies to probes: echo replies, or resets
 
 
-class Step(NamedTuple):
+class Task(NamedTuple):
     """One tool on one host."""
 
     host: str
@@ -44,61 +47,94 @@ class Results:
     captured: bool = False  # captures were asked for
     probed: bool = False  # probes were asked for
 
+    @property
+    def is_cut_short(self) -> bool:
+        """Whether a capture stopped early."""
+        return any(capture.full for capture in self.captures.values())
 
-def plan(ends: Sequence[Sequence[Site]], service: Service, options: Mapping[str, Any]) -> list[Step]:
-    """The steps that the options ask for. Raises ValueError, with one line for the user, when they don't suit these ends.
+
+def plan(ends: Sequence[Sequence[Site]], service: Service, options: Mapping[str, Any]) -> list[Task]:
+    """The tasks that the options ask for. Raises ValueError, with one line for the user, when they don't suit these ends.
 
     ends     one (locate) or two (trace), each as its sites: the VM's tap, or all uplinks
     options  debug_minutes, mm_trace, capture, probe
     """
-    steps = []
-    vms = [site for sites in ends for site in sites if not site.end["outside"]]
-    if (minutes := options["debug_minutes"]) and vms:
-        does = t("tool.debug", n=minutes)
-        steps.append(Step(vms[0].host, "vm.debug", {"debug_minutes": minutes}, does))
+    vms = [site for site in chain.from_iterable(ends) if not site.outside]
+    tasks = []
+    minutes = options["debug_minutes"]
+    if minutes and vms:
+        tasks.append(Task(vms[0].host, "vm.debug", {"debug_minutes": minutes}, t("tool.debug", n=minutes)))
+    is_trace = len(ends) == 2 and all(ends)
     for name, planner in (("mm_trace", _tracers), ("capture", _captures), ("probe", _probes)):
-        if options[name] and len(ends) == 2 and all(ends):
+        if options[name] and is_trace:
             if not all(_ipv4(site.end) for site in vms):
                 raise ValueError(t("tool.needs_ipv4", tool=name))
-            steps += planner(ends[0], ends[1], service)
-    return [step for step in steps if step.host]
+            tasks += planner(ends[0], ends[1], service)
+    return [task for task in tasks if task.host]
 
 
-def _tracers(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
+def _tracers(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Task]:
     """Packets are simulated once, on the host where they enter, and matched before any address translation."""
-    a, b = senders[0].end, receivers[0].end
-    target = [one for one in _ipv4(b) if one == b["asked"] and not a["outside"]] or (a["outside"] and b["floating"]) or _ipv4(b)
+    sender, receiver = senders[0].end, receivers[0].end
     match = {
-        "ip-src": next(iter(_ipv4(a)), None),
-        "ip-dst": next(iter(target), None),
+        "ip-src": next(iter(_ipv4(sender)), None),
+        "ip-dst": next(iter(_destinations(sender, receiver)), None),
         # mm-trace takes a signed byte.
-        "ip-protocol": service.protocol if (service.protocol or 0) < 128 else None,
+        "ip-protocol": service.protocol if service.protocol in range(128) else None,
         "dst-port": service.port,
     }
-    words = [str(word) for name, value in match.items() if value for word in (name, value)]
+    words = []
+    for name, value in match.items():
+        if value:
+            words += [name, str(value)]
     for host in dict.fromkeys(site.host for site in senders):
-        yield Step(host, "vm.mm_trace", {"tracer_match": words}, t("tool.tracer", match=" ".join(words)))
+        yield Task(host, "vm.mm_trace", {"tracer_match": words}, t("tool.tracer", match=" ".join(words)))
 
 
-def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
-    a, b = senders[0].end, receivers[0].end
+def _destinations(sender: End, receiver: End) -> list[str]:
+    """The addresses that the sender may send to, the most likely first."""
+    if sender["outside"]:
+        return [*receiver["floating"], *_ipv4(receiver)]
+    return sorted(_ipv4(receiver), key=lambda address: address != receiver["asked"])
+
+
+def _captures(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Task]:
     points: dict[str, set[str]] = {}
     for kind, sites, others in (("from", senders, receivers), ("to", receivers, senders)):
         for site in sites:
-            here = points.setdefault(site.host, set())
-            here |= {f"{one}:{site.end['interface']}" for one in (("uplink", "bgp") if site.end["outside"] else (kind,))}
-            here.update([f"tunnel:{one}" for other in others if other.host != site.host for one in sorted(other.tunnel_addresses)][:1])
-    # Without a floating address, the sender's packets go on with the address of a router.
-    behind_nat, by_fixed = not (a["outside"] or a["floating"]), b["asked"] in b["addresses"] and not b["outside"]
-    translated = behind_nat and bool(b["outside"] or b["floating"]) and not by_fixed
-    params = {
-        "capture_from": "any" if translated else _ipv4(a) or "any",
-        "capture_to": _ipv4({**b, "floating": []} if behind_nat and by_fixed else b) or "any",
+            points.setdefault(site.host, set()).update(_capture_points(kind, site, others))
+    params = _capture_filter(senders[0].end, receivers[0].end, service)
+    for host, on_host in points.items():
+        does = t("tool.capture", points=", ".join(map(_point, sorted(on_host))), n=_MOST_PACKETS)
+        yield Task(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, on_host))}, does)
+
+
+def _capture_points(kind: str, site: Site, others: Sequence[Site]) -> Iterator[str]:
+    """A site's tap or uplink, and the interface towards the other end's host."""
+    if site.outside:
+        yield f"uplink:{site.interface}"
+        yield f"bgp:{site.interface}"
+    else:
+        yield f"{kind}:{site.interface}"
+    for other in others:
+        if other.host != site.host and other.tunnel_addresses:
+            yield f"tunnel:{min(other.tunnel_addresses)}"
+            return
+
+
+def _capture_filter(sender: End, receiver: End, service: Service) -> dict[str, Any]:
+    sources, destinations = _ipv4(sender), _ipv4(receiver)
+    # Without a floating address, the sender's packets go on with the address of a router, unless they stay among fixed addresses.
+    if not (sender["outside"] or sender["floating"]):
+        if receiver["asked"] in receiver["addresses"] and not receiver["outside"]:
+            destinations = _ipv4({**receiver, "floating": []})
+        elif receiver["outside"] or receiver["floating"]:
+            sources = []
+    return {
+        "capture_from": sources or "any",
+        "capture_to": destinations or "any",
         "capture_service": [service.protocol or 0, service.port or 0],
     }
-    for host, some in points.items():
-        does = t("tool.capture", points=", ".join(map(_point, sorted(some))), n=_MOST_PACKETS)
-        yield Step(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, some))}, does)
 
 
 def can_probe(a: End, b: End, service: Service) -> bool:
@@ -107,7 +143,7 @@ def can_probe(a: End, b: End, service: Service) -> bool:
     return fixed and (service.protocol in (None, ICMP) or (service.protocol == TCP and bool(service.port)))
 
 
-def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Step]:
+def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service) -> Iterator[Task]:
     """A host cannot send as one of its VMs, but it can make the VM reply to the other one."""
     a, b = senders[0], receivers[0]
     if not can_probe(a.end, b.end, service):
@@ -122,7 +158,7 @@ def _probes(senders: Sequence[Site], receivers: Sequence[Site], service: Service
             frames.setdefault(site.host, []).extend([tap, f"{mac}020000004d440800{packet.hex()}"])
     for host, words in frames.items():
         does = t("tool.probe", protocol="TCP" if port else "ICMP", taps=", ".join(words[::2]))
-        yield Step(host, "vm.probe", {"probe_packets": words}, does)
+        yield Task(host, "vm.probe", {"probe_packets": words}, does)
 
 
 def _packet(source: str, destination: str, ports: Sequence[int | None]) -> bytes:
@@ -142,7 +178,7 @@ def _checksummed(data: bytes, offset: int, pseudo_header: bytes = b"") -> bytes:
 
 
 def _ipv4(end: End) -> list[str]:
-    return [one for one in (*end["addresses"], *end["floating"]) if re.fullmatch(r"[0-9]{1,3}(\.[0-9]{1,3}){3}", one)]
+    return [address for address in (*end["addresses"], *end["floating"]) if re.fullmatch(r"[0-9]{1,3}(\.[0-9]{1,3}){3}", address)]
 
 
 def _point(point: str) -> str:
@@ -159,8 +195,7 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End], names: 
     results = Results(captured="capture" in started, probed="probe" in started)
     for tool, output in started.items():
         if output.state != "ok":
-            errors = (line for line in output.stderr.splitlines() if line and not line.startswith("log4j:"))
-            lines = [t("tool.not_started", why=next(errors, output.reason or output.state))]
+            lines = [t("tool.not_started", why=_first_error(output))]
         elif tool == "debug":
             lines = [t("tool.debugging")]
         elif tool not in parts:
@@ -168,25 +203,40 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End], names: 
         elif tool == "capture":
             results.captures, lines = _captured(parts[tool])
         elif tool == "mm_trace":
-            lines, results.dropped, results.fix = tracer.read(parts[tool], [_ipv4(end) for end in ends], names)
+            lines, results.dropped, results.fix = tracer.read(parts[tool], list(map(_ipv4, ends)), names)
         else:
-            lines = [t("tool.failed", why=parts[tool].strip()) if parts[tool].strip() else t("tool.sent")]
+            lines = [_probed(parts[tool].strip())]
         results.lines += [(tool, line) for line in lines]
     if started.keys() - {"debug"}:
         results.lines.append(("undo", t("tool.undone") if "undone" in parts else t("tool.not_undone")))
     return results
 
 
+def _first_error(output: Output) -> str:
+    errors = (line for line in output.stderr.splitlines() if line and not line.startswith("log4j:"))
+    return next(errors, output.reason or output.state)
+
+
+def _probed(error: str) -> str:
+    return t("tool.failed", why=error) if error else t("tool.sent")
+
+
 def _captured(text: str) -> tuple[dict[str, Capture], list[str]]:
     """The captures that ran without an error, and a line about every capture."""
     captures, errors = packets.read(text)
+    summaries = {point: _summary(capture) for point, capture in captures.items()}
+    return captures, [f"{_point(point)}: {text}" for point, text in {**summaries, **errors}.items()]
 
-    def summary(capture: Capture) -> str:
-        pairs = Counter(
-            (one.tunnel_from or one.source, one.tunnel_to or one.destination) for one in capture.packets if one.protocol != packets.ARP
-        )
-        counts = [t("tool.packets", n=n, a=a, b=b) for (a, b), n in pairs.most_common(4)] or [t("tool.no_packets")]
-        return ", ".join([*counts, *([t("tool.full")] if capture.full else [])])
 
-    shown = {point: summary(capture) for point, capture in captures.items()}
-    return captures, [f"{_point(point)}: {said}" for point, said in {**shown, **errors}.items()]
+def _summary(capture: Capture) -> str:
+    pairs = Counter(_outer_addresses(packet) for packet in capture.packets if packet.protocol != packets.ARP)
+    parts = [t("tool.packets", n=count, a=source, b=destination) for (source, destination), count in pairs.most_common(4)]
+    if not parts:
+        parts.append(t("tool.no_packets"))
+    if capture.full:
+        parts.append(t("tool.full"))
+    return ", ".join(parts)
+
+
+def _outer_addresses(packet: Packet) -> tuple[str, str]:
+    return (packet.tunnel_from, packet.tunnel_to) if packet.tunnel_from else (packet.source, packet.destination)

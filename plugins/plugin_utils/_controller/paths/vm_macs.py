@@ -9,7 +9,8 @@ stays, and libvirt gives its tap the same MAC address apart from the first byte.
 from __future__ import annotations
 
 import ipaddress
-from collections import defaultdict
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping
 
 from ....module_utils._host.facts.topology import Port, Topology
 
@@ -19,24 +20,32 @@ _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives
 def by_port(topology: Topology) -> dict[str, str]:
     """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
     learned = {entry["port"]: entry["mac"] for entry in topology["table_entries"] or () if entry["port"] and entry["mac"]}
-    learned_macs = set(learned.values())
-    silent_macs: dict[tuple[str, str], list[str]] = defaultdict(list)  # by bridge and tail
-    for bridge, mac in {(lease["bridge"], lease["mac"]) for lease in topology["leases"] or ()}:
-        if mac not in learned_macs:
-            silent_macs[bridge, _tail(mac)].append(mac)
+    candidates = set(_candidates(topology, learned))
+    macs_of_port = Counter(port for port, _mac in candidates)
+    ports_of_mac = Counter(mac for _port, mac in candidates)
+    certain = {port: mac for port, mac in candidates if macs_of_port[port] == ports_of_mac[mac] == 1}
+    return {**certain, **learned}
 
+
+def _candidates(topology: Topology, learned: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Each port that the MAC tables lack, with each MAC address from DHCP that fits its tap."""
+    silent_macs = _silent_macs(topology, set(learned.values()))
     taps = _Taps(topology)
-    ports_by_mac: dict[str, list[str]] = defaultdict(list)
-    macs_by_port: dict[str, list[str]] = defaultdict(list)
     for port in topology["all_ports"] or ():
         if port["kind"] != "bridge" or port["peer"] or port["id"] in learned:
             continue
         for tail in taps.tails_for(port):
-            for mac in silent_macs.get((port["device"] or "", tail), ()):
-                ports_by_mac[mac].append(port["id"])
-                macs_by_port[port["id"]].append(mac)
-    certain = {port: macs[0] for port, macs in macs_by_port.items() if len(macs) == 1 and len(ports_by_mac[macs[0]]) == 1}
-    return {**certain, **learned}
+            for mac in silent_macs[port["device"], tail]:
+                yield port["id"], mac
+
+
+def _silent_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
+    """The MAC addresses that only DHCP knows, by bridge and tail."""
+    macs: defaultdict[tuple[str | None, str], set[str]] = defaultdict(set)
+    for lease in topology["leases"] or ():
+        if lease["mac"] not in learned:
+            macs[lease["bridge"], _tail(lease["mac"])].add(lease["mac"])
+    return macs
 
 
 class _Taps:

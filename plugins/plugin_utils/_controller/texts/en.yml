@@ -300,14 +300,14 @@ trace_answer:
   inactive: 'The agent on {x} reports the port of {a} as inactive: {tap} is missing, down or not in the datapath.'
   silent: '{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds} s.'
   never_left: '{a} sends packets, but none to {b} enters the datapath of {x}.'
-  wrong_address: '{a} sends packets for {b} with the address {wrong}, which does not belong to its port.'
+  wrong_address: '{a} sends packets for {b} with the address {address}, which does not belong to its port.'
   no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
   no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
   no_answer_to_arp:
-    - '{a} sends ARP requests for {wrong}, but gets no reply.'
+    - '{a} sends ARP requests for {address}, but gets no reply.'
     - '{a} sends ARP requests for {b}, but gets no reply.'
   dropped: 'The agent on {x} drops packets from {a} to {b}: {reason}.'
-  wrong_host: '{x} sends the packets for {b} to {wrong}, but {b} is on {y}.'
+  wrong_host: '{x} sends the packets for {b} to {peers}, but {b} is on {y}.'
   lost_between: '{x} sends packets from {a} to {b} into the tunnel, and none comes out at {y}.'
   too_large: 'Small packets get from {x} to {y}, but large ones from {a} to {b} do not: the path MTU is too low.'
   dropped_there: Packets from {a} reach {y}, whose agent drops them before {b}.
@@ -338,9 +338,10 @@ trace_answer:
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
   also_back: '{answer} The way back is affected too: {other}'
   backed_off: '{rule}. No traffic was seen meanwhile, as when a sender has given up: {silence}'
+  sentence: '{text}.'
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
-  not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {wrong} by BGP.
+  not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {address} by BGP.
   no_floating: '{b} has no floating address, and no gateway announces its fixed one, so nothing from outside can reach it.'
   no_route: 'Packets from {a} to {b} are dropped on {last}: the edge router has no route there.'
   no_prefixes: 'Packets from {a} to {b} are dropped on {last}, most likely for want of a route: {y} has learnt none by BGP.'
@@ -368,20 +369,20 @@ trace_answer:
     - '{answer} Because: {cause}'
     - '{answer}'
   no_replies: 'No replies from {a} are seen on {last}. It is unknown whether the packets from {b} arrive: {why}.'
-  lossy: About {wrong}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}, in a sample of {total}.
+  lossy: About {percent}% of the packets from {a} to {b} are lost in the tunnel between {x} and {y}, in a sample of {total}.
   large: The lost packets are large, so the path MTU may be too low; -e midonet_probe=true tests that.
   tap_drops:
     - 'Packets from {a} reach {y}, but are dropped at {other_tap} instead of being delivered to {b}: {reason}.'
     - Packets from {a} reach {y}, but are not delivered through {other_tap} to {b}.
   tap_filter: 'Packets from {a} are dropped at {tap} on {x}, before they enter the datapath: {reason}.'
-  tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {wrong}.
-  wrong_mac: '{a} sends the packets for {b} to the MAC address {wrong}, which does not belong to its port.'
+  tap_mtu: Packets from {a} to {b} reach {y}, but are too large for {other_tap}, whose MTU is {mtu}.
+  wrong_mac: '{a} sends the packets for {b} to the MAC address {address}, which does not belong to its port.'
   on_link: '{x} treats {y} as directly connected ({network} dev {link}), but {y} reaches {x} through a router; check that route and the netmask.'
   bgp_shutdown: The BGP session of {x} with {peer} is administratively shut down.
   static_arp: "{x} has a permanent ARP entry for {address}, which may be out of date."
-  few_answers: 'Packets from {a} are forwarded to {b}, but some or all go unanswered: {wrong}.'
-  lost_outside: 'Packets from {a} leave the cloud through {y}, but some or all are lost outside: {wrong}.'
-  some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {wrong}.'
+  few_answers: 'Packets from {a} are forwarded to {b}, but some or all go unanswered: {replies}.'
+  lost_outside: 'Packets from {a} leave the cloud through {y}, but some or all are lost outside: {replies}.'
+  some_lost: 'Some pings are lost after they leave {x} for {y}, in one direction or the other: {replies}.'
   replies: '{total} went out and {n} came back'
   rejected: 'Packets from {a} are forwarded to {b}, which rejects them with ICMP errors.'
   no_answer_seen: Packets from {a} are forwarded to {other_tap} on {y}, but no answer comes back. Most likely {b} is not answering, though the
@@ -429,7 +430,7 @@ trace_fix:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM.
     - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
-    ip-address={wrong} {port}.'
+    ip-address={address} {port}.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
   no_agent_there: Check that {y} is reachable and that its agent is running.
   no_answer_to_arp: Check the address of the port of {b} (openstack port show {other_port}), and that both VMs are on the same network.
@@ -443,7 +444,7 @@ trace_fix:
   no_answer: Check that {b} is running and has its address, that the service is listening, that its firewall allows {a}, and that it has a route back.
   not_delivered: Check that the firewall of {y} accepts tunnel packets, then the MTU and filters of {other_tap}, then the agent log.
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.
-  not_announced: Check that the BGP sessions are up, that the edge router announces the network of {wrong}, and that no filter holds it back.
+  not_announced: Check that the BGP sessions are up, that the edge router announces the network of {address}, and that no filter holds it back.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
   hidden:
     - Run again while the traffic is running, with {option}, and with --become and any hosts that did not answer.

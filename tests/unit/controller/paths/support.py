@@ -110,6 +110,10 @@ def both(told: Topology) -> list[Any]:
     return [(paths.find(told, address), host) for address, host in MACHINES.items()]
 
 
+def follow(*arguments: Any, **options: Any) -> paths.Path:
+    return paths.worded(paths.follow(*arguments, **options))
+
+
 def results(tool: str, text: str) -> paths.tools.Results:
     outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### undone\n")}
     return paths.tools.read(outputs, [end for end, _host in both(topology())], paths.names_by_id(topology()))

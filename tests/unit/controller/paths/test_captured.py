@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths
 
-from .support import count, flows_of, results, under_security_groups
+from .support import count, flows_of, follow, results, under_security_groups
 
 A, B = "10.0.0.1", "10.0.0.2"
 POINTS = [("c1", "from:tap-c1"), ("c1", "tunnel:x"), ("c2", "tunnel:x"), ("c2", "to:tap-c2")]
@@ -69,7 +69,7 @@ def trace(sent: Iterable[Sent], change: Any = None, extra: str = "", without: tu
     if change:
         change(told, facts)
     ends = (paths.find(told, sender), "c1"), ({**paths.find(told, B), "floating": [B] if sender != A else []}, "c2")
-    return paths.follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
+    return follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 
 
 def errors(n: int) -> list[Sent]:

@@ -17,13 +17,26 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 
-from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, healthy, port_of, results, topology, under_security_groups
+from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
 
-def trace(facts: dict[str, Any]) -> paths.Path:
+def verdict(facts: dict[str, Any]) -> paths.Verdict:
     told = topology()
     a, b = both(told)
     return paths.follow(told, facts, a, b, link_rule=link_rule)
+
+
+def trace(facts: dict[str, Any]) -> paths.Path:
+    return paths.worded(verdict(facts))
+
+
+def explained(facts: dict[str, Any], ends: list[paths.End], causes: list[Any]) -> tuple[paths.Path, list[Any]]:
+    amended, fitting = paths.explained(verdict(facts), ends, causes)
+    return paths.worded(amended), fitting
+
+
+def with_tunnel_rule(facts: dict[str, Any], sites: Any, finding: Finding) -> str:
+    return paths.worded(paths.with_tunnel_rule(verdict(facts), sites, [finding], host_rule))["answer"]
 
 
 def test_what_works_is_followed_there_and_back() -> None:
@@ -143,7 +156,7 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
     count(facts, "c2", received=received)
     machine = paths.find(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = paths.follow(told, facts, (machine, "c1"), (paths.find(told, "external"), None))
+    path = follow(told, facts, (machine, "c1"), (paths.find(told, "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -161,7 +174,7 @@ def test_probes_are_told_from_the_senders_own_pings(out: int, home: int, size: i
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(more=out if one["sources"] == ["10.0.0.1"] else home, mean_bytes=size)
     a, b = both(told)
-    path = paths.follow(told, facts, a, b, tools={"c1": results("probe", "")})
+    path = follow(told, facts, a, b, tools={"c1": results("probe", "")})
     assert (path["outcome"], words in path["answer"]) == (outcome, True)
 
 
@@ -216,7 +229,7 @@ def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, 
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
     a, b = both(told)
-    assert paths.follow(told, facts, a, b, paths.Service(6, 22))["kind"] == kind
+    assert follow(told, facts, a, b, paths.Service(6, 22))["kind"] == kind
 
 
 def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
@@ -226,7 +239,8 @@ def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:
-    assert paths.PLACES.keys() <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
+    faults = {place.key for place in paths.Place} - {"detour", "impaired"}
+    assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
 def test_without_an_agent_nobody_decides() -> None:
@@ -234,14 +248,14 @@ def test_without_an_agent_nobody_decides() -> None:
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "no_agent"
 
 
 def test_a_host_that_is_not_in_the_inventory() -> None:
     told, facts = topology(), healthy()
     del facts["c2"]
-    path = paths.follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "10.0.0.2"), None))
+    path = follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "10.0.0.2"), None))
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not in the inventory" in path["answer"]
 
@@ -252,10 +266,10 @@ def test_one_service_of_many() -> None:
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
     one, other = ((paths.find(told, address), host) for address, host in MACHINES.items())
-    assert paths.follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
-    assert paths.follow(told, facts, one, other, paths.Service(1))["outcome"] == "works"
-    assert paths.follow(told, facts, one, other, paths.Service(6, 22))["kind"] == "no_answer_seen"
-    assert paths.follow(told, facts, one, other, paths.Service(6, 23))["kind"] == "never_left"
+    assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
+    assert follow(told, facts, one, other, paths.Service(1))["outcome"] == "works"
+    assert follow(told, facts, one, other, paths.Service(6, 22))["kind"] == "no_answer_seen"
+    assert follow(told, facts, one, other, paths.Service(6, 23))["kind"] == "never_left"
 
 
 def test_only_the_way_back_is_broken() -> None:
@@ -332,7 +346,7 @@ def test_the_security_group_that_drops(rules: list[dict[str, Any]], more: dict[s
     }
     facts = healthy()
     flows_of(facts, "c1")[0].update(out_ports=[], **more)
-    path = paths.follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "dropped"
     assert says in path["answer"]
 
@@ -356,13 +370,13 @@ def test_causes_that_explain_a_path() -> None:
 
     ends = [end for end, _host in both(topology())]
     causes = [cause("underlay.ping.quality", "c1", "c2"), cause("underlay.time.sources", "c1"), cause("agent.process.midolman", "c2")]
-    path, why = paths.explained(trace(healthy()), ends, causes)
+    path, why = explained(healthy(), ends, causes)
     assert (path["outcome"], why) == ("broken", causes[:1])
     assert "may affect some of them" in path["answer"]
-    assert paths.explained(trace(healthy()), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
+    assert explained(healthy(), ends, [*causes[1:], cause("underlay.ping.peer", "c1", "c2")])[0]["outcome"] == "works"
     facts = healthy()
     flows_of(facts, "c2")[1].update(out_ports=[])
-    assert paths.explained(trace(facts), ends, causes)[1] == causes[2:]
+    assert explained(facts, ends, causes)[1] == causes[2:]
     flows_of(facts, "c2").pop()
     firewall = cause("underlay.firewall.ports", "c2", name="tunnel", key="udp/6677")
     unrelated = [
@@ -372,9 +386,9 @@ def test_causes_that_explain_a_path() -> None:
         cause("underlay.ping.peer", "c1", "c3"),
         cause("overlay.datapath.bound_ports", "c2", name="tap-other"),
     ]
-    assert paths.explained(trace(facts), ends, [*unrelated, firewall])[1] == [firewall]
+    assert explained(facts, ends, [*unrelated, firewall])[1] == [firewall]
     facts["c2"]["path_flows"] = None
-    path, why = paths.explained(trace(facts), ends, [*causes, firewall])
+    path, why = explained(facts, ends, [*causes, firewall])
     assert (path["outcome"], "probably lost" in path["answer"], why) == ("unknown", True, [firewall])
 
 
@@ -387,13 +401,13 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     ]
     told["subnets"][0]["network"] = "10.0.0.0/31"
     machine, outside = paths.find(told, "10.0.0.1"), paths.find(told, "external")
-    assert paths.follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
+    assert follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
     flows_of(facts, "c2").pop()
-    path = paths.follow(told, facts, (machine, "c1"), (outside, None))
+    path = follow(told, facts, (machine, "c1"), (outside, None))
     assert (path["outcome"], path["kind"]) == ("unknown", "")
     machine["floating"] = ["198.51.100.7"]
-    assert paths.follow(told, facts, (machine, "c1"), (outside, None))["kind"] == "lost_between"
+    assert follow(told, facts, (machine, "c1"), (outside, None))["kind"] == "lost_between"
 
 
 @pytest.mark.parametrize(
@@ -416,7 +430,7 @@ def test_a_floating_address_must_be_announced(state: str, sent: int | None, filt
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
     machine = paths.find(told, "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = paths.follow(told, facts, (paths.find(told, "external"), None), (machine, "c1"), paths.Service(6, 22))
+    path = follow(told, facts, (paths.find(told, "external"), None), (machine, "c1"), paths.Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
@@ -499,8 +513,8 @@ def test_pings_under_security_groups_leave_no_flow() -> None:
     for host in facts:
         flows_of(facts, host).pop(0)
     a, b = both(told)
-    assert paths.follow(told, facts, a, b)["outcome"] == "unknown"
-    assert "no route" in paths.follow(told, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
+    assert follow(told, facts, a, b)["outcome"] == "unknown"
+    assert "no route" in follow(told, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
 
 
 @pytest.mark.parametrize(
@@ -512,7 +526,7 @@ def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, 
     flows_of(facts, "c1")[0]["mean_bytes"] = reply
     facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
     facts["c1"]["path_flows"]["counters"].append({"link": "tap-other", "received": neighbour})
-    assert paths.follow(told, facts, *both(told))["outcome"] == outcome
+    assert follow(told, facts, *both(told))["outcome"] == outcome
 
 
 @pytest.mark.parametrize("protocol", [1, None])
@@ -520,7 +534,7 @@ def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None
     told, facts = under_security_groups()
     flows_of(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
     a, b = both(told)
-    assert paths.follow(told, facts, a, b, paths.Service(protocol))["outcome"] == "unknown"
+    assert follow(told, facts, a, b, paths.Service(protocol))["outcome"] == "unknown"
 
 
 @pytest.mark.parametrize("protocol", [1, None])
@@ -529,7 +543,7 @@ def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None
     told["all_ports"][1]["admin_up"] = False
     flows_of(facts, "c2").clear()
     a, b = both(told)
-    path = paths.follow(told, facts, a, b, paths.Service(protocol))
+    path = follow(told, facts, a, b, paths.Service(protocol))
     assert (path["kind"], "administratively down" in path["answer"]) == ("port_down", True)
 
 
@@ -539,7 +553,7 @@ def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received:
     flows_of(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
     count(facts, "c1", received=received)
     a, b = both(told)
-    assert paths.follow(told, facts, a, b, paths.Service(6, 80))["kind"] == kind
+    assert follow(told, facts, a, b, paths.Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
@@ -563,14 +577,14 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
     sites = [paths.sites(topology(), facts, *end) for end in both(topology())]
-    answer = paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]
+    answer = with_tunnel_rule(facts, sites, finding)
     assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
     lossy = healthy()
     lossy["c2"]["firewall"], flows_of(lossy, "c1")[0]["more"] = facts["c2"]["firewall"], 10
-    assert words in paths.with_tunnel_rule(trace(lossy), sites, [finding], host_rule)["answer"]
+    assert words in with_tunnel_rule(lossy, sites, finding)
     # If the packets end before the tunnel, only a certain rule is worth a word.
     flows_of(facts, "c1").clear()
-    assert ("c2 stops" in paths.with_tunnel_rule(trace(facts), sites, [finding], host_rule)["answer"]) == (words == "c2 stops")
+    assert ("c2 stops" in with_tunnel_rule(facts, sites, finding)) == (words == "c2 stops")
 
 
 @pytest.mark.parametrize(
@@ -590,7 +604,7 @@ def test_an_established_connection_does_not_hide_new_ones_that_fail(out_ports: l
             flows_of(facts, "c2").append(
                 flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], from_port=80, to_port=port, **new)
             )
-    assert paths.follow(topology(), facts, a, b, paths.Service(6, 80))["kind"] == kind
+    assert follow(topology(), facts, a, b, paths.Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("sent", "outcome", "words"), [(50, "works", "and back. If"), (45, "broken", "tap-c1"), (30, "unknown", "may be")])
@@ -608,7 +622,7 @@ def test_a_busy_vm_answers_if_every_ping_has_a_reply(replies: int, outcome: str)
     flows_of(facts, "c2")[0]["more"], flows_of(facts, "c1")[0]["more"] = 9, replies
     count(facts, "c1", received=9, sent=replies)
     count(facts, "c2", received=30, sent=30)
-    assert paths.follow(told, facts, *both(told))["outcome"] == outcome
+    assert follow(told, facts, *both(told))["outcome"] == outcome
 
 
 def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
@@ -617,7 +631,7 @@ def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
     for host, received in (("c1", 45), ("c2", 40)):
         facts[host]["path_flows"]["ports"] = [{"number": TAP, "received": 40, "sent": 0}]
         count(facts, host, received=received)
-    assert paths.follow(told, facts, *both(told))["kind"] == "no_answer"
+    assert follow(told, facts, *both(told))["kind"] == "no_answer"
 
 
 def test_a_second_fault_at_the_receiver_is_named_too() -> None:
@@ -631,7 +645,7 @@ def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
     told, facts = under_security_groups()
     flows_of(facts, "c2").clear()
     flows_of(facts, "c1")[:] = [flow("10.0.0.99", "10.0.0.2", TAP, [])]
-    assert paths.follow(told, facts, *both(told))["kind"] == "wrong_address"
+    assert follow(told, facts, *both(told))["kind"] == "wrong_address"
 
 
 @pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
@@ -642,7 +656,7 @@ def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, 
     flows_of(facts, "c2").clear()
     count(facts, "c2", refused=dropped)
     assert (
-        paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(17))["kind"]
+        follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(17))["kind"]
         == kind
     )
 
@@ -669,7 +683,7 @@ def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
     facts, (a, b) = healthy(), both(told)
     b[0]["network"] = network
     flows_of(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
-    path = paths.follow(told, facts, a, b)
+    path = follow(told, facts, a, b)
     assert (path["kind"], "c3.example.org" in path["answer"]) == (kind, True)
 
 
@@ -716,7 +730,7 @@ def test_probes_and_old_connections_do_not_hide_a_refusing_group(probed: bool, o
     told, facts = with_groups(topology()), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, from_port=22, to_port=22)
-    path = paths.follow(told, facts, *both(told), paths.Service(6, 22), {"c1": results("probe", "")} if probed else {})
+    path = follow(told, facts, *both(told), paths.Service(6, 22), {"c1": results("probe", "")} if probed else {})
     assert (path["outcome"], "lets tcp/22 in" in path["answer"]) == (outcome, True)
 
 
@@ -724,7 +738,7 @@ def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> Non
     told, facts = with_groups(topology(), {**RULE, "remote": "10.0.0.0/24"}), healthy()
     told["all_ports"][1]["kind"] = "router"
     flows_of(facts, "c2")[:] = [flow("192.0.2.1", "10.0.0.1", TAP, [])]
-    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"))
+    path = follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"))
     assert "(web) lets icmp in" in path["answer"]
 
 
@@ -733,7 +747,7 @@ def test_flows_for_any_port_do_not_prove_that_one_port_works(replies: int) -> No
     told, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else replies)
-    assert [paths.follow(told, facts, *both(told), paths.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
+    assert [follow(told, facts, *both(told), paths.Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
 
 
 def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
@@ -742,20 +756,20 @@ def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["protocol"] = 17
     assert (trace(facts)["outcome"], trace(facts)["kind"]) == ("unknown", "no_answer")
-    assert paths.follow(topology(), facts, *both(topology()), paths.Service(17, 53))["outcome"] == "broken"
+    assert follow(topology(), facts, *both(topology()), paths.Service(17, 53))["outcome"] == "broken"
 
 
 @pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])
 def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> None:
     told, facts = topology(), healthy()
     flows_of(facts, host).pop(0)
-    assert paths.follow(told, facts, *both(told), tools={"c1": results("probe", "")})["outcome"] == outcome
+    assert follow(told, facts, *both(told), tools={"c1": results("probe", "")})["outcome"] == outcome
 
 
 def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
     facts = healthy()
     flows_of(facts, "c1").clear()
-    assert paths.without_probes(trace(facts))["outcome"] == "unknown"
+    assert paths.without_probes(verdict(facts)).outcome == "unknown"
 
 
 def test_the_api_stands_in_for_a_silent_host() -> None:
@@ -763,7 +777,7 @@ def test_the_api_stands_in_for_a_silent_host() -> None:
     assert told["all_ports"] is not None
     told["all_ports"][1]["active"] = False
     del facts["c2"]
-    assert paths.follow(told, facts, *both(told))["kind"] == "inactive"
+    assert follow(told, facts, *both(told))["kind"] == "inactive"
 
 
 def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
@@ -771,7 +785,7 @@ def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
     for host, (own, other), size in (("c1", ("10.0.0.1", "10.0.0.2"), 70), ("c2", ("10.0.0.2", "10.0.0.1"), 900)):
         flows_of(facts, host).append(flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{other[-1]}"], protocol=6, mean_bytes=size))
         flows_of(facts, host)[0]["mean_bytes"] = 970 - size
-    assert paths.follow(told, facts, *both(told))["outcome"] == "works"
+    assert follow(told, facts, *both(told))["outcome"] == "works"
 
 
 def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
@@ -789,14 +803,14 @@ def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
 def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, dropped: int, kind: str) -> None:
     told, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
-    assert paths.follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "external"), None))["kind"] == kind
+    assert follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "external"), None))["kind"] == kind
 
 
 def test_a_vm_without_a_floating_address_cannot_be_reached_from_outside() -> None:
     told, facts = behind_a_gateway(1)
     flows_of(facts, "c2").clear()
     told["neutron_copy"] = {**with_groups(told, RULE)["neutron"], "floating_ips": [{"address": "198.51.100.7", "port": None}]}
-    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
+    path = follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
     assert path["kind"] == "no_floating"
     with pytest.raises(paths.NotFound, match="not attached"):
         paths.find(told, "198.51.100.7")
@@ -813,7 +827,7 @@ def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
     assert told["members"]
     del told["members"][1]
     flows_of(facts, "c1")[0]["out_ports"] = []
-    assert "c2 is in no tunnel zone" in paths.follow(told, facts, *both(told))["answer"]
+    assert "c2 is in no tunnel zone" in follow(told, facts, *both(told))["answer"]
 
 
 @pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
@@ -824,7 +838,7 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     count(facts, "c3", refused=9)
     facts["c3"]["links"][0]["carrier"] = carrier
-    path = paths.follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
+    path = follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
     assert words in path["answer"]
 
 
@@ -835,7 +849,7 @@ def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, dow
     facts = healthy()
     next(port for port in told["all_ports"] if port["id"] == port_of(down))["admin_up"] = False
     BREAKS[consequence][0](facts)
-    path = paths.follow(told, facts, *both(told))
+    path = follow(told, facts, *both(told))
     assert (path["kind"], path["hosts"]) == ("port_down", [MACHINES[down]])
     assert f"The port of {down} " in path["answer"]
     assert set(re.findall(r"[0-9a-f-]{36}", path["fix"])) == {port_of(down)}

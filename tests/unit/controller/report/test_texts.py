@@ -29,7 +29,7 @@ def test_every_noun_that_is_counted_is_listed() -> None:
 
 def test_every_text_that_is_used_exists() -> None:
     files = [path for path in (COLLECTION / "plugins" / "plugin_utils").rglob("*") if path.suffix in (".py", ".j2")]
-    used = {key for path in files for key in re.findall(r"""\bt\(["'](\w+)\.(\w*[a-z])["']""", path.read_text())}
+    used = {key for path in files for key in re.findall(r"""\b(?:t|phrase)\(["'](\w+)\.(\w*[a-z])["']""", path.read_text())}
     assert len(used) > 100
     assert [(section, name) for section, name in used if name not in texts.catalogue()[section]] == []
 
