@@ -267,6 +267,20 @@ ansible_facts:
             skew_s: {description: 'Offset from the controller''s clock, in seconds; positive if the host is ahead.', type: float}
             skew_error_s: {description: 'Margin of error of skew_s (half the round trip), in seconds.', type: float}
         firewall: {description: 'See RV(midonet.diagnostics.firewall_info#module:firewall).', type: dict}
+        ipsec:
+          description: IPsec policies, if any. Keys are never read.
+          type: list
+          elements: dict
+          contains:
+            source: {description: 'Source network, with prefix length.', type: str}
+            destination: {description: 'Destination network, with prefix length.', type: str}
+            protocol: {description: 'The protocol that it selects, such as udp or gre; null for all.', type: str}
+            port: {description: The destination port that it selects; null for all., type: int}
+            narrowed: {description: 'Whether it also selects by something else, such as a source port, a mark or an interface.',
+              type: bool}
+            direction: {description: 'in, out or fwd; null for the policy of one socket.', type: str}
+            priority: {description: 'Of the policies that select a packet, the one with the lowest number applies.', type: int}
+            action: {description: 'protect (by IPsec), block or bypass.', type: str}
         sockets:
           description: Listening sockets.
           type: list
@@ -313,6 +327,8 @@ ansible_facts:
             active: {description: 'The active member, in modes that have one.', type: str}
             aggregator: {description: '802.3ad: the aggregator in use.', type: int}
             partner_mac: {description: '802.3ad: the switch''s MAC address; zeros if there is no partner.', type: str}
+            min_links: {description: 'Number of 802.3ad: the bond is down while fewer members than this have a link.',
+              type: int}
             members:
               description: Its members.
               type: list
@@ -441,10 +457,15 @@ ansible_facts:
               description: Carrier changes per interface; null before Linux 3.15.
               type: list
               elements: dict
-              contains:
+              contains: &id002
                 link: {description: The interface., type: str}
                 changes: {description: Number of carrier changes since the interface was created., type: int}
                 delta: {description: Number of carrier changes between the two samples., type: int}
+            member_failures:
+              description: Link failures that bonds counted, per member; null without bonds.
+              type: list
+              elements: dict
+              contains: *id002
         security:
           description: SELinux and AppArmor.
           type: dict
@@ -579,7 +600,7 @@ ansible_facts:
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
-              contains: &id002
+              contains: &id003
                 files: {description: The logs that were read; empty when the record does not show their names., type: list,
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
@@ -647,6 +668,9 @@ ansible_facts:
                 max_bgp_peer_routes: {description: Route limit per BGP peer; null if not set., type: int}
                 cassandra_servers: {description: 'Cassandra servers as address:port; empty: none are used.', type: list,
                   elements: str}
+                metadata_enabled: {description: Whether the agent serves Nova's metadata to its VMs (5.0 and newer).,
+                  type: bool}
+                nova_metadata_url: {description: Where it forwards their requests; null if not set or not recorded., type: str}
             starts_last_hour: {description: Number of starts in the event log in the last hour; null if it was not read
                 to the end., type: int}
             pipeline:
@@ -701,6 +725,14 @@ ansible_facts:
                   contains:
                     port: {description: UUID of the port., type: str}
                     interface: {description: Name of the interface., type: str}
+        metadata:
+          description: The agent's metadata proxy. Its settings are among the agent's.
+          type: dict
+          contains:
+            address_was_set: {description: 'Whether a program, such as udev, replaced the MAC address of the interface
+                `metadata`; null without that interface.', type: bool}
+            nova_result: {description: 'The result of connecting to Nova, such as open, refused or timeout; null if not
+                tried.', type: str}
         datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict}
         upcalls: {description: 'See RV(midonet.diagnostics.datapath_info#module:upcalls).', type: dict}
         tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict}
@@ -789,7 +821,7 @@ ansible_facts:
             log:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
-              contains: *id002
+              contains: *id003
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}

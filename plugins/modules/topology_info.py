@@ -171,6 +171,14 @@ topology:
         created_s: {description: 'When it was created, in seconds since 1970-01-01 UTC.', type: float}
         limit: {description: 'Maximum packets to trace; null: no limit.', type: int}
         enabled: {description: Whether it is enabled., type: bool}
+    vteps:
+      description: Hardware VTEPs; only requested if there is a tunnel zone of type vtep.
+      type: list
+      elements: dict
+      contains:
+        address: {description: Its management address., type: str}
+        port: {description: The TCP port of its OVSDB server., type: int}
+        state: {description: 'MidoNet''s connection to it, in lower case: connected, disconnected or error.', type: str}
     bgp_peers:
       description: BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no
         router speaks BGP.
@@ -427,6 +435,7 @@ topology:
     bridges: null
     chains: null
     traces: null
+    vteps: null
     bgp_peers:
       - {id: fc115f92-9ab7-54e8-8358-ea835c7d5a65, router: 2eeccce9-c77e-56ef-bb96-3414788c985f, port: null, local_as: null,
         remote_as: 64512, address: 203.0.113.2, keepalive_s: 3, hold_time_s: 9, connect_retry_s: 10, password: false,

@@ -257,6 +257,81 @@ checks:
       help, restart the agent.
     proof: {module: host_bindings_info, group: api, output: overlay.bindings}
 
+  - id: agent.metadata.enabled
+    label: metadata switched off
+    asserts: Either all compute hosts serve metadata, or none does.
+    layer: simulation
+    subjects: fleet.metadata_proxies
+    subject: {kind: host}
+    none_reason: the inventory has no compute host
+    skip_when: enabled_hosts == 0
+    skip_reason: no compute host is known to serve metadata
+    fails_when: not enabled and enabled_hosts > disabled_hosts
+    warns_when: not enabled
+    message: "{host} does not serve metadata to its VMs, unlike {enabled_hosts} of the {enabled_hosts + disabled_hosts} compute hosts"
+    remedy: >-
+      Set agent.openstack.metadata.enabled to true for {host} with mn-conf, or remove the host's own value (mn-conf unset). Then restart its
+      agent, which briefly interrupts VM traffic.
+    proof: {run: mn-conf get -h local agent.openstack.metadata.enabled, output: agent.settings, line: enabled=false}
+
+  - id: agent.metadata.proxy
+    label: metadata proxy down
+    asserts: Where metadata is enabled, its interface is up and the proxy takes the requests of VMs.
+    layer: simulation
+    subjects: fleet.metadata_proxies
+    subject: {kind: host}
+    none_reason: the inventory has no compute host
+    skip_when: not enabled or not agent_running
+    skip_reason: the agent does not serve metadata, or is not running
+    # udev may also have been faster than the agent, and old neighbour entries may be gone. So only requests that arrive now prove it.
+    fails_when: >-
+      not link_exists or not link_up or not has_address or not listens
+      or (known(address_was_set) and address_was_set and unanswered > 0 and known(new_packets) and new_packets > 0)
+    warns_when: known(address_was_set) and address_was_set and unanswered > 0
+    message:
+      - when: not link_exists
+        text: "metadata is enabled, but {host} has no interface named metadata: its VMs get no SSH keys or user data"
+      - when: not link_up
+        text: "the interface metadata on {host} is down: its VMs get no SSH keys or user data"
+      - when: not has_address
+        text: "the interface metadata on {host} has lost the address 169.254.169.254: its VMs get no SSH keys or user data"
+      - when: not listens
+        text: "the metadata proxy on {host} is not listening on 169.254.169.254:9697: its VMs get no SSH keys or user data"
+      - >-
+        the MAC address of the interface metadata on {host} was replaced, and there is no sign of an answer to the {unanswered} packets that
+        VMs sent to it
+    remedy:
+      - when: not link_exists or not listens
+        text: >-
+          Search /var/log/midolman/midolman.log on {host} for metadata, then restart the agent, which starts the proxy only at startup. This briefly
+          interrupts VM traffic.
+      - when: not link_up
+        text: Run `ip link set metadata up` on {host}, and keep the network manager away from that interface.
+      - when: not has_address
+        text: Run `ip addr add 169.254.169.254/16 dev metadata` on {host}, and keep the network manager away from that interface.
+      - >-
+        The agent keeps sending to the first address. Give the interface a file in /etc/systemd/network on {host} (OriginalName=metadata,
+        MACAddressPolicy=none), then restart the agent.
+    unknown_reason: the host's interfaces, addresses or listening sockets are unknown
+    proof: {run: ip addr show metadata; ss -ltn sport = :9697, output: underlay.ip_addr, line: metadata}
+
+  - id: agent.metadata.nova
+    label: Nova unreachable
+    asserts: Nova's metadata API accepts a connection from each host that forwards requests to it.
+    layer: simulation
+    subjects: fleet.metadata_proxies
+    subject: {kind: connection, name: nova_server}
+    none_reason: the inventory has no compute host
+    skip_when: not enabled or (enabled and not known(nova_result))
+    skip_reason: the agent does not serve metadata, or no connection to Nova was tried
+    fails_when: nova_result != 'open'
+    message: "cannot connect to Nova's metadata API at {nova_server}: {nova_result}"
+    remedy:
+      - when: nova_is_local
+        text: Set agent.openstack.metadata.nova_metadata_url to the address of Nova's metadata API with mn-conf, then restart the agent on {host}.
+      - Check that Nova's metadata API is running at {nova_server} and lets {host} in, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
+    proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
+
   - id: agent.log.level
     label: debug logging
     asserts: MidoNet logs at INFO or above.

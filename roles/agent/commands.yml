@@ -65,7 +65,18 @@ commands:
     cap: 65536
     redact: config
     scrub: [ini_secrets]
-    settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers]
+    settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers, nova_metadata_url]
+
+  - id: agent.nova_connect
+    describes: Whether Nova's metadata API accepts a connection from here. Only where the agent serves metadata.
+    groups: [compute]
+    rounds: [2]
+    needs: [nova_server]
+    command: connect "${nova_server%:*}" "${nova_server##*:}"
+    lane: slow
+    timeout: 5
+    cap: 4096
+    redact: table
 
   - id: agent.files
     describes: Age, size and owner of the configuration and log files of MidoNet and its dependencies.

@@ -32,6 +32,55 @@ checks:
     unknown_reason: the gateway's port bindings are unknown
     proof: {module: host_bindings_info, group: api, output: overlay.bindings}
 
+  - id: bgp.uplink.forwarding
+    label: hosts that do not forward
+    asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
+    layer: topology
+    subjects: fleet.host_uplinks
+    subject: {kind: port, name: interface, key: key}
+    none_reason: no uplink ends on its own host
+    fails_when: not forwards or len(networks) == 0 or outbound_rule != ''
+    # Right if VMs only go out, behind the host's own NAT.
+    warns_when: inbound_rule != ''
+    message:
+      fail:
+        - when: not forwards
+          text: the uplink {interface} leads through {host}, which does not forward packets (net.ipv4.ip_forward is 0)
+        - when: len(networks) == 0
+          text: the uplink {interface} leads through {host}, which has no route back to the virtual router at {address}
+        - "the uplink {interface} leads through {host}, whose firewall does not forward packets from {networks}: {outbound_rule}"
+      warn: "the firewall of {host} does not forward new connections to {networks}, so floating IPs cannot be reached: {inbound_rule}"
+    remedy:
+      - when: not forwards
+        text: Run `sysctl -w net.ipv4.ip_forward=1` on {host}, then make it permanent in /etc/sysctl.d.
+      - when: len(networks) == 0
+        text: Route the floating IP network to {address} on {host} (ip route add NETWORK via {address}), then make it permanent.
+      - Allow {networks} in both directions in the FORWARD chain on {host}, then make it permanent. Don't disable the firewall.
+    unknown_reason: the host's forwarding switch was not read
+    proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
+
+  - id: bgp.uplink.replies
+    label: no traffic from outside
+    asserts: When packets leave by the uplinks, others come back.
+    layer: topology
+    effect: true
+    subjects: fleet.outside
+    subject: {kind: outside}
+    skip_when: len(uplinks) == 0 or not sees_all_uplinks or not sampled_twice
+    skip_reason: needs two samples of the counters of all uplinks
+    # BGP keepalives, ARP and the announcements of switches still arrive.
+    fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
+    info_when: sent < limit('bgp_uplink_traffic_least') or received <= seconds
+    message:
+      fail: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
+      info: traffic to the outside was not tested, because the uplinks carried too little ({sent} packets out, {received} in)
+    remedy:
+      fail: >-
+        Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
+        addresses. VMs that only send are not a fault.
+      info: To test it, start a download in a VM and run again.
+    proof: {module: datapath_info, output: underlay.ip_link}
+
   - id: bgp.namespace
     label: BGP namespace mismatches
     asserts: The gateway has a namespace for each of its BGP uplinks.

@@ -75,6 +75,21 @@ checks:
     remedy: Correct the address of {host} in tunnel zone {zone_name}.
     proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api, line: '{name}'}
 
+  - id: overlay.vtep.connected
+    label: hardware VTEPs disconnected
+    asserts: MidoNet is connected to each hardware VTEP.
+    layer: overlay
+    effect: true
+    subjects: fleet.vteps
+    subject: {kind: vtep, name: address, key: address}
+    none_reason: the cloud has no hardware VTEP
+    fails_when: state not in ['connected', 'ready']
+    message: "the connection to the hardware VTEP {address} is in state {state}: servers behind it do not learn of new or moved VMs"
+    remedy: >-
+      Check that the OVSDB server of the switch is running and accepts connections from the API hosts on {address}:{port}, and that the VXLAN
+      gateway service is enabled (cluster.vxgw.enabled in mn-conf).
+    proof: {module: topology_info, group: api, output: topology.rest, line: connectionState}
+
   - id: overlay.mtu.dhcp
     label: VM MTU too large
     asserts: The MTU that DHCP gives VMs fits into their host's tunnels.

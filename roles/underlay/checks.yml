@@ -120,18 +120,51 @@ checks:
 
   - id: underlay.link.bond
     label: degraded bonds
-    asserts: All members of a bond have a link.
+    asserts: All members of a bond or team have a link, and keep it.
     layer: underlay
     guide: [G01]
-    subjects: facts.bonds
+    subjects: fleet.bundles
     subject: {kind: bond, name: name}
-    none_reason: the host has no bond
+    none_reason: no host has a bond or team
     skip_when: not up
     skip_reason: the bond is down, which underlay.link.carrier reports if it is in use
-    warns_when: len(down_members) > 0
-    message: "{name} is degraded: no link on {down_members}"
-    remedy: Check the cable, transceiver and switch port of {down_members} on {host}.
-    proof: {run: 'cat /proc/net/bonding/{name}'}
+    warns_when: >-
+      len(down_members) > 0 or new_failures > 1
+      or (failures >= 4 * limit('underlay_link_losses_warn') and failures * 3600 >= limit('underlay_link_losses_warn') * uptime_s)
+    message:
+      - when: len(down_members) > 0 and name == 'ovs-system'
+        text: "Open vSwitch has cards without a link: {down_members}"
+      - when: len(down_members) > 0
+        text: "{name} is degraded: no link on {down_members}"
+      - when: new_failures > 1
+        text: "{name} keeps failing over: it counted {new_failures} link failures during this run"
+      - "{name} keeps failing over: it has counted {failures} link failures since the host booted {uptime_s:duration} ago"
+    remedy:
+      - when: len(down_members) > 0
+        text: Check the cable, transceiver and switch port of {down_members} on {host}.
+      - If {name} on {host} monitors its links by ARP, check that its arp_ip_target answers. Otherwise check the cables and switch ports.
+    proof: {run: 'ip link show master {name}'}
+
+  - id: underlay.link.failover
+    label: bonds that do not fail over
+    asserts: A bond in use moves its traffic to the members that have a link.
+    layer: underlay
+    guide: [G01]
+    subjects: fleet.bundles
+    subject: {kind: bond, name: name}
+    none_reason: no host has a bond or team
+    skip_when: len(used_for) == 0
+    skip_reason: the bond is not in use
+    fails_when: live_members > 0 and (len(dead_senders) > 0 or (not up and live_members < min_links))
+    message:
+      - when: len(dead_senders) > 0
+        text: "{name} still sends over {dead_senders}, which has no carrier: its link monitoring is off; it is used for {used_for:words}"
+      - "{name} is down because min_links is {min_links}, and there is no link on {down_members}; it is used for {used_for:words}"
+    remedy:
+      - when: len(dead_senders) > 0
+        text: Run `ip link set {name} type bond miimon 100` on {host}, and make it permanent. Then check the cable and switch port of {dead_senders}.
+      - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, use `ip link set {name} type bond min_links 1`.
+    proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
 
   - id: underlay.link.aggregation
     label: mismatched bonds
@@ -539,8 +572,30 @@ checks:
         text: >-
           Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j
           ACCEPT` (add -s for your tunnel network). With nftables, allow it in the chain that blocks it. Don't disable the firewall.
+      - when: service == 'metadata'
+        text: >-
+          Let the VMs' metadata requests in on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -i metadata -j ACCEPT`. Don't
+          disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
     proof: {module: firewall_info, output: underlay.firewall, line: '{rule}'}
+
+  - id: underlay.ipsec.policy
+    label: IPsec policies on tunnels
+    asserts: No IPsec policy blocks tunnel packets, or protects them at one end only.
+    layer: underlay
+    subjects: fleet.tunnel_policies
+    subject: {kind: host}
+    none_reason: no agent host was asked for its IPsec policies
+    fails_when: len(blocked) > 0
+    # The other end of the IPsec tunnel may be a router in between.
+    info_when: len(one_sided) > 0
+    message:
+      fail: an IPsec policy on {host} blocks tunnel packets between it and {blocked}
+      info: an IPsec policy on {host} applies to its tunnels with {one_sided}, which have no such policy
+    remedy: >-
+      Find the policy with `ip xfrm policy` on {host}, and the IPsec service that installs it. Exclude the tunnel addresses from it, or set up
+      IPsec at both ends.
+    proof: {run: ip xfrm policy, output: underlay.ipsec}
 
   - id: underlay.access.selinux
     label: SELinux denials
@@ -636,6 +691,23 @@ checks:
       Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by}:
       `ip link set {interface} nomaster`, or ovs-vsctl del-port.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+
+  - id: underlay.conflict.datapath
+    label: datapaths deleted by Open vSwitch
+    asserts: ovs-vswitchd has not deleted the agent's datapath.
+    layer: underlay
+    guide: [G10]
+    groups: [compute, gateway]
+    subjects: facts.datapath
+    subject: {kind: host}
+    # It can run beside the agent for years, if it got its first bridge before the agent started.
+    fails_when: not exists and facts.agent.running and any(process.program == 'ovs_vswitchd' for process in facts.processes)
+    message: >-
+      the datapath of the running agent is gone, and ovs-vswitchd is running on {host}; with its first bridge it deletes all datapaths but its own
+    remedy: >-
+      Stop and disable Open vSwitch's service on {host}, unless the host's own network needs it; then it must always start before the agent. Then
+      run `service midolman restart`.
+    proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
 
   - id: underlay.kernel.messages
     label: kernel errors

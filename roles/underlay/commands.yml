@@ -89,6 +89,16 @@ commands:
     cap: 131072
     redact: table
 
+  - id: underlay.ipsec
+    describes: IPsec policies, if the kernel has any. The security associations, which hold the keys, are not listed.
+    groups: [compute, gateway]
+    command: |
+      ! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null
+      true
+    cap: 262144
+    redact: table
+    example: ""
+
   - id: underlay.sockets
     describes: Listening sockets and their owners, including those in BGP namespaces.
     script: sockets.sh
@@ -222,7 +232,7 @@ commands:
     describes: CPU, network stack and carrier change counters, sampled twice.
     command: |
       grep -s -H -E '^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])' /proc/stat /proc/net/snmp /proc/net/netstat \
-        /sys/class/net/*/carrier_changes
+        /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count
     rounds: [1, 2]
     cap: 524288
     redact: table

@@ -1,32 +1,41 @@
 ---
-# What ties a virtual machine to the virtual network: its tap.
+# What ties a VM or a container to the virtual network: its interface, whatever that is called.
 checks:
   - id: vm.tap.name
     label: missing taps
-    asserts: The tap of each bound port exists and has the usual name.
+    asserts: The interface of each bound port exists, and a tap has the usual name.
     layer: topology
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    where: is_tap
-    none_reason: no tap is bound to a virtual port
+    none_reason: no virtual port is bound to a host in the inventory
     fails_when: not link_exists
-    info_when: interface != expected_tap
+    info_when: startswith(interface, 'tap') and interface != expected_tap
     message:
-      fail: "{interface} of virtual port {key} does not exist on {host}"
+      fail:
+        - when: purpose == 'container'
+          text: "{interface} of virtual port {key} does not exist on {host}: its service container (VPN or health monitor) is not running"
+        - when: purpose == 'uplink'
+          text: "the uplink {interface} of virtual port {key} does not exist on {host}"
+        - "{interface} of virtual port {key} does not exist on {host}"
       info: "{interface} is bound to virtual port {key}; Nova would have named it {expected_tap}"
     remedy:
-      fail: Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
+      fail:
+        - when: purpose == 'container'
+          text: Search /var/log/midolman on {host} for {interface} to see why the container did not start. It needs libreswan or haproxy.
+        - when: purpose == 'uplink'
+          text: Create {interface} on {host} and make it permanent. If it was renamed, bind port {key} to the new name.
+        - Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
     proof: {run: 'ip link show {name}', output: overlay.bindings, line: '{key}'}
 
   - id: vm.tap.up
     label: taps down
-    asserts: The tap is up and a VM is attached.
+    asserts: The interface of a VM or container is up, and its other end is attached.
     layer: topology
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    where: is_tap
+    where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists
     skip_reason: the tap does not exist
@@ -34,21 +43,27 @@ checks:
     warns_when: not carrier
     message:
       fail: "{interface} on {host} is administratively down"
-      warn: "{interface} on {host} has no carrier: no VM is attached to it"
+      warn:
+        - when: purpose == 'container'
+          text: "{interface} on {host} has no carrier: the other end, in its service container, is down"
+        - "{interface} on {host} has no carrier: no VM is attached to it"
     remedy:
       fail: Run `ip link set {interface} up` on {host}.
-      warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
+      warn:
+        - when: purpose == 'container'
+          text: Search /var/log/midolman on {host} for {interface}.
+        - Check with `virsh list` whether the VM of port {key} is running on {host}.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: vm.tap.datapath
     label: taps not in the datapath
-    asserts: The tap is in the datapath.
+    asserts: The interface of a VM or container is in the datapath.
     layer: topology
     essential: true
     guide: [G17]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
-    where: is_tap
+    where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or not admin_up
     skip_reason: the tap is missing or down

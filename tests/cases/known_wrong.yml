@@ -15,23 +15,8 @@ field/dhcp-reply-is-not-built: >-
 field/dropped-over-mtu: >-
   the record shows packets being lost, by a counter or a kernel message, and the verdict is healthy
 
-field/eucalyptus-tap-is-gone: >-
-  an interface of a VM or container that is not called tap… is checked by nobody
-
-field/health-monitor-has-no-interface: >-
-  an interface of a VM or container that is not called tap… is checked by nobody
-
 field/metadata-asks-localhost: >-
   a service that runs says in its log what it fails to do; the record has the line, and nobody is told, or only told a count
-
-field/metadata-off-on-one-host: >-
-  what the agent serves to VMs besides forwarding (metadata) is checked by nobody
-
-field/metadata-port-rejected: >-
-  what the agent serves to VMs besides forwarding (metadata) is checked by nobody
-
-field/metadata-proxy-does-not-listen: >-
-  what the agent serves to VMs besides forwarding (metadata) is checked by nobody
 
 field/metadata-secret-differs: >-
   a service that runs says in its log what it fails to do; the record has the line, and nobody is told, or only told a count
@@ -41,9 +26,6 @@ field/no-host-takes-containers: >-
 
 field/no-java-8: >-
   why a service does not start stands in the record, in words that are not on our list, and is not told
-
-field/pod-interface-is-down: >-
-  an interface of a VM or container that is not called tap… is checked by nobody
 
 field/rolling-upgrade: >-
   something that real healthy hosts have is taken for a fault
@@ -56,9 +38,6 @@ field/tunnel-checksums-are-wrong: >-
 
 field/unknown-java-option: >-
   masking takes out the one word that the operator needs
-
-field/uplink-host-does-not-forward: >-
-  the way out of a cloud without BGP is checked by nobody
 
 field/vtep-tables-not-updated: >-
   a service that runs says in its log what it fails to do; the record has the line, and nobody is told, or only told a count

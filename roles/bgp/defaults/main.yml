@@ -18,3 +18,6 @@ bgp_session_young_s: 600
 
 # Whether gateways should learn a default route. Set it to false if peers only announce specific networks.
 bgp_default_route_wanted: true
+
+# Packets that must leave by the uplinks between the two samples before missing replies count as a fault.
+bgp_uplink_traffic_least: 100

@@ -49,3 +49,8 @@ argument_specs:
         default: true
         description: Whether gateways should learn a default route. Set it to false if peers only announce specific networks.
           Must be true or false.
+      bgp_uplink_traffic_least:
+        type: raw
+        default: 100
+        description: Packets that must leave by the uplinks between the two samples before missing replies count as a fault.
+          Must be a number.

@@ -43,3 +43,5 @@ case $versions in
 esac
 together 'rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_lean' 'rest_get /chains collection.Chain-v1 | rest_lean' \
   'rest_get /traces collection.TraceRequest-v1' 'rest_get /system_state SystemState-v2'
+# Up to 2015.06 the API connects to every switch for this list, so it comes last.
+case $lists in *'"vtep"'*) rest_get /vteps collection.VTEP-v2 collection.VTEP-v1 ;; esac

@@ -9,7 +9,8 @@ grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/
   /proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \
   /proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc/sys/net/ipv4/ip_no_pmtu_disc \
   /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_recycle \
-  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max
+  /proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max \
+  /sys/class/net/metadata/addr_assign_type
 section swapped
 [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2
 grep -s -H '^VmSwap:.*[1-9]' /proc/[0-9]*/status

@@ -27,7 +27,8 @@ COMMANDS: List[Dict[str, Any]] = [
      'cap_bytes': 65536,
      'redact': 'config',
      'scrub': ('ini_secrets',),
-     'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers')},
+     'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
+                  'nova_metadata_url')},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
     {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
@@ -82,6 +83,7 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'underlay.clock', 'timeout_s': 5, 'cap_bytes': 1024, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.time_daemon', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.firewall', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'firewall', 'scrub': ()},
+    {'id': 'underlay.ipsec', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.sockets', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.resources', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.link_settings', 'timeout_s': 5, 'cap_bytes': 262144, 'redact': 'table', 'scrub': ()},
@@ -304,7 +306,8 @@ SCRIPT: str = (
     "' \\\n'\\''of /routers asNumber | rest_each /routers/ID/bgp_networks collection.BgpNetwork-v1'\\'' \\\n'\\''of /routers asNumber | res"
     "t_each /routers/ID/routes collection.Route-v1'\\''\n;;\nesac\ntogether '\\''rest_get /bridges collection.Bridge-v4 collection.Bridge-v"
     "3 | rest_lean'\\'' '\\''rest_get /chains collection.Chain-v1 | rest_lean'\\'' \\\n'\\''rest_get /traces collection.TraceRequest-v1'\\'"
-    "' '\\''rest_get /system_state SystemState-v2'\\'''\n"
+    '\' \'\\\'\'rest_get /system_state SystemState-v2\'\\\'\'\ncase $lists in *\'\\\'\'"vtep"\'\\\'\'*) rest_get /vteps collection.VTEP-v2 '
+    "collection.VTEP-v1 ;; esac'\n"
     'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
     "c_35='rest_login || exit\nrest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |\n  rest_each /bridges"
@@ -338,45 +341,47 @@ SCRIPT: str = (
     'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded'
     "'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
     " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
-    'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    "c_46='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
+    'c_47=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
-    "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
+    "c_48='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_filter'
     ' /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc/sys/n'
     'et/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_rec'
-    'ycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max\nsection swapped\n[ -r /proc/1'
-    "/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status"
-    '\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##*/}"\ncat "$bond"\ndone\'\n'
-    "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    'ycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max \\\n/sys/class/net/metadata/ad'
+    "dr_assign_type\nsection swapped\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '"
+    '\\\'\'^VmSwap:.*[1-9]\'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
+    'nd##*/}"\ncat "$bond"\ndone\'\n'
+    "c_49='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_49='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
+    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
+    "c_51='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
     "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
     "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
     "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
-    'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_52=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
-    "net/*/carrier_changes'\n"
-    "c_53='file=$(zookeeper_config)\n"
+    "c_53='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
+    "net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
+    "c_54='file=$(zookeeper_config)\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$servers"\necho\nsection myid\ncat "$(setting dataDir)/myid"\'\n'
-    "c_54='printf ruok | say $(zookeeper_at)'\n"
-    "c_55='printf srvr | say $(zookeeper_at)'\n"
-    "c_56='printf mntr | say $(zookeeper_at)'\n"
-    "c_57='printf isro | say $(zookeeper_at)'\n"
-    "c_58='printf cons | say $(zookeeper_at)'\n"
-    "c_59='printf conf | say $(zookeeper_at)'\n"
-    "c_60='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
+    "c_55='printf ruok | say $(zookeeper_at)'\n"
+    "c_56='printf srvr | say $(zookeeper_at)'\n"
+    "c_57='printf mntr | say $(zookeeper_at)'\n"
+    "c_58='printf isro | say $(zookeeper_at)'\n"
+    "c_59='printf cons | say $(zookeeper_at)'\n"
+    "c_60='printf conf | say $(zookeeper_at)'\n"
+    "c_61='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
     '/zookeeper/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s'
     'bin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE T'
     'ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor'
@@ -670,15 +675,15 @@ SCRIPT: str = (
     '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
     'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 36 500 16385\nc_run 37 500 1048577\nc_'
-    'run 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 524289\nc_run 47 '
-    '500 524289\nc_run 52 500 524289\nc_run 53 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 54 500 4097\nc_run 55 500 65537\nc_run 56 '
-    '500 131073\nc_run 57 500 4097\nc_run 58 500 1048577\nc_run 59 500 16385\n}\n'
+    'run 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 262145\nc_run 47 '
+    '500 524289\nc_run 48 500 524289\nc_run 53 500 524289\nc_run 54 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 55 500 4097\nc_run 56'
+    ' 500 65537\nc_run 57 500 131073\nc_run 58 500 4097\nc_run 59 500 1048577\nc_run 60 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
     '0 35 && c_run 35 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
     'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
     '145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r'
-    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 41 500 65537\nc_run 44 500 16385\nc_run 48'
-    ' 500 262145\nc_run 49 500 262145\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 60 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
+    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 41 500 65537\nc_run 44 500 16385\nc_run 49'
+    ' 500 262145\nc_run 50 500 262145\nc_run 51 500 131073\nc_run 52 500 16385\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
     'd 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 '
     '32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )

@@ -40,11 +40,13 @@ from .files import Files
 from .filesystems import Filesystem
 from .firewall import Firewall
 from .host import Host
+from .ipsec import Policy
 from .kernel import Kernel
 from .kernel_log import KernelLog
 from .link_settings import LinkSettings
 from .links import Link
 from .memory import Memory
+from .metadata import Metadata
 from .names import Name
 from .neighbours import Neighbour
 from .nsdb import Nsdb
@@ -98,6 +100,7 @@ class HostFacts(TypedDict):
     kernel: Kernel | None
     clock: Clock | None
     firewall: Firewall | None
+    ipsec: Annotated[list[Policy] | None, "IPsec policies, if any. Keys are never read."]
     sockets: Annotated[list[Socket] | None, "Listening sockets."]
     link_settings: Annotated[list[LinkSettings] | None, "Physical interfaces, if any."]
     bonds: Annotated[list[Bond] | None, "Bonds, if any."]
@@ -114,6 +117,7 @@ class HostFacts(TypedDict):
     files: Files | None
     processes: Annotated[list[Process] | None, "Processes of MidoNet, its dependencies and conflicting services."]
     agent: Agent | None
+    metadata: Metadata | None
     datapath: Datapath | None
     upcalls: Upcalls | None
     tunnels: Tunnels | None

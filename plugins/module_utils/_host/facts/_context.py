@@ -111,6 +111,12 @@ class Evidence:
             return False
         return True
 
+    def require_command(self, command_id: str) -> None:
+        """Raise NotApplicable if the host answered but was not asked for this, as in a record that is older than the command."""
+        answered = self.host.get("state") not in NO_ANSWER
+        if answered and not self.was_collected(command_id):
+            raise NotApplicable(not_collected(command_id))
+
     def stdout(self, command_id: str, round_number: int = 1) -> str:
         """What the command printed, whether or not it succeeded; empty if it was not collected."""
         return _stdout(self.output(command_id, round_number))

@@ -95,6 +95,8 @@ class Settings(TypedDict):
         "Route limit per BGP peer (count); null if not set.",
     ]
     cassandra_servers: Annotated[list[str] | None, "Cassandra servers as address:port; empty: none are used."]
+    metadata_enabled: Annotated[bool, "The agent serves Nova's metadata to its VMs (5.0 and newer)."]
+    nova_metadata_url: Annotated[str | None, "Where it forwards their requests; null if not set or not recorded."]
 
 
 class Pipeline(TypedDict):
@@ -369,7 +371,14 @@ def _settings(evidence: Evidence) -> Optional[Settings]:
         dhcp_mtu_bytes=_integer(values.get("agent.midolman.dhcp_mtu")),
         max_bgp_peer_routes=_integer(values.get("agent.router.max_bgp_peer_routes")),
         cassandra_servers=_daemons.server_list(values.get("cassandra.servers"), _CASSANDRA_PORT),
+        metadata_enabled=values.get("agent.openstack.metadata.enabled") in (True, "true"),
+        nova_metadata_url=_url(values.get("agent.openstack.metadata.nova_metadata_url")),
     )
+
+
+def _url(value: object) -> Optional[str]:
+    """None for a value that was masked as a whole, as older records have it."""
+    return value if isinstance(value, str) and "://" in value else None
 
 
 def _log_level(value: object) -> Optional[str]:

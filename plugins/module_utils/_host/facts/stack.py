@@ -69,6 +69,7 @@ class Stack(TypedDict):
     counters: Counters | None
     delta: Growth | None
     carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
+    member_failures: Annotated[list[CarrierChanges] | None, "Link failures that bonds counted, per member; null without bonds."]
 
 
 COMMANDS = (RESOURCES, ACTIVITY)
@@ -77,6 +78,7 @@ GROUPS = ()
 _SYSCTL_DIRECTORIES = ("/proc/sys/net/ipv4/", "/proc/sys/net/core/")
 _RP_FILTER_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/rp_filter")
 _CARRIER_CHANGES_FILE = re.compile(r"/sys/class/net/(.+)/carrier_changes")
+_MEMBER_FAILURES_FILE = re.compile(r"/sys/class/net/(.+)/bonding_slave/link_failure_count")
 # The kernel's name for each field of Counters.
 _KERNEL_COUNTERS = {
     "received_packets": "IpInReceives",
@@ -107,7 +109,8 @@ def build(evidence: Evidence) -> Stack:
         sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
         counters=counters,
         delta=_growth(counters, later_counters, evidence.seconds_between(ACTIVITY)),
-        carrier_changes=_carrier_changes(first_sample, second_sample),
+        carrier_changes=_changes_by_link(first_sample, second_sample, _carrier_changes_link),
+        member_failures=_changes_by_link(first_sample, second_sample, _member_failures_link),
     )
 
 
@@ -142,6 +145,12 @@ def _rp_filter_link(path: str) -> Optional[str]:
 @memoised
 def _carrier_changes_link(path: str) -> Optional[str]:
     match = _CARRIER_CHANGES_FILE.fullmatch(path)
+    return match[1] if match else None
+
+
+@memoised
+def _member_failures_link(path: str) -> Optional[str]:
+    match = _MEMBER_FAILURES_FILE.fullmatch(path)
     return match[1] if match else None
 
 
@@ -188,12 +197,14 @@ def _growth(before: Optional[Counters], after: Optional[Counters], seconds: Opti
     return Growth(seconds=seconds, **cast(Counters, deltas))
 
 
-def _carrier_changes(first_sample: Dict[str, str], second_sample: Dict[str, str]) -> Optional[List[CarrierChanges]]:
-    """Carrier changes per interface, in total and between the samples."""
-    before = _numbers_by_link(first_sample, _carrier_changes_link)
+def _changes_by_link(
+    first_sample: Dict[str, str], second_sample: Dict[str, str], link_of: Callable[[str], Optional[str]]
+) -> Optional[List[CarrierChanges]]:
+    """One counter per interface, in total and between the samples."""
+    before = _numbers_by_link(first_sample, link_of)
     if not before:
         return None
-    after = _numbers_by_link(second_sample, _carrier_changes_link)
+    after = _numbers_by_link(second_sample, link_of)
     return [CarrierChanges(link=link, changes=count, delta=_increase(count, after.get(link))) for link, count in sorted(before.items())]
 
 

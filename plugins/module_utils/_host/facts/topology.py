@@ -33,6 +33,7 @@ from ..parsers import (
     rest_routers,
     rest_traces,
     rest_tunnel_zones,
+    rest_vteps,
     vtysh_neighbors,
 )
 from ..parsers._parsed import OK
@@ -197,6 +198,7 @@ class Topology(TypedDict):
     ]
     chains: Annotated[list[rest_chains.Chain] | None, "Rule chains; null if the REST API was not queried."]
     traces: Annotated[list[rest_traces.Trace] | None, "Trace requests (5.x); null when the REST API was not queried or has none."]
+    vteps: Annotated[list[rest_vteps.Vtep] | None, "Hardware VTEPs; only requested if there is a tunnel zone of type vtep."]
     bgp_peers: Annotated[
         list[rest_bgp.Peer] | None,
         "BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no router speaks BGP.",
@@ -304,6 +306,7 @@ def _read_rest_api(evidence: Evidence) -> Topology:
         bridges=read(r"/bridges", rest_bridges.parse),
         chains=_long_list(evidence, _chain, read(r"/chains", rest_chains.parse)),
         traces=read(r"/traces", rest_traces.parse),
+        vteps=read(r"/vteps", rest_vteps.parse),
         bgp_peers=read(_BGP_PEERS_PATH, rest_bgp.parse),
         bgp_networks=read(_BGP_NETWORKS_PATH, rest_bgp.parse_networks),
         routes=read(r"/routers/(?P<router>[^/]+)/routes", rest_routers.parse_routes),

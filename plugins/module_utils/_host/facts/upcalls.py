@@ -10,13 +10,7 @@ from typing import (
 
 from ..annotated import Annotated
 from ..parsers import datapath_features
-from ._context import (
-    NO_ANSWER,
-    Evidence,
-    Missing,
-    NotApplicable,
-    not_collected,
-)
+from ._context import Evidence, Missing, NotApplicable
 
 
 class Upcalls(TypedDict):
@@ -37,8 +31,7 @@ _DISPATCH_PER_CPU = 8
 
 def build(evidence: Evidence) -> Upcalls:
     """The upcall mode of MidoNet's datapath. Other checks report a missing module or datapath."""
-    if _record_predates_command(evidence):
-        raise NotApplicable(not_collected(_COMMAND))
+    evidence.require_command(_COMMAND)
     entries = evidence.read(_COMMAND, datapath_features.parse, empty_is_known=False)
     for entry in entries:
         if entry["name"] == _DATAPATH:
@@ -48,12 +41,6 @@ def build(evidence: Evidence) -> Upcalls:
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")
     raise NotApplicable("the kernel has no datapath named midonet")
-
-
-def _record_predates_command(evidence: Evidence) -> bool:
-    """Whether the host was queried, but not for this."""
-    answered = evidence.host.get("state") not in NO_ANSWER
-    return answered and not evidence.was_collected(_COMMAND)
 
 
 def _upcalls(entry: datapath_features.Entry) -> Upcalls:

@@ -44,6 +44,7 @@ class Bond(TypedDict):
     active: Annotated[Optional[str], "The active member, in modes that have one."]
     aggregator: Annotated[Optional[int], "802.3ad: the aggregator in use (id)."]
     partner_mac: Annotated[Optional[str], "802.3ad: the switch's MAC address; zeros if there is no partner."]
+    min_links: Annotated[Optional[int], "802.3ad: the bond is down while fewer members than this have a link (count)."]
     members: Annotated[List[Member], "Its members."]
 
 
@@ -68,7 +69,7 @@ def parse(text: str) -> Parsed[List[Bond]]:
     for line, stripped in nonblank(text):
         field = _FIELD.fullmatch(stripped)
         if _TITLE.fullmatch(stripped):
-            bonds.append(Bond(mode=None, up=None, active=None, aggregator=None, partner_mac=None, members=[]))
+            bonds.append({**blank(Bond), "members": []})
             heading = ""
         elif bonds and _HEADINGS.fullmatch(stripped):
             heading = stripped
@@ -97,6 +98,8 @@ def _update_bond(bond: Bond, name: str, value: str) -> None:
         bond["aggregator"] = maybe_integer(value)
     elif name == "Partner Mac Address":
         bond["partner_mac"] = value.lower()
+    elif name == "Min links":
+        bond["min_links"] = maybe_integer(value)
 
 
 def _update_member(member: Member, name: str, value: str, heading: str) -> None:

@@ -22,6 +22,7 @@ _FIELDS = frozenset(
     action agenttype alive availability binary bindinghostid deviceowner devicetype direction endpoint ethertype fixedipaddresses fixedips
     flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
     remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
+    connectionstate
     """.split()
 )
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"

@@ -57,7 +57,8 @@ rules:
   # Values that can be unusual and right. An info finding of these checks is a clue: it is shown only as the inferred cause of something that
   # nothing else explains. Where they could not be checked, they cast no doubt on other causes.
   circumstantial: [
-    underlay.link.speed, underlay.link.bond, underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
+    underlay.link.speed, underlay.link.bond, underlay.ipsec.policy, underlay.conflict.datapath, underlay.link.failover,
+    underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
     underlay.route.unusual, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
     agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors,
@@ -263,6 +264,14 @@ edges:
       join: same
       because: The addresses and routes of a disabled link are not usable.
       source: the carrier, by which the catalogue goes, cannot be judged while the link is switched off
+
+  underlay.link.failover:
+    - explains: [underlay.link.carrier, underlay.link.oper_up, underlay.link.bond, underlay.link.drops, underlay.link.errors]
+      join: same
+      because: The bond does not move its traffic to the member that works.
+      source: recorded on Linux 6.1
+    - through: [packet_loss, isolation, timeouts, uplink_loss]
+      because: The bond sends packets over a dead link.
 
   underlay.link.carrier:
     - explains: [underlay.link.flaps]
@@ -890,6 +899,15 @@ edges:
         - effect: signature
           in: [cassandra_seeds_unreachable, cassandra_messages_dropped]
 
+  underlay.ipsec.policy:
+    - through: [isolation, timeouts]
+      because: The kernel discards packets that do not meet its IPsec policy.
+    - explains: [overlay.tunnel.errors, overlay.tunnel.dropped, overlay.tunnel.traffic]
+      join: same
+      because: The kernel does not send tunnel packets that do not meet its IPsec policy.
+      from_warning: true
+      source: tunnel packets pass the host's own IP stack
+
   underlay.access.selinux:
     - explains: [bgp.process, bgp.namespace]
       join: same
@@ -1003,6 +1021,12 @@ edges:
       join: port
       because: An interface that is attached to another bridge cannot join the datapath.
       source: as with the datapath's ports
+
+  underlay.conflict.datapath:
+    - explains: [overlay.datapath.exists, underlay.conflict.ovs_vswitchd]
+      join: same
+      because: Open vSwitch deletes the kernel datapaths that it does not know.
+      source: recorded with Open vSwitch 3.1 on Linux 6.1
 
   underlay.kernel.messages:
     - explains: [agent.process.uptime]
@@ -1321,6 +1345,10 @@ edges:
     - explains: [overlay.datapath.base_ports, overlay.datapath.bound_ports, overlay.tunnel.traffic, vm.tap.datapath]
       join: same
       because: Without the datapath there are no datapath ports.
+    - explains: [agent.metadata.proxy]
+      join: same
+      because: The interface metadata is a port of the datapath.
+      source: the agent creates it as an internal port
 
   overlay.datapath.bound_ports:
     - explains: [overlay.flow.output_port]
@@ -1367,6 +1395,12 @@ edges:
       when:
         - cause: status
           in: [fail]
+
+  agent.metadata.nova:
+    - explains: [agent.log.errors]
+      join: same
+      because: The agent logs each metadata request that it cannot forward.
+      source: the proxy logs the exception of its HTTP client
 
   agent.config.zk_hosts:
     - explains: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
@@ -1444,6 +1478,10 @@ edges:
       because: The agent logs why it exits, and handles no packets until it is back.
       source: as with a stopped agent
       when: [*failing]
+    - explains: [agent.metadata.proxy]
+      join: same
+      because: The metadata proxy is part of the agent.
+      source: it starts late in the agent's startup
 
   nsdb.zookeeper.connect:
     - explains: [nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, agent.process.midolman]
@@ -1513,6 +1551,10 @@ edges:
       because: The API server logs the lost session.
       source: the log tells of the session that is lost
       when: [*of_the_session]
+    - explains: [agent.metadata.proxy]
+      join: same
+      because: The agent starts its metadata proxy only after it has connected to ZooKeeper.
+      source: it starts late in the agent's startup
 
   nsdb.cassandra.connect:
     - explains: [agent.log.errors]
@@ -1961,6 +2003,20 @@ edges:
       because: The inactive port is the uplink.
       source: both ask the network state database about the port, the one for every port, the other for those that BGP goes through
 
+  bgp.uplink.forwarding:
+    - &no_way_back
+      explains: [bgp.uplink.replies]
+      join: all
+      because: Replies from the outside have no way into the cloud.
+      from_warning: true
+      source: seen in the counters of the uplinks
+
+  bgp.redundancy:
+    - {<<: *no_way_back, from_warning: false}
+
+  bgp.routes.advertised:
+    - *no_way_back
+
   bgp.namespace:
     - explains: [bgp.process, bgp.ns.link, bgp.listen]
       join: port
@@ -2033,6 +2089,10 @@ edges:
       join: pair
       because: The destination host drops packets for a VM that cannot receive them.
       source: seen in the counters of flows, which the catalogue does not have
+    - explains: [bgp.uplink.plugged]
+      join: port
+      because: The uplink does not exist, so its port is inactive.
+      source: every bound interface must exist, not only taps
 
   vm.tap.up:
     - explains: [vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]

@@ -16,22 +16,24 @@ from typing import Annotated, Any
 from ....module_utils._host.facts import HostFacts
 from ..speed.packed import PackedList
 from . import coverage, last_errors, plan, times
-from .agent import agents, bindings, software
-from .bgp import gateways, routers, sessions, uplink_ports
+from .agent import agents, bindings, metadata, software
+from .bgp import gateways, host_uplinks, outside, routers, sessions, uplink_ports
 from .entry import About, Entry, Lists, about
 from .hosts import Host, read_host
 from .index import Fleet, index_hosts
 from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
-from .overlay import dhcp, tunnel_traffic, tunnels, zones
+from .overlay import dhcp, tunnel_traffic, tunnels, vteps, zones
 from .round_two import RoundTwo
 from .topology import chains, neutron, taps, virtual_routers
 from .underlay import (
     access_control,
+    bundles,
     clocks,
     default_routes,
     duplicates,
     filesystems,
     firewall,
+    ipsec,
     kernel_messages,
     links,
     netmasks,
@@ -48,6 +50,7 @@ class FleetFacts(
     access_control.AccessControlFacts,
     agents.AgentFacts,
     bindings.BindingFacts,
+    bundles.BundleFacts,
     cassandra.CassandraFacts,
     chains.ChainFacts,
     clients.ClientFacts,
@@ -59,12 +62,16 @@ class FleetFacts(
     filesystems.FilesystemFacts,
     firewall.FirewallFacts,
     gateways.GatewayFacts,
+    host_uplinks.HostUplinkFacts,
+    ipsec.IpsecFacts,
     kernel_messages.KernelMessageFacts,
     last_errors.LastErrorFacts,
     links.LinkFacts,
+    metadata.MetadataFacts,
     netmasks.NetmaskFacts,
     neutron.NeutronFacts,
     nics.NicFacts,
+    outside.OutsideFacts,
     reachability.ServerPathFacts,
     routers.RouterFacts,
     server_logs.ServerLogFacts,
@@ -77,6 +84,7 @@ class FleetFacts(
     uplink_ports.UplinkPortFacts,
     uplinks.UplinkFacts,
     virtual_routers.VirtualRouterFacts,
+    vteps.VtepFacts,
     zones.ZoneFacts,
     zookeeper.ZookeeperFacts,
     zookeeper_config.ZookeeperConfigFacts,
@@ -94,6 +102,8 @@ _INDEPENDENT_BUILDERS = (
     zones.build,
     bindings.build,
     software.build,
+    metadata.build,
+    vteps.build,
     access_control.build,
     kernel_messages.build,
     duplicates.build,
@@ -152,6 +162,8 @@ def _run_builders(fleet: Fleet) -> Iterator[Lists]:
     router_bindings = bindings.router_bindings(fleet)
     yield gateways.build(fleet, router_bindings)
     yield uplink_ports.build(fleet, router_bindings)
+    yield host_uplinks.build(fleet, router_bindings)
+    yield outside.build(fleet, router_bindings)
     yield virtual_routers.build(fleet, router_bindings)
 
     endpoints = tunnels.endpoints_of(fleet)
@@ -180,12 +192,14 @@ def _run_builders(fleet: Fleet) -> Iterator[Lists]:
     yield probed
 
     yield firewall.build(fleet, endpoint_of, peers, traffic)
+    yield ipsec.build(fleet, endpoint_of, peers)
     uplink_names = uplinks.names_by_host(fleet)
     link_lists = links.build(fleet, endpoint_of, peers, traffic, uplink_names)
     del endpoints, endpoint_of, peers, connections, traffic
 
     link_uses = links.uses_by_host(_entries(link_lists, "used_links"))
     yield nics.build(fleet, link_uses)
+    yield bundles.build(fleet, link_uses)
     yield netmasks.build(fleet, link_uses)
     del link_uses
     yield link_lists

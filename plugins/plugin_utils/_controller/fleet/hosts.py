@@ -30,6 +30,7 @@ from ....module_utils._host.facts.processes import Process
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.routing_rules import RoutingRule
 from ....module_utils._host.facts.sockets import Socket
+from ....module_utils._host.facts.stack import CarrierChanges, Stack
 from ....module_utils._host.facts.tunnels import Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
@@ -42,13 +43,13 @@ from .addresses import is_everywhere
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
     "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp topology probes "
-    "server_pings security link_settings kernel_log names".split()
+    "server_pings security link_settings kernel_log names metadata bonds ipsec".split()
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
 _AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "ended_by", "ended_age_s")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
-_LINK_DETAILS = ("oper_state", "qdisc", "rx_errors", "tx_errors", "delta")
+_LINK_DETAILS = ("oper_state", "qdisc", "rx_packets", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master", "mac")
 # Interface types that lead to local VMs and containers.
 _GUEST_KINDS = ("veth", "tun", "dummy", "macvtap")
@@ -109,6 +110,8 @@ class KeptFacts(HostFacts):
     udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
     kernel_udp_ports: frozenset[int]  # UDP ports that no program holds
     carrier_changes: dict[str, int]  # between the two samples, of the interfaces that had any
+    member_failures: dict[str, int]  # likewise, the link failures that bonds counted for their members
+    ip_forward: bool | None
 
 
 @dataclass(slots=True)
@@ -347,7 +350,7 @@ def _summaries(facts: HostFacts) -> dict[str, Any]:
         "has_nftables": bool(kernel and kernel["nftables_in_use"]),
         "namespace_ports": _namespace_ports(facts["sockets"] or ()),
         **_udp_summaries(facts["sockets"]),
-        "carrier_changes": _carrier_changes(facts),
+        **_stack_summaries(facts["stack"]),
         "processes": [process for process in facts["processes"] or () if process["program"] != "qemu"],
         "addresses": _without_local_ipv6(facts["addresses"]),
     }
@@ -439,11 +442,18 @@ def _udp_summaries(sockets: list[Socket] | None) -> dict[str, Any]:
     return {"udp_owners": owners, "kernel_udp_ports": frozenset(ownerless if owners else ())}
 
 
-def _carrier_changes(facts: HostFacts) -> dict[str, int]:
-    stack = facts["stack"]
+def _stack_summaries(stack: Stack | None) -> dict[str, Any]:
     if stack is None:
-        return {}
-    return {counter["link"]: counter["delta"] for counter in stack["carrier_changes"] or () if counter["delta"]}
+        return {"carrier_changes": {}, "member_failures": {}, "ip_forward": None}
+    return {
+        "carrier_changes": _growth_by_link(stack["carrier_changes"]),
+        "member_failures": _growth_by_link(stack["member_failures"]),
+        "ip_forward": stack["ip_forward"],
+    }
+
+
+def _growth_by_link(counters: Iterable[CarrierChanges] | None) -> dict[str, int]:
+    return {counter["link"]: counter["delta"] for counter in counters or () if counter["delta"]}
 
 
 def _without_local_ipv6(addresses: list[Address] | None) -> list[Address] | None:

@@ -9,6 +9,7 @@ from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
 from .addresses import host_of, is_everywhere
+from .agent import metadata
 from .hosts import Host
 from .index import Fleet
 from .nsdb import zookeeper
@@ -80,6 +81,8 @@ def _server_probes(fleet: Fleet, host: Host, default_servers: Mapping[str, list[
         parameters["zookeeper_servers"] = host.servers("zookeeper") or default_servers["zookeeper"]
     if host.is_agent:
         parameters["cassandra_servers"] = host.servers("cassandra") or default_servers["cassandra"]
+    if host.is_in("compute"):
+        parameters["nova_server"] = metadata.nova_server(host) or ""
     parameters["zookeeper_peers"] = [zookeeper.election_address(voter) for voter in zookeeper.other_voters(fleet, host)]
     return parameters
 

@@ -20,6 +20,8 @@ INCOMPLETE: Final = "incomplete"
 HEALTHY: Final = "healthy"
 
 _ROOT = 0
+# Its info finding means that the uplinks carried too little traffic to show that they work.
+_OUTSIDE = "bgp.uplink.replies"
 
 
 def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked]) -> Outcome:
@@ -122,6 +124,8 @@ def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
         return "unknown", t("verdict.nothing")
     if result == INCOMPLETE:
         return "unknown", t("verdict.incomplete")
+    if diagnosis["counts"]["by_check"].get(_OUTSIDE, {}).get("info"):
+        return "pass", t("verdict.healthy_inside")
     return "pass", t("verdict.healthy")
 
 

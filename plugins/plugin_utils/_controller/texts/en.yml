@@ -160,6 +160,7 @@ verdict:
   nothing: "Incomplete: nothing could be checked."
   incomplete: "Incomplete: no fault found in what was checked."
   healthy: "Healthy: no fault found."
+  healthy_inside: "Healthy: no fault found. The uplinks were idle, so the outside was not tested."
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]

@@ -945,3 +945,81 @@
 - {check: underlay.resource.load, host: c1, item: underlay.activity, round: 2, expect: info, replace: ["17280300 0 5184100 148609572", "17289200 0 5184100 148608010"],
    and: [{host: c1, item: underlay.activity, replace: ["/proc/stat:cpu1", "/proc/stat:cpu1 0 0 0 0\n/proc/stat:cpu2 0 0 0 0\n/proc/stat:cpu3 0 0 0 0\n/proc/stat:cpu4"]}]}
 - {check: underlay.resource.load, host: c1, item: underlay.activity, expect: unknown}
+
+# ---- bound interfaces that are not called tap
+- {check: vm.tap.name, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: the uplink eth2, replace: [" eth2:", " eth9:"]}
+- {check: vm.tap.up, host: c1, item: underlay.ip_link, name: vn_i-0a1b2c3d, expect: fail, note: Eucalyptus,
+   regex: [' tap11f2c21f-6b: <\S+>', ' vn_i-0a1b2c3d: <BROADCAST,MULTICAST>'], and: [{host: a1, item: overlay.bindings, replace: [tap11f2c21f-6b, vn_i-0a1b2c3d]}]}
+
+# ---- metadata
+- &metadata_on {check: agent.metadata.enabled, host: [c1, c2], item: agent.settings, at: c3, expect: fail, says: unlike 2 of the 3,
+                replace: ["    router {", "    openstack {\n        metadata {\n            enabled=true\n            nova_metadata_url=\"http://10.0.0.21:8775\"\n        }\n    }\n    router {"]}
+- {<<: *metadata_on, host: c1, expect: warn, says: unlike 1 of the 3}
+- {<<: *metadata_on, host: [c1, c2, c3], expect: pass, says: ""}
+- {check: agent.metadata.enabled, host: c1, item: agent.settings, expect: unknown, and: [{<<: *metadata_on, host: c2}]}
+- {<<: *metadata_on, check: agent.metadata.proxy, at: c1, says: no interface named metadata}
+- &metadata_link {check: agent.metadata.proxy, host: c1, item: underlay.ip_link, expect: fail, says: lost the address, and: [*metadata_on],
+                  append: "20: metadata: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UNKNOWN mode DEFAULT qlen 1000\n    link/ether 5a:10:00:00:00:14 brd ff:ff:ff:ff:ff:ff\n    RX: bytes  packets  errors  dropped overrun mcast\n    4120 48 0 0 0 0\n    TX: bytes  packets  errors  dropped carrier collsns\n    980 11 0 0 0 0\n"}
+- {check: agent.metadata.proxy, host: c1, item: underlay.ip_link, expect: fail, says: is down, and: [*metadata_on, *metadata_link],
+   replace: ["metadata: <BROADCAST,MULTICAST,UP,LOWER_UP>", "metadata: <BROADCAST,MULTICAST>"]}
+- &metadata_address {check: agent.metadata.proxy, host: c1, item: underlay.ip_addr, expect: fail, says: not listening, and: [*metadata_on, *metadata_link],
+                     append: "20: metadata: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UNKNOWN qlen 1000\n    inet 169.254.169.254/16 scope global metadata\n"}
+- &metadata_socket {check: agent.metadata.proxy, host: c1, item: underlay.sockets, expect: pass, and: [*metadata_on, *metadata_link, *metadata_address],
+                    append: "tcp   LISTEN 0      0      [::ffff:169.254.169.254]:9697             *:*    users:((\"java\",pid=974,fd=132))\n"}
+- &metadata_udev {check: agent.metadata.proxy, host: c1, item: underlay.resources, expect: warn, says: MAC address, note: udev replaced it,
+                  replace: ["### swapped", "/sys/class/net/metadata/addr_assign_type:3\n### swapped"], and: [*metadata_on, *metadata_link, *metadata_address, *metadata_socket]}
+- {check: agent.metadata.proxy, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: MAC address, note: and a VM keeps asking, replace: ["4120 48 ", "4420 52 "],
+   and: [*metadata_on, *metadata_link, *metadata_address, *metadata_socket, *metadata_udev]}
+- {check: agent.metadata.proxy, host: c1, item: underlay.ip_neigh, expect: pass, note: udev was faster than the agent, append: "169.254.0.5 dev metadata lladdr fa:16:3e:e8:d3:37 STALE\n",
+   and: [*metadata_on, *metadata_link, *metadata_address, *metadata_socket, *metadata_udev]}
+- {check: agent.metadata.proxy, host: c1, item: underlay.sockets, expect: unknown, and: [*metadata_on, *metadata_link, *metadata_address]}
+- {<<: *metadata_on, check: underlay.firewall.ports, at: c1, name: metadata, says: drops tcp/9697}
+- {check: agent.metadata.nova, host: c1, item: agent.nova_connect, round: 2, expect: pass, text: "connect 10.0.0.21 8775 open\n", and: [*metadata_on]}
+- {check: agent.metadata.nova, host: c1, item: agent.nova_connect, round: 2, expect: fail, says: "10.0.0.21:8775: timeout", text: "connect 10.0.0.21 8775 timeout\n", and: [*metadata_on]}
+- {check: agent.metadata.nova, host: c1, item: agent.settings, expect: fail, says: "localhost:8775: refused", replace: ["10.0.0.21:8775", "localhost:8775"], and: [*metadata_on]}
+- {check: agent.metadata.nova, host: c1, item: agent.settings, expect: unknown}
+
+# ---- uplinks through the host, and the outside
+- &veth_uplink {check: bgp.uplink.forwarding, host: g1, item: underlay.ip_link, at: "", expect: skipped, note: its other end has no address,
+                regex: ['(?s)^(\d+): eth2: ([^\n]*\n[^\n]*\n)(?:    [a-z][^\n]*\n)*(.*)', '\1: eth2@veth0: \2    veth\n\g<3>90: veth0@eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    link/ether 5a:10:00:00:00:1e brd ff:ff:ff:ff:ff:ff\n    veth\n']}
+- &veth_address {check: bgp.uplink.forwarding, host: g1, item: underlay.ip_addr, expect: fail, says: no route back, and: [*veth_uplink],
+                 append: "90: veth0@eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    inet 203.0.113.1/24 scope global veth0\n"}
+- &veth_route {check: bgp.uplink.forwarding, host: g1, item: underlay.ip_route, expect: pass, and: [*veth_uplink, *veth_address],
+               replace: ["### rules", "198.51.100.0/24 via 203.0.113.14 dev veth0\n### rules"]}
+- {check: bgp.uplink.forwarding, host: g1, item: underlay.resources, expect: fail, says: ip_forward is 0, replace: ["ip_forward:1", "ip_forward:0"], and: [*veth_uplink, *veth_address, *veth_route]}
+- &forward_closed {check: bgp.uplink.forwarding, host: g1, item: underlay.firewall, expect: fail, says: "policy of FORWARD: DROP", replace: [":FORWARD ACCEPT", ":FORWARD DROP"], and: [*veth_uplink, *veth_address, *veth_route]}
+- {check: bgp.uplink.forwarding, host: g1, item: underlay.firewall, expect: warn, says: floating IPs, replace: ["COMMIT", "[1:60] -A FORWARD -i veth0 -j ACCEPT\nCOMMIT"], and: [*veth_uplink, *veth_address, *veth_route, *forward_closed]}
+- {check: bgp.uplink.forwarding, host: g1, item: underlay.firewall, expect: pass, note: only web servers may be reached, and: [*veth_uplink, *veth_address, *veth_route, *forward_closed],
+   replace: ["COMMIT", "[1:60] -A FORWARD -i veth0 -j ACCEPT\n[1:60] -A FORWARD -d 198.51.100.0/24 -p tcp -m tcp --dport 443 -j ACCEPT\nCOMMIT"]}
+- {check: bgp.uplink.forwarding, host: g1, item: underlay.resources, expect: unknown, and: [*veth_uplink, *veth_address, *veth_route]}
+- &nothing_returns {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: fail, says: only 0 came back, regex: ['(?s)( eth2: .*?RX: [^\n]*\n +\d+ +)\d+', '\g<1>5000']}
+- {<<: *nothing_returns, host: g1, expect: pass, says: "", note: replies come by the other gateway}
+- {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: info, says: not tested, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}
+- {check: bgp.uplink.replies, host: g2, item: underlay.ip_link, at: "", expect: unknown, and: [{<<: *nothing_returns, host: g1}]}
+
+# ---- bonds and teams; tests/recorded/test_bonds.py has the texts of a real kernel
+- &team {check: underlay.link.bond, host: c1, item: underlay.ip_link, name: team0, expect: warn, says: no link on eth8,
+         append: "80: eth7: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master team0 state UP\n81: eth8: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq master team0 state DOWN\n82: team0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    link/ether 5a:10:00:00:00:1e brd ff:ff:ff:ff:ff:ff promiscuity 0\n    team\n"}
+- {check: underlay.link.bond, host: c1, item: underlay.ip_link, name: ovs-system, expect: warn, says: "cards without a link: eth8",
+   regex: ['(?s)( eth1: [^\n]*\n[^\n]*\n)(.*)', '\1    openvswitch\n\g<2>80: eth7: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master ovs-system state UP\n    link/ether 5a:10:00:00:00:1c brd ff:ff:ff:ff:ff:ff promiscuity 1\n    openvswitch_slave\n81: eth8: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq master ovs-system state DOWN\n    link/ether 5a:10:00:00:00:1d brd ff:ff:ff:ff:ff:ff promiscuity 1\n    openvswitch_slave\n82: ovs-system: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN\n']}
+- {check: underlay.link.bond, host: c1, item: underlay.activity, round: 2, expect: warn, says: 4 link failures during this run, append: "/sys/class/net/ens1f0/bonding_slave/link_failure_count:7\n",
+   and: [*bond, {host: c1, item: underlay.activity, round: 1, append: "/sys/class/net/ens1f0/bonding_slave/link_failure_count:3\n"}]}
+- &bond_in_use {check: underlay.link.failover, host: c1, item: underlay.resources, expect: pass, replace: ["### bond bond0", "### bond eth1"], and: [*bond]}
+- {check: underlay.link.failover, host: c1, item: underlay.ip_link, expect: fail, says: still sends over ens1f1, and: [*bond, *bond_in_use],
+   regex: ['(?s)( eth1: [^\n]*\n[^\n]*\n)(.*)', '\1    bond\n\g<2>81: ens1f1: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq master eth1 state DOWN\n']}
+- {check: underlay.link.failover, host: c1, item: underlay.resources, expect: unknown}
+
+# ---- ovs-vswitchd, IPsec and hardware VTEPs
+- &vswitchd {check: underlay.conflict.datapath, host: c1, item: agent.processes, expect: pass, note: the two get along, append: "  812     1 3-04:00:00 ovs-vswitchd\n"}
+- {check: underlay.conflict.datapath, host: c1, item: overlay.datapath, expect: fail, says: ovs-vswitchd is running, and: [*vswitchd], text: "Could not find datapath: midonet\n", output: {state: failed, exit_code: 1}}
+- {check: underlay.conflict.datapath, host: c1, item: overlay.datapath, expect: unknown, and: [*vswitchd]}
+- &ipsec {check: underlay.ipsec.policy, host: c1, item: underlay.ipsec, expect: info, says: with c2, text: "src 172.16.0.11/32 dst 172.16.0.12/32 \n\tdir out priority 9 ptype main \n\ttmpl src 0.0.0.0 dst 0.0.0.0\n\t\tproto esp reqid 0 mode transport\n"}
+- {check: underlay.ipsec.policy, host: c2, item: underlay.ipsec, at: c1, expect: pass, note: both ends encrypt, and: [*ipsec],
+   text: "src 172.16.0.11/32 dst 172.16.0.12/32 \n\tdir in priority 9 ptype main \n\ttmpl src 0.0.0.0 dst 0.0.0.0\n\t\tproto esp reqid 0 mode transport\n"}
+- {check: underlay.ipsec.policy, host: c1, item: underlay.ipsec, expect: pass, note: tunnels are exempt, and: [*ipsec], append: "src 0.0.0.0/0 dst 0.0.0.0/0 proto udp dport 6677 \n\tdir out priority 1 ptype main \n"}
+- {check: underlay.ipsec.policy, host: c1, item: underlay.ipsec, expect: fail, says: blocks, text: "src 172.16.0.0/24 dst 172.16.0.11/32 proto udp \n\tdir in action block priority 5 ptype main \n"}
+- {check: underlay.ipsec.policy, host: c1, item: underlay.ipsec, expect: unknown}
+- &vtep {check: overlay.vtep.connected, host: a1, item: topology.rest, at: "", expect: pass,
+         append: "### /vteps\nHTTP/1.1 200 OK\r\n\r\n[{\"managementIp\":\"192.0.2.80\",\"managementPort\":6632,\"connectionState\":\"connected\"}]\n"}
+- {check: overlay.vtep.connected, host: a1, item: topology.rest, at: "", expect: fail, says: 192.0.2.80 is in state error, replace: ['"connected"', '"ERROR"'], and: [*vtep]}
+- {check: overlay.vtep.connected, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, says: did not list, replace: ["type vxlan", "type vtep"]}

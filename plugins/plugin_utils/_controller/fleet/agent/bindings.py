@@ -12,14 +12,15 @@ from .....module_utils._host.facts.links import Link
 from .. import listed
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
-from ..index import Fleet
+from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
+from .bound_interfaces import Purpose, Purposes
 
 
 class Binding(HostEntry):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
-    is_tap: Annotated[bool, "Whether the interface belongs to a VM."]
+    purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."]
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
@@ -95,30 +96,35 @@ def lists_all_links(host: Host) -> bool:
 
 
 def _bindings(fleet: Fleet) -> Iterator[Binding]:
-    for name, interface, port_id, _host_id in fleet.bindings:
-        if name:
-            yield _binding(fleet.by_name[name], interface, port_id)
+    purposes = Purposes(fleet)
+    for binding in fleet.bindings:
+        if binding.host:
+            yield _binding(fleet, binding, purposes.of(binding))
 
 
 def router_bindings(fleet: Fleet) -> list[Binding]:
-    """The bindings that can be uplinks: those of router ports, and of interfaces other than taps."""
-    router_ports = {port["id"] for port in listed.router_ports(fleet)}
+    """The bindings of router ports, and of all other uplinks."""
+    purposes = Purposes(fleet)
     bindings = []
-    for name, interface, port_id, _host_id in fleet.bindings:
-        may_be_uplink = port_id in router_ports or not interface.startswith("tap")
-        if name and may_be_uplink:
-            bindings.append(_binding(fleet.by_name[name], interface, port_id))
+    for binding in fleet.bindings:
+        if not binding.host:
+            continue
+        purpose = purposes.of(binding)
+        if purpose == "uplink" or binding.port in purposes.router_ports:
+            bindings.append(_binding(fleet, binding, purpose))
     return bindings
 
 
-def _binding(host: Host, interface: str, port_id: str) -> Binding:
+def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
+    name, interface, port_id, _host_id = bound
+    host = fleet.by_name[name]
     link = host.link(interface)
     in_datapath = is_in_datapath(host, interface)
     binding: Binding = {
         "host": host.name,
         "interface": interface,
         "key": port_id,
-        "is_tap": interface.startswith("tap"),
+        "purpose": purpose,
         "expected_tap": tap_name(port_id),
         "link_exists": None,
         "admin_up": None,

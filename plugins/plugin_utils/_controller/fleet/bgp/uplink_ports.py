@@ -57,7 +57,7 @@ def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
     router_ports = _RouterPorts(fleet)
     uplinks: list[UplinkPort] = []
     for host in gateways:
-        own_bindings = [binding for binding in bindings if binding["host"] == host.name and not binding["is_tap"]]
+        own_bindings = [binding for binding in bindings if binding["host"] == host.name and binding["purpose"] == "uplink"]
         uplinks += router_ports.uplinks_of(host, own_bindings)
     return uplinks
 

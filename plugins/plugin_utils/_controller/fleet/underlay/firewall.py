@@ -20,7 +20,7 @@ from .required_traffic import Service, client_services, networks_of, server_serv
 
 
 class FirewallPort(HostEntry):
-    service: Annotated[str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra or api."]
+    service: Annotated[str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, api or metadata."]
     key: Annotated[str, "Protocol and port, followed by 'out' for outgoing traffic."]
     outgoing: Annotated[bool, "Whether the host sends this traffic rather than receives it."]
     protocol: Annotated[str, "Protocol."]

@@ -29,7 +29,7 @@ _STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 _PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting")
-_HOOKS_OF_A_FIREWALL = ("ingress", "prerouting", "input", "output")  # a host without a chain on any of them has none
+_HOOKS_OF_A_FIREWALL = ("ingress", "prerouting", "input", "forward", "output")  # a host without a chain on any of them has none
 _MOST_JUMPS = 32  # the kernel refuses loops, evidence may not
 _MOST_MARKS = 16
 

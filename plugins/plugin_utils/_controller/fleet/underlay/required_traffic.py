@@ -10,7 +10,7 @@ from functools import lru_cache
 
 from .....module_utils._host.facts.datapath import Port
 from ..addresses import host_of, is_address
-from ..agent import agents
+from ..agent import agents, metadata
 from ..hosts import Host
 from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
@@ -21,6 +21,8 @@ from .packet_matches import Packet
 from .routing import egress
 
 _AGENT_GROUPS = ("compute", "gateway")
+# The agent gives each VM an address of this network for its metadata requests.
+_METADATA_CLIENT = "169.254.0.5"
 # By service, the groups whose hosts may connect to it.
 _CLIENT_GROUPS = {
     "zookeeper": (*_AGENT_GROUPS, "api"),
@@ -85,7 +87,7 @@ def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], pe
     endpoint = endpoints[host.name]
     senders = {peer: str(endpoints[peer]["address"]) for peer in peers if peer in endpoints}
     first_sender = next(iter(senders.values()), "")
-    packet = _tunnel_packet(host, endpoint["zone_type"], first_sender, str(endpoint["address"]), endpoint["link"] or "")
+    packet = tunnel_packet(host, endpoint["zone_type"], first_sender, str(endpoint["address"]), endpoint["link"] or "")
     return Service("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
 
 
@@ -101,7 +103,7 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[Service]:
         reason = fleet.topology_reason or "it is not in a tunnel zone"
         doubt = f"its tunnel protocol is unknown: {reason}"
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
-    packets = [_tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
+    packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
     return [Service("tunnel", packet, senders, senders_guessed=True, doubt=doubt) for packet in packets]
 
 
@@ -111,7 +113,8 @@ def _why_zones_are_incomplete(fleet: Fleet) -> str:
     return fleet.topology_reason
 
 
-def _tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> Packet:
+def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> Packet:
+    """A packet of the zone's tunnel protocol, as the host sends and expects it."""
     if zone_type == "gre":
         return Packet("gre", None, source, destination, link)
     return Packet("udp", agents.tunnel_udp_port(host), source, destination, link)
@@ -134,6 +137,8 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[Serv
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
         yield Service("api", Packet("tcp", api_port(host)), senders, senders_guessed=True)
+    if host.is_in("compute") and metadata.is_enabled(host):
+        yield Service("metadata", Packet("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
 
 
 def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic) -> Service:

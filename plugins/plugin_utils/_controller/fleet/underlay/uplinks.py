@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Annotated, TypedDict
 
 from ..addresses import TERMINAL_LINKS
+from ..agent.bound_interfaces import Purposes, leads_off_host
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
@@ -28,7 +29,7 @@ class Uplink(HostEntry):
 class UplinkFacts(TypedDict):
     uplinks: Annotated[
         list[Uplink],
-        "The interfaces by which each gateway reaches the outside: bound to virtual ports, and no taps; one entry with null "
+        "The interfaces by which each gateway reaches the outside: bound to virtual ports; one entry with null "
         "leaves for a gateway of which nobody tells them.",
     ]
 
@@ -38,20 +39,21 @@ _NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS
 
 
 def names_by_host(fleet: Fleet) -> dict[str, list[str]]:
-    """Bound interfaces other than taps, which connect the cloud to the outside."""
+    """The bound interfaces that connect the cloud to the outside."""
     if fleet.topology["bindings"] is None:
         return {host.name: _datapath_uplinks(host) for host in fleet.hosts}
     names: dict[str, list[str]] = {}
+    purposes = Purposes(fleet)
     for binding in fleet.bindings:
-        if binding.host and not binding.interface.startswith("tap"):
+        if binding.host and purposes.of(binding) == "uplink":
             names.setdefault(binding.host, []).append(binding.interface)
     return names
 
 
 def _datapath_uplinks(host: Host) -> list[str]:
     """Uplinks according to the datapath, for when NSDB is unavailable: ports that are neither taps nor MidoNet's own."""
-    ports = host.port_names or ()
-    return sorted(name for name in ports if not name.startswith(_NO_UPLINKS) and host.link(name))
+    candidates = [name for name in host.port_names or () if not name.startswith(_NO_UPLINKS)]
+    return sorted(name for name in candidates if host.link(name) and leads_off_host(host, name))
 
 
 def build(fleet: Fleet, names: Mapping[str, list[str]]) -> Lists:

@@ -1,0 +1,24 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""IPsec policies."""
+
+from __future__ import annotations
+
+from typing import List
+
+from ..parsers import ip_xfrm
+from ..parsers.ip_xfrm import Policy
+from ._context import Evidence
+
+_COMMAND = "underlay.ipsec"
+
+COMMANDS = (_COMMAND,)
+GROUPS = ("compute", "gateway")
+
+__all__ = ["Policy", "build"]
+
+
+def build(evidence: Evidence) -> List[Policy]:
+    """The policies for traffic, without those by which a key exchange daemon exempts its own sockets."""
+    evidence.require_command(_COMMAND)
+    return [policy for policy in evidence.read(_COMMAND, ip_xfrm.parse) if policy["direction"]]

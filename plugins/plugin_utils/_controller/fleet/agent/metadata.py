@@ -1,0 +1,140 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The metadata proxy, which each agent of 5.0 and newer can run for its VMs.
+
+The agent redirects their requests to its own interface `metadata`, takes them on one address and port, and forwards them to Nova.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, TypedDict
+from urllib.parse import urlsplit
+
+from .....module_utils._host.facts.metadata import Metadata
+from .....module_utils._host.parsers._parsed import blank
+from .. import ip
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+
+
+class MetadataProxy(HostEntry):
+    enabled: Annotated[bool | None, "The agent is set to serve metadata."]
+    enabled_hosts: Annotated[int, "Compute hosts on which it is enabled (count)."]
+    disabled_hosts: Annotated[int, "Compute hosts on which it is not (count)."]
+    agent_running: Annotated[bool | None, "The agent is running."]
+    link_exists: Annotated[bool | None, "The host has the interface `metadata`."]
+    link_up: Annotated[bool | None, "That interface is administratively up."]
+    has_address: Annotated[bool | None, "It has the address 169.254.169.254."]
+    listens: Annotated[bool | None, "A program listens on the proxy's port."]
+    address_was_set: Annotated[bool | None, "A program replaced the interface's MAC address, which the agent reads only once."]
+    unanswered: Annotated[int | None, "Packets that the interface has received, if the host has answered no VM; else 0 (count)."]
+    new_packets: Annotated[int | None, "Packets that it received between the two samples (count)."]
+    nova_server: Annotated[str | None, "Nova's metadata API as address:port."]
+    nova_is_local: Annotated[bool | None, "That address is the host's own loopback, as it is by default."]
+    nova_result: Annotated[str | None, "The result of connecting to it, such as open, refused or timeout; null if not tried."]
+
+
+class MetadataFacts(TypedDict):
+    metadata_proxies: Annotated[list[MetadataProxy], "The metadata proxy of every compute host, enabled or not."]
+
+
+INTERFACE = "metadata"
+ADDRESS = "169.254.169.254"
+PORT = 9697
+
+_EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
+_SCHEME_PORTS = {"http": 80, "https": 443}
+_NO_PROXY = blank(MetadataProxy)
+_NO_METADATA = blank(Metadata)
+
+
+def build(fleet: Fleet) -> Lists:
+    return {"metadata_proxies": (_proxies(fleet), about(evidence=_EVIDENCE))}
+
+
+def is_enabled(host: Host) -> bool | None:
+    """Whether the host's agent is set to serve metadata. Without its settings, the interface shows that it does."""
+    if host.info["generation"] == "legacy":
+        return False
+    settings = host.facts["agent_settings"]
+    if settings and settings["of_host"] and host.is_complete("agent", "agent.settings"):
+        return settings["metadata_enabled"]
+    return True if host.link(INTERFACE) else None
+
+
+def nova_server(host: Host) -> str | None:
+    """Where the host's agent forwards requests, as address:port; None if it forwards none or its URL is unknown."""
+    settings = host.facts["agent_settings"]
+    if not settings or not settings["metadata_enabled"] or not settings["nova_metadata_url"]:
+        return None
+    try:
+        url = urlsplit(settings["nova_metadata_url"])
+        port = url.port or _SCHEME_PORTS.get(url.scheme)
+    except ValueError:
+        return None
+    return f"{url.hostname}:{port}" if url.hostname and port else None
+
+
+def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
+    hosts = fleet.in_group("compute")
+    states = list(map(is_enabled, hosts))
+    enabled_hosts = states.count(True)
+    disabled_hosts = states.count(False)
+    for host, enabled in zip(hosts, states, strict=True):
+        proxy: MetadataProxy = {
+            **_NO_PROXY,
+            "host": host.name,
+            "enabled": enabled,
+            "enabled_hosts": enabled_hosts,
+            "disabled_hosts": disabled_hosts,
+        }
+        if enabled:
+            _add_interface(proxy, host)
+            _add_services(proxy, host)
+        elif enabled is None:
+            proxy["reason"] = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
+        yield proxy
+
+
+def _add_interface(proxy: MetadataProxy, host: Host) -> None:
+    link = host.link(INTERFACE)
+    if link is None:
+        proxy["link_exists"] = False if host.lacks_link(INTERFACE) else None
+        return
+    proxy["link_exists"] = True
+    proxy["link_up"] = link["admin_up"]
+    if host.state("addresses") == "known":
+        proxy["has_address"] = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
+    counters = host.facts["link_counters"].get(INTERFACE, link)
+    if counters["delta"]:
+        proxy["new_packets"] = counters["delta"]["rx_packets"]
+    if host.state("neighbours") == "known":
+        # To answer a VM, the host has to resolve its address on this interface.
+        has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
+        proxy["unanswered"] = 0 if has_answered else counters["rx_packets"]
+
+
+def _add_services(proxy: MetadataProxy, host: Host) -> None:
+    metadata = host.facts["metadata"] or _NO_METADATA
+    proxy["agent_running"] = host.agent["running"]
+    proxy["address_was_set"] = metadata["address_was_set"]
+    proxy["listens"] = _is_listening(host, PORT)
+    proxy["nova_result"] = metadata["nova_result"]
+    server = nova_server(host)
+    if server is None:
+        return
+    address, _colon, port = server.rpartition(":")
+    proxy["nova_server"] = server
+    proxy["nova_is_local"] = ip.is_loopback(address)
+    # The list of sockets settles this without a second round.
+    if proxy["nova_result"] is None and proxy["nova_is_local"] and _is_listening(host, int(port)) is False:
+        proxy["nova_result"] = "refused"
+
+
+def _is_listening(host: Host, port: int) -> bool | None:
+    if port in host.facts["namespace_ports"].get("", ()):
+        return True
+    lists_all_sockets = "" in host.facts["namespace_ports"] and host.is_complete("sockets")
+    return False if lists_all_sockets else None

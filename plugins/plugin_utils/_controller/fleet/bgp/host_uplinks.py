@@ -1,0 +1,116 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Uplinks that end on the gateway itself: a veth pair between a virtual router and the host, which routes for it without BGP."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.routes import Route
+from .....module_utils._host.facts.topology import RouterPort
+from .. import ip, listed
+from ..agent.bindings import Binding
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..underlay.packet_filter import verdict_of
+from ..underlay.packet_matches import Packet, is_within
+from ..underlay.routing import egress
+
+
+class HostUplink(HostEntry):
+    interface: Annotated[str, "The interface that is bound to the router port."]
+    key: Annotated[str, "UUID of the port."]
+    address: Annotated[str, "The port's address."]
+    networks: Annotated[list[str] | None, "The networks that the host routes to that address."]
+    forwards: Annotated[bool | None, "The kernel forwards IPv4 packets."]
+    outbound_rule: Annotated[str | None, "The firewall rule that stops all new traffic from these networks; empty if there is none."]
+    inbound_rule: Annotated[str | None, "The rule that stops all new traffic to them; empty if there is none."]
+
+
+class HostUplinkFacts(TypedDict):
+    host_uplinks: Annotated[list[HostUplink] | None, "Uplinks whose next hop is their own host; null when the API returned nothing."]
+
+
+_EVIDENCE = ("underlay.ip_route", "underlay.resources", "underlay.firewall")
+# A firewall that lets none of these through is closed. One that lets some through is somebody's policy.
+_TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
+
+
+def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+    shared = fleet.shared("topology.routers")
+    if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
+        return {"host_uplinks": (None, about("unknown", fleet.topology_reason, _EVIDENCE, shared))}
+    return {"host_uplinks": (list(_host_uplinks(fleet, bindings)), about("known", "", _EVIDENCE, shared))}
+
+
+def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]:
+    ports = {port["id"]: port for port in listed.router_ports(fleet)}
+    for binding in bindings:
+        port = ports.get(binding["key"])
+        if port is None or not port["address"] or binding["purpose"] != "uplink":
+            continue
+        host = fleet.by_name[binding["host"]]
+        address = port["address"].partition("/")[0]
+        routes = [route for route in host.routes if route["gateway"] == address]
+        if _ends_on_host(host, binding["interface"], port, bool(routes)):
+            yield _host_uplink(host, binding, address, routes)
+
+
+def _ends_on_host(host: Host, interface: str, port: RouterPort, is_next_hop: bool) -> bool:
+    """Whether the uplink is a veth pair on the host, and the host, rather than a network card, is what its other end leads to."""
+    link = host.link(interface)
+    far_end = host.link(link["parent"]) if link and link["kind"] == "veth" else None
+    if far_end is None:
+        return False
+    if is_next_hop:
+        return True
+    bridge = far_end["master"]
+    bridge_ports = [other for other in (host.links or {}).values() if other["master"] == bridge]
+    if bridge and len(bridge_ports) > 1:
+        return False
+    host_side = bridge or far_end["name"]
+    return any(own.link == host_side and is_within(own.address, port["network"] or "") for own in host.sources)
+
+
+def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]) -> HostUplink:
+    uplink = HostUplink(
+        host=host.name,
+        interface=binding["interface"],
+        key=binding["key"],
+        address=address,
+        networks=[route["destination"] for route in routes],
+        forwards=host.facts["ip_forward"],
+        outbound_rule=None,
+        inbound_rule=None,
+        reason=None,
+    )
+    if not routes and host.state("routes") != "known":
+        return {**uplink, "networks": None, "reason": host.why("routes")}
+    if host.facts["firewall"] is None or not host.is_complete("firewall"):
+        return {**uplink, "reason": host.why("firewall")}
+    uplink["outbound_rule"], uplink["inbound_rule"] = _stopping_rules(host, routes)
+    return uplink
+
+
+def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
+    """The rules that stop traffic from and to the first routed network."""
+    network = ip.network(routes[0]["destination"]) if routes else None
+    if network is None:
+        return "", ""
+    vm_address = str(network[network.num_addresses // 2])
+    inner_link = routes[0]["link"] or ""
+    outer_link = egress(host, "").link
+    outbound = Packet("", source=vm_address, link=inner_link, forwarded_by=outer_link)
+    inbound = Packet("", destination=vm_address, link=outer_link, forwarded_by=inner_link)
+    return _stopping_rule(host, outbound), _stopping_rule(host, inbound)
+
+
+def _stopping_rule(host: Host, packet: Packet) -> str:
+    firewall = host.facts["firewall"]
+    if firewall is None:
+        return ""
+    verdicts = [verdict_of(firewall, packet._replace(protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
+    is_closed = all(verdict.outcome in ("drop", "reject") for verdict in verdicts)
+    return verdicts[0].rule if is_closed else ""

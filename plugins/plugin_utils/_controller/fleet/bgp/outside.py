@@ -1,0 +1,79 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cloud's way to the outside as a whole. Packets may leave by one uplink and come back by another, so only the sum counts."""
+
+from __future__ import annotations
+
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.links import Growth
+from .. import listed
+from ..agent.bindings import Binding
+from ..entry import Lists, about
+from ..index import Fleet
+
+
+class Outside(TypedDict):
+    uplinks: Annotated[list[str] | None, "The uplinks of virtual routers, as 'INTERFACE on HOST'."]
+    sees_all_uplinks: Annotated[bool, "No live host outside the inventory has a port of these routers, as far as NSDB is known."]
+    has_static_default: Annotated[bool, "NSDB shows that one of these routers has a default route that was not learned by BGP."]
+    sampled_twice: Annotated[bool | None, "The counters of all uplinks were sampled twice."]
+    sent: Annotated[int | None, "Packets that left by the uplinks between the two samples (count)."]
+    received: Annotated[int | None, "Packets that came in by them (count)."]
+    seconds: Annotated[float | None, "Time between the samples, in seconds."]
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
+
+
+class OutsideFacts(TypedDict):
+    outside: Annotated[Outside, "Traffic between the cloud and the outside."]
+
+
+def build(fleet: Fleet, bindings: list[Binding]) -> Lists:
+    router_of = {port["id"]: port["device"] for port in listed.router_ports(fleet)}
+    uplinks = [binding for binding in bindings if binding["purpose"] == "uplink" and binding["key"] in router_of]
+    routers = {router_of[uplink["key"]] for uplink in uplinks}
+    edge_ports = {port_id for port_id, router in router_of.items() if router in routers}
+    outside = Outside(
+        uplinks=[f"{uplink['interface']} on {uplink['host']}" for uplink in uplinks],
+        sees_all_uplinks=not _is_bound_elsewhere(fleet, edge_ports),
+        has_static_default=_has_static_default(fleet, routers),
+        sampled_twice=None,
+        sent=None,
+        received=None,
+        seconds=None,
+        reason=None,
+    )
+    if fleet.topology["ports"] is None or fleet.topology["bindings"] is None:
+        outside["uplinks"] = None
+        outside["reason"] = fleet.topology_reason
+    else:
+        _add_traffic(outside, fleet, uplinks)
+    shared = [{"host": host, "item": "underlay.ip_link"} for host in sorted({uplink["host"] for uplink in uplinks})]
+    return {"outside": (outside, about(shared=shared))}
+
+
+def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:
+    dead_hosts = {host["id"] for host in listed.hosts(fleet) if host["alive"] is False}
+    return any(not binding.host and binding.port in port_ids and binding.host_id not in dead_hosts for binding in fleet.bindings)
+
+
+def _has_static_default(fleet: Fleet, routers: set[str | None]) -> bool:
+    defaults = [route for route in fleet.topology["routes"] or () if route["destination"] == "0.0.0.0/0" and route["type"] == "normal"]
+    return any(route["router"] in routers and route["learned"] is False for route in defaults)
+
+
+def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None:
+    growths: list[Growth | None] = []
+    for uplink in uplinks:
+        host = fleet.by_name[uplink["host"]]
+        if uplink["link_exists"] is None:
+            outside["reason"] = host.why("links")
+            return
+        counters = host.facts["link_counters"].get(uplink["interface"])
+        if counters:
+            growths.append(counters["delta"])
+    measured = [growth for growth in growths if growth and growth["rx_packets"] is not None]
+    outside["sampled_twice"] = len(measured) == len(growths)
+    outside["sent"] = sum(growth["tx_packets"] or 0 for growth in measured)
+    outside["received"] = sum(growth["rx_packets"] or 0 for growth in measured)
+    outside["seconds"] = max((growth["seconds"] for growth in measured), default=0)

@@ -1,0 +1,117 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Linux bonds, teams and the cards of Open vSwitch, by the carrier of each member. A bond without link monitoring calls a dead one up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.bonds import Bond
+from .....module_utils._host.facts.links import Link
+from .....module_utils._host.parsers._parsed import blank
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from .links import LinkUses
+
+
+class Bundle(HostEntry):
+    name: Annotated[str | None, "The bond or team; ovs-system for the cards of Open vSwitch."]
+    up: Annotated[bool | None, "It has a link."]
+    used_for: Annotated[list[str] | None, "What it, or an interface on top of it, carries."]
+    down_members: Annotated[list[str] | None, "Members without a link."]
+    live_members: Annotated[int | None, "Members with a link (count)."]
+    dead_senders: Annotated[list[str] | None, "Members without a carrier over which the bond still sends."]
+    min_links: Annotated[int | None, "The bond is down while fewer members than this have a link (count)."]
+    failures: Annotated[int | None, "Link failures of its members since they joined (count)."]
+    new_failures: Annotated[int | None, "Those between the two samples (count)."]
+    uptime_s: Annotated[float | None, "Seconds since the host booted."]
+
+
+class BundleFacts(TypedDict):
+    bundles: Annotated[list[Bundle], "Bonds, teams and cards of Open vSwitch; a null entry for a host where they are unknown."]
+
+
+_OPEN_VSWITCH = "ovs-system"
+
+
+def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+    bundles: list[Bundle] = []
+    for host in fleet.hosts:
+        bundles += _bundles_of(host, link_uses.get(host.name, {}))
+    return {"bundles": (bundles, about(evidence=["underlay.resources", "underlay.ip_link"]))}
+
+
+def _bundles_of(host: Host, link_uses: LinkUses) -> Iterator[Bundle]:
+    if host.facts["bonds"] is None:
+        yield {**blank(Bundle), "host": host.name, "reason": host.why("bonds")}
+    bonds = {bond["name"]: bond for bond in host.facts["bonds"] or ()}
+    members_by_master = _members_by_master(host)
+    for name in sorted(bonds.keys() | members_by_master.keys()):
+        members = members_by_master.get(name, [])
+        bundle = _bundle(host, name, members, _uses_above(host, name, link_uses))
+        if name in bonds:
+            _add_bond_status(bundle, bonds[name], host)
+        if name != _OPEN_VSWITCH or bundle["used_for"]:
+            yield bundle
+
+
+def _members_by_master(host: Host) -> dict[str, list[Link]]:
+    links = host.links or {}
+    members: dict[str, list[Link]] = {}
+    for link in links.values():
+        master = links.get(link["master"] or "")
+        if master is None:
+            continue
+        is_card_of_switch = master["name"] == _OPEN_VSWITCH and link["kind"] == "ether"
+        if is_card_of_switch or master["kind"] in ("bond", "team"):
+            members.setdefault(master["name"], []).append(link)
+    return members
+
+
+def _uses_above(host: Host, name: str, link_uses: LinkUses) -> list[str]:
+    """The uses of a bundle, which include those of its VLANs, and of the bridge that it is in."""
+    links = host.links or {}
+    if name == _OPEN_VSWITCH:
+        carried = [link["name"] for link in links.values() if link["kind"] == "openvswitch"]
+    else:
+        stacked = [link for link in links.values() if name in (link["name"], link["parent"])]
+        carried = [name, *(link["master"] or "" for link in stacked)]
+    return sorted({use for upper in carried for use in link_uses.get(upper, ())})
+
+
+def _bundle(host: Host, name: str, members: list[Link], used_for: list[str]) -> Bundle:
+    """A bundle as the carriers of its members show it."""
+    down_members = [member["name"] for member in members if not member["carrier"]]
+    live_members = len(members) - len(down_members)
+    return Bundle(
+        host=host.name,
+        name=name,
+        up=live_members > 0,
+        used_for=used_for,
+        down_members=down_members,
+        live_members=live_members,
+        dead_senders=[],
+        min_links=0,
+        failures=0,
+        new_failures=0,
+        uptime_s=host.own_info["uptime_s"],
+        reason=None,
+    )
+
+
+def _add_bond_status(bundle: Bundle, bond: Bond, host: Host) -> None:
+    """Add what the bonding driver believes."""
+    members = [member["name"] for member in bond["members"]]
+    without_carrier = set(bundle["down_members"] or ())
+    unnoticed = without_carrier.difference(bond["down_members"])
+    down_members = without_carrier.union(bond["down_members"])
+    senders = [bond["active"]] if "active-backup" in (bond["mode"] or "") else members
+    bundle["up"] = bond["up"]
+    bundle["down_members"] = sorted(down_members)
+    bundle["live_members"] = len(set(members) - down_members)
+    bundle["dead_senders"] = sorted(unnoticed.intersection(senders))
+    bundle["min_links"] = bond["min_links"] or 0
+    bundle["failures"] = sum(member["failures"] or 0 for member in bond["members"])
+    bundle["new_failures"] = sum(host.facts["member_failures"].get(member, 0) for member in members)

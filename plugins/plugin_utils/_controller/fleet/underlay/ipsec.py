@@ -1,0 +1,74 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The IPsec policies that apply to a host's tunnel packets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Annotated, TypedDict
+
+from .....module_utils._host.facts.ipsec import Policy
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from ..overlay.tunnels import Endpoint
+from .packet_matches import Packet, is_within
+from .required_traffic import tunnel_packet
+
+
+class TunnelPolicies(HostEntry):
+    blocked: Annotated[list[str] | None, "Peers to or from which a policy blocks tunnel packets."]
+    one_sided: Annotated[list[str] | None, "Peers whose tunnel packets this host protects by IPsec, while they have no such policy."]
+
+
+class IpsecFacts(TypedDict):
+    tunnel_policies: Annotated[list[TunnelPolicies], "For each agent host that was asked for its IPsec policies, what they do to tunnels."]
+
+
+def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]]) -> Lists:
+    """Both by host: its tunnel endpoint, and the peers that it probes."""
+    return {"tunnel_policies": (_tunnel_policies(fleet, endpoints, peers), about(evidence=["underlay.ipsec"]))}
+
+
+def _tunnel_policies(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]]) -> Iterator[TunnelPolicies]:
+    for host in fleet.agents:
+        if host.state("ipsec") == "not_applicable":
+            continue
+        if host.state("ipsec") != "known":
+            yield TunnelPolicies(host=host.name, blocked=None, one_sided=None, reason=host.why("ipsec"))
+            continue
+        compared = peers.get(host.name, []) if host.facts["ipsec"] else []
+        yield _policies_of(host, [fleet.by_name[name] for name in compared], endpoints)
+
+
+def _policies_of(host: Host, peers: list[Host], endpoints: Mapping[str, Endpoint]) -> TunnelPolicies:
+    blocked = []
+    one_sided = []
+    for peer in peers:
+        own_actions = _actions(host, peer, endpoints)
+        if "block" in own_actions:
+            blocked.append(peer.name)
+        elif "protect" in own_actions and peer.state("ipsec") == "known" and "protect" not in _actions(peer, host, endpoints):
+            one_sided.append(peer.name)
+    return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided, reason=None)
+
+
+def _actions(host: Host, peer: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:
+    """What the host does with tunnel packets to and from a peer."""
+    own = endpoints[host.name]
+    sent = tunnel_packet(host, own["zone_type"], str(own["address"]), str(endpoints[peer.name]["address"]))
+    policies = host.facts["ipsec"] or []
+    return {_action(policies, "out", sent), _action(policies, "in", sent.reversed())}
+
+
+def _action(policies: list[Policy], direction: str, packet: Packet) -> str:
+    selecting = [policy for policy in policies if policy["direction"] == direction and _selects(policy, packet)]
+    if not selecting:
+        return "bypass"
+    return min(selecting, key=lambda policy: policy["priority"])["action"]
+
+
+def _selects(policy: Policy, packet: Packet) -> bool:
+    if policy["narrowed"] or policy["protocol"] not in (None, packet.protocol) or policy["port"] not in (None, packet.port):
+        return False
+    return bool(is_within(packet.source, policy["source"]) and is_within(packet.destination, policy["destination"]))
