@@ -48,7 +48,7 @@ get their known truth. `make demo-real` lists and shows them.
 | Neutron | security groups, SNAT and floating addresses made through `/neutron` | Neutron and Nova with an agent |
 | tools | `mm-dpctl`, `mm-trace`, `mn-conf`, `midonet-cli`, and the opt-in tools of `trace` | |
 
-Known gaps on these clouds: the checks of metadata have seen a real proxy only while it was listening, and without Nova. Pings through security groups
+Known gaps on these clouds: metadata was only seen with a listening proxy, and without Nova. Pings through security groups
 leave no flow, so a `trace` of them needs `midonet_capture` to say that the path works. Restarts by hand count towards a restart loop.
 
 ## Known faults
