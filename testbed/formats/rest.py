@@ -16,9 +16,9 @@ KINDS = {
     "hosts": "Host", "interfaces": "Interface", "bindings": "HostInterfacePort", "tunnel_zones": "TunnelZone", "members": "TunnelZoneHost",
     "routers": "Router", "ports": "Port", "routes": "Route", "bridges": "Bridge", "subnets": "DhcpSubnet", "dhcp_hosts": "DhcpHost",
     "mac_ports": "MacPort", "ip_macs": "IP4Mac", "chains": "Chain", "rules": "Rule", "traces": "TraceRequest",
-    "bgp_peers": "BgpPeer", "bgp_networks": "BgpNetwork", "bgps": "Bgp", "ad_routes": "AdRoute",
+    "bgp_peers": "BgpPeer", "bgp_networks": "BgpNetwork", "bgps": "Bgp", "ad_routes": "AdRoute", "vteps": "VTEP",
 }  # fmt: skip
-ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces")
+ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces", "vteps")
 # Objects that the API gives by their identity, but in no list of their own.
 SINGLE = ("bgps",)
 BELOW = {
@@ -35,11 +35,11 @@ VERSIONS = {
     "legacy": {"Application": (4, 5), "SystemState": (1, 2), "Host": (2, 3), "Router": (1, 2), "Port": (1, 2), "Bridge": (1, 2, 3),
           "DhcpSubnet": (1, 2), "DhcpHost": (1, 2), "MacPort": (2, 1), "Rule": (1, 2)},
     "v5": {"Application": (5,), "SystemState": (2,), "Host": (3,), "Router": (3,), "Port": (3, 4), "Bridge": (4, 5), "DhcpSubnet": (2,),
-          "DhcpHost": (2,), "MacPort": (2,), "Rule": (2,)},
+          "DhcpHost": (2,), "MacPort": (2,), "Rule": (2,), "VTEP": (2,)},
 }  # fmt: skip
 NO_PLAIN_JSON = ("DhcpSubnet", "DhcpHost", "HostInterfacePort", "TunnelZoneHost")
 # 5.x: these take exactly one type, which may be a wildcard, and answer */* in application/json.
-ONE_TYPE = ("Host", "TunnelZone", "Router", "Port", "Bridge", "Chain", "Rule", "TraceRequest", "BgpPeer", "BgpNetwork")
+ONE_TYPE = ("Host", "TunnelZone", "Router", "Port", "Bridge", "Chain", "Rule", "TraceRequest", "BgpPeer", "BgpNetwork", "VTEP")
 JSON = "application/json"
 ERROR = "application/vnd.org.midonet.Error-v1+json"
 CONSTANTS = {

@@ -120,6 +120,7 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
 type {_CONDITION_OLD} id chainId type action meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}
 """,
     "TraceRequest": "id name deviceType deviceId condition creationTimestampMs limit enabled=false uri@traces/{id}",
+    "VTEP": "managementIp managementPort name description connectionState tunnelIpAddrs tunnelZoneId",
 }
 
 # 5.x, as 5.6.0 has it.
@@ -181,4 +182,5 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
 type {_CONDITION} id chainId type meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}
 """,
     "TraceRequest": "id name deviceType deviceId condition creationTimestampMs limit enabled=false uri@traces/{id}",
+    "VTEP": "managementIp managementPort name description connectionState tunnelIpAddrs tunnelZoneId",
 }

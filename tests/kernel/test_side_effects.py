@@ -43,6 +43,7 @@ PARAMETERS = {
     "path_from": "10.0.0.11",
     "path_peers": "192.0.2.12",
     "path_to": "10.0.0.12",
+    "nova_server": "192.0.2.10:8775",
     "server_addresses": "192.0.2.10",
     "server_payload": 1472,
     "tunnel_address": "192.0.2.11",

@@ -81,6 +81,8 @@ def lists(api: rest.Api) -> str:
     client.get("/chains", "collection.Chain-v1", lean=True)
     client.get("/traces", "collection.TraceRequest-v1")
     client.get("/system_state", "SystemState-v2")
+    if any(zone.get("type") == "vtep" for zone in zones):
+        client.get("/vteps", "collection.VTEP-v2", "collection.VTEP-v1")
     return client.text
 
 

@@ -82,8 +82,8 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     needs = {need: "x" for item in items for need in item.needs}
     told = answers(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
-    # some hosts ping the servers.
-    sometimes = {"nsdb.cassandra_connect", "underlay.ping_servers"}
+    # some hosts ping the servers. No simulated agent serves metadata.
+    sometimes = {"agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
     printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "topology.neutron"} - sometimes
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
@@ -99,6 +99,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
     printed = {one.item for rounds in heavy(generation).values() for outputs in rounds for one in outputs}
     declared = {item.id for item in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if item.effect == "reads"}
     assert declared - printed == {
+        "agent.nova_connect",
         "bgp.paths",
         "bgp.zebra",
         "overlay.open_vswitch",
