@@ -21,7 +21,7 @@ description:
 notes:
   - Runs the commands C(api.http), C(overlay.bindings), C(overlay.hosts), C(overlay.tunnel_zones), C(topology.host_bindings),
     C(topology.machines), C(topology.neutron), C(topology.neutron_copy), C(topology.rest), C(topology.rest_details),
-    C(topology.routers), C(topology.subnets).
+    C(topology.routers), C(topology.rules), C(topology.subnets), C(topology.way).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
   - module: midonet.diagnostics.host_bindings_info
@@ -99,6 +99,11 @@ topology:
         name: {description: Name., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
         asn: {description: 'AS number; null when it has none, and in MidoNet before 5.0.', type: int}
+        in_filters: {description: 'UUIDs of the chains before routing, in order; only from the REST API.', type: list,
+          elements: str}
+        out_filters: {description: 'UUIDs of the chains after routing, in order; only from the REST API.', type: list,
+          elements: str}
+        load_balancer: {description: UUID of its load balancer., type: str}
     ports:
       description: Ports of the virtual routers.
       type: list
@@ -140,6 +145,9 @@ topology:
           contains:
             address: {description: The peer's address., type: str}
             state: {description: State of the session in lower case., type: str}
+        container: {description: UUID of the service container behind it (5.x)., type: str}
+        redirects: {description: 'Whether it has a service insertion, or puts frames into VXLAN for a peered router.',
+          type: bool}
     bridges:
       description: Virtual bridges (Neutron networks); null if the REST API was not queried.
       type: list
@@ -206,7 +214,7 @@ topology:
         peer: {description: UUID of the BGP peer (2015.06)., type: str}
         network: {description: The network in CIDR notation., type: str}
     routes:
-      description: Routes of virtual routers (in a fleet run, only BGP routers); null if not requested.
+      description: Routes of virtual routers; null if not requested.
       type: list
       elements: dict
       contains:
@@ -245,6 +253,13 @@ topology:
         dns_servers: {description: Addresses of name servers., type: list, elements: str}
         mtu: {description: 'Announced MTU, in bytes; null if the agent chooses it.', type: int}
         enabled: {description: Whether it is enabled., type: bool}
+        routes:
+          description: Routes in option 121.
+          type: list
+          elements: dict
+          contains: &id003
+            destination: {description: 'Destination, with prefix length.', type: str}
+            gateway: {description: Next hop., type: str}
     leases:
       description: DHCP assignments; null if not requested.
       type: list
@@ -253,7 +268,15 @@ topology:
         mac: {description: The VM's MAC address., type: str}
         address: {description: Its address., type: str}
         name: {description: Its name., type: str}
+        options:
+          description: Its extra options.
+          type: list
+          elements: dict
+          contains:
+            name: {description: Its name or code., type: str}
+            value: {description: Its value; *** unless it is a small number or made of addresses., type: str}
         bridge: {description: UUID of the bridge., type: str}
+        subnet: {description: 'Its subnet, as in the API''s paths (10.0.0.0_24).', type: str}
     table_entries:
       description: Entries in the bridges' MAC and ARP tables; null if not requested.
       type: list
@@ -274,19 +297,78 @@ topology:
         position: {description: 'Position in the chain, starting at 1.', type: int}
         type: {description: 'accept, drop, reject, return, jump, dnat, snat, rev_dnat, rev_snat, …', type: str}
         ether_type: {description: EtherType; null means any., type: int}
+        source_mac: {description: 'Source MAC address, with /mask if it has one; null means any.', type: str}
+        destination_mac: {description: 'Destination MAC address, with /mask if it has one; null means any.', type: str}
+        vlan: {description: Outer VLAN tag; null means any., type: int}
+        untagged: {description: Whether it matches only frames without a VLAN tag., type: bool}
         protocol: {description: IP protocol number; null means any., type: int}
+        tos: {description: Type of service; null means any., type: int}
+        fragments: {description: 'any, header, nonheader or unfragmented; null if not reported.', type: str}
         source: {description: Source network; null means any., type: str}
         destination: {description: Destination network; null means any., type: str}
-        source_ports: {description: First and last source port; null means any., type: list, elements: int}
-        destination_ports: {description: First and last destination port; null means any., type: list, elements: int}
+        source_ports: {description: 'First and last source port, or ICMP type; null means any.', type: list, elements: int}
+        destination_ports: {description: 'First and last destination port, or ICMP code; null means any.', type: list,
+          elements: int}
         source_group: {description: UUID of a group of source addresses., type: str}
         destination_group: {description: UUID of a group of destination addresses., type: str}
+        quoted_source: {description: Source network of the packet that an ICMP error quotes., type: str}
+        quoted_destination: {description: Destination network of the packet that an ICMP error quotes., type: str}
+        in_ports: {description: UUIDs of the ports by which the packet may have entered the device., type: list, elements: str}
+        out_ports: {description: UUIDs of the ports by which it may leave the device., type: list, elements: str}
+        port_group: {description: UUID of a group with the port at which it entered the cloud., type: str}
+        in_port_group: {description: UUID of a group with the port by which it entered the device., type: str}
+        out_port_group: {description: UUID of a group with the port by which it leaves the device., type: str}
+        traversed_device: {description: UUID of a device that it has passed., type: str}
+        destination_rewritten: {description: Whether it matches only if this device has changed the destination., type: bool}
         forward_flow: {description: Whether it matches only the forward direction of a connection., type: bool}
         return_flow: {description: Whether it matches only the return direction of a connection., type: bool}
         inverted: {description: 'Names of the inverted matches; all: the whole rule.', type: list, elements: str}
         jump_chain: {description: UUID of the chain that it jumps to., type: str}
         targets: {description: 'NAT target addresses: one, or first and last.', type: list, elements: str}
-        other: {description: Other match fields that the API returned., type: list, elements: str}
+        target_ports: {description: First and last port of each target; 0 and 0 for static NAT., type: list, elements: list}
+        action: {description: 'What follows the NAT: accept, continue or return.', type: str}
+        other: {description: Fields that are set and that this collection does not know., type: list, elements: str}
+    group_members:
+      description: Members of address groups and port groups; null if not requested.
+      type: list
+      elements: dict
+      contains:
+        group: {description: UUID of the address group or port group., type: str}
+        member: {description: 'An IP address, or the UUID of a port.', type: str}
+    load_balancers:
+      description: Null unless all four lists were read.
+      type: dict
+      contains:
+        balancers:
+          description: Load balancers.
+          type: list
+          elements: dict
+          contains: &id002
+            id: {description: UUID., type: str}
+            admin_up: {description: Whether it is enabled., type: bool}
+            balancer: {description: UUID of the load balancer of a pool or VIP., type: str}
+            pool: {description: UUID of the pool of a VIP or member., type: str}
+            address: {description: Address of a VIP or member., type: str}
+            port: {description: Its TCP port., type: int}
+            weight: {description: A member's share of the connections., type: int}
+            status: {description: 'A member''s status in lower case: inactive if its health monitor fails.', type: str}
+        pools:
+          description: Their pools.
+          type: list
+          elements: dict
+          contains: *id002
+        vips:
+          description: Their virtual addresses.
+          type: list
+          elements: dict
+          contains: *id002
+        members:
+          description: The members of the pools.
+          type: list
+          elements: dict
+          contains: *id002
+    complete_lists: {description: 'The API paths whose lists were read in full, such as /chains/ID/rules. This tells an
+        empty list from one that was not read.', type: list, elements: str}
     neutron:
       description: Neutron's own lists; null when they were not requested.
       type: dict
@@ -295,7 +377,7 @@ topology:
           description: Networks.
           type: list
           elements: dict
-          contains: &id002
+          contains: &id004
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
@@ -303,7 +385,7 @@ topology:
           description: Ports.
           type: list
           elements: dict
-          contains: &id003
+          contains: &id005
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
@@ -314,11 +396,14 @@ topology:
             kind: {description: 'Its device_owner, such as compute:nova.', type: str}
             host: {description: The host that it is bound to; only administrators see it., type: str}
             admin_up: {description: Whether it is administratively up., type: bool}
+            device: {description: UUID of the VM or router that it belongs to., type: str}
+            port_security: {description: Whether port security is enabled; null if not reported., type: bool}
+            address_pairs: {description: Other addresses or networks that it may use., type: list, elements: str}
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains: &id004
+          contains: &id006
             id: {description: UUID., type: str}
             group: {description: 'UUID of its group, or the name if the client prints names.', type: str}
             direction: {description: ingress (to the port) or egress; null if not reported., type: str}
@@ -331,27 +416,37 @@ topology:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains: &id005
+          contains: &id007
             id: {description: UUID., type: str}
             address: {description: The external address., type: str}
             fixed_address: {description: 'The associated fixed address, if any.', type: str}
             port: {description: UUID of the port that has that address., type: str}
+            router: {description: UUID of the router that translates it; null if not reported., type: str}
         security_groups:
           description: Security groups.
           type: list
           elements: dict
-          contains: &id006
+          contains: &id008
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
         routers:
           description: Routers.
           type: list
           elements: dict
-          contains:
+          contains: &id009
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             status: {description: 'active, down, build or error.', type: str}
             admin_up: {description: Whether it is administratively up., type: bool}
+            gateway_port: {description: 'UUID of its port on an external network; null if it has none, or not reported.',
+              type: str}
+            snat: {description: 'Whether its gateway translates source addresses; null without a gateway, or if not reported.',
+              type: bool}
+            routes:
+              description: Its extra routes.
+              type: list
+              elements: dict
+              contains: *id003
         agents:
           description: Agents.
           type: list
@@ -365,35 +460,56 @@ topology:
         changing: {description: UUIDs of objects that changed in MidoNet while Neutron was listing., type: list, elements: str}
         error: {description: 'Why lists are missing: no client, no credentials, or the client''s error.', type: str}
     neutron_copy:
-      description: Neutron's objects as MidoNet stores them; null when they were not requested. A list that was not read
-        in full is null.
+      description: What Neutron sent to MidoNet; null when it was not requested. Agents do not read this, but the objects
+        that were made from it.
       type: dict
       contains:
         networks:
           description: Networks.
           type: list
           elements: dict
-          contains: *id002
+          contains: *id004
         ports:
           description: Ports.
           type: list
           elements: dict
-          contains: *id003
+          contains: *id005
         security_group_rules:
           description: Security group rules; null if not listed.
           type: list
           elements: dict
-          contains: *id004
+          contains: *id006
         floating_ips:
           description: Floating IPs; null if not listed.
           type: list
           elements: dict
-          contains: *id005
+          contains: *id007
         security_groups:
           description: Security groups.
           type: list
           elements: dict
-          contains: *id006
+          contains: *id008
+        routers:
+          description: Routers.
+          type: list
+          elements: dict
+          contains: *id009
+        subnets:
+          description: Subnets.
+          type: list
+          elements: dict
+          contains:
+            id: {description: UUID., type: str}
+            name: {description: Name., type: str}
+            network: {description: UUID of its network., type: str}
+            prefix: {description: Its addresses in CIDR notation., type: str}
+            gateway: {description: Default gateway., type: str}
+            dhcp: {description: Whether DHCP is enabled., type: bool}
+            routes:
+              description: Its host routes.
+              type: list
+              elements: dict
+              contains: *id003
   sample:
     hosts:
       - id: 1538307e-4248-58fe-9e8e-ced3147dfde0
@@ -409,7 +525,13 @@ topology:
     host_bindings: null
     listed_hosts: null
     routers:
-      - {id: 2eeccce9-c77e-56ef-bb96-3414788c985f, name: MidoNet Provider Router, admin_up: true, asn: 64513}
+      - id: 2eeccce9-c77e-56ef-bb96-3414788c985f
+        name: MidoNet Provider Router
+        admin_up: true
+        asn: 64513
+        in_filters: []
+        out_filters: []
+        load_balancer: null
     ports:
       - {id: b1f04378-f985-57e9-8084-c8089e46fa42, device: 2eeccce9-c77e-56ef-bb96-3414788c985f, admin_up: true, plugged: true,
         mac: '02:bb:bb:00:00:1f', address: 203.0.113.31, network: 203.0.113.0/24, peer: null}
@@ -432,6 +554,8 @@ topology:
         host_id: 1538307e-4248-58fe-9e8e-ced3147dfde0
         bgp_sessions:
           - {address: 203.0.113.2, state: established}
+        container: null
+        redirects: false
     bridges: null
     chains: null
     traces: null
@@ -448,6 +572,9 @@ topology:
     leases: null
     table_entries: null
     rules: null
+    group_members: null
+    load_balancers: null
+    complete_lists: [/ports, /routers, /routers/2eeccce9-c77e-56ef-bb96-3414788c985f/bgp_peers, /routers/2eeccce9-c77e-56ef-bb96-3414788c985f/bgp_networks]
     neutron: null
     neutron_copy: null
 about:

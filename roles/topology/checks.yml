@@ -90,17 +90,73 @@ checks:
 
   - id: topology.sg.chains
     label: missing chains
-    asserts: All rule chains that virtual ports refer to exist.
+    asserts: All rule chains that ports, devices and other chains refer to exist.
     layer: topology
     guide: [G27]
-    subjects: fleet.port_chains
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    where: kind == 'missing_chain'
+    fails_when: problem != '' and vm_count > 0
+    info_when: problem != ''
+    message: &with_vms
+      - when: vm_count > 0
+        text: "{problem} (VMs: {vms})"
+      - "{problem}"
+    remedy: "{fix}"
+    proof: {output: topology.rules, line: jumpChainId}
+
+  - id: topology.translation
+    label: objects that MidoNet lacks
+    asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
+    layer: topology
+    guide: [G26, G27]
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    where: kind in ['not_made', 'too_open']
+    fails_when: problem != '' and vm_count > 0 and kind == 'not_made'
+    warns_when: problem != '' and vm_count > 0
+    info_when: problem != ''
+    message: *with_vms
+    remedy: "{fix}"
+    proof: {output: topology.neutron_copy, line: '{key}'}
+
+  - id: topology.disabled
+    label: disabled routers and networks
+    asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
+    layer: topology
+    guide: [G40]
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    where: kind == 'disabled'
+    # Only a warning, because somebody may have meant it.
+    warns_when: problem != '' and vm_count > 0
+    message: *with_vms
+    remedy: "{fix}"
+    proof: {output: topology.rest, line: '{key}'}
+
+  - id: topology.dead_ends
+    label: routes that lead nowhere
+    asserts: The next hops of routers and of DHCP's routes exist, and load balancers have members.
+    layer: topology
+    subjects: fleet.topology_problems
+    subject: {kind: object, name: name, key: key}
+    where: kind in ['dead_end', 'choice']
+    warns_when: problem != '' and vm_count > 0 and kind == 'dead_end'
+    info_when: problem != '' and vm_count > 0
+    message: *with_vms
+    remedy: "{fix}"
+    proof: {output: topology.rules, line: '{key}'}
+
+  - id: topology.coverage
+    label: unread parts of the topology
+    asserts: The routes, rules and DHCP settings of the whole cloud fit into the budget of requests.
+    layer: topology
+    subjects: fleet.topology_coverage
     subject: {kind: fleet}
-    fails_when: dangling_count > 0
-    message:
-      - when: dangling_count > len(dangling)
-        text: bound ports refer to {dangling_count} missing chains, including {dangling}
-      - "bound ports refer to missing chains: {dangling}"
-    remedy: Have Neutron recreate the chains by reapplying each port's groups (openstack port set --security-group GROUP PORT).
+    unknown_when: not complete
+    message: "{reason}"
+    remedy: Raise midonet_api_requests and midonet_api_seconds.
+    proof: {output: topology.rules}
 
   - id: topology.sync
     label: differences from Neutron

@@ -46,16 +46,18 @@ commands:
     redact: api
 
   - id: topology.subnets
-    describes: DHCP settings of the first 500 virtual bridges, from the REST API.
+    describes: DHCP settings and entries of virtual bridges, within a third of midonet_api_requests and midonet_api_seconds.
     groups: [api]
     command: |
       rest_login || exit
-      rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |
-        rest_each /bridges/ID/dhcp collection.DhcpSubnet-v2
+      rest_budget $((${api_requests:-1500} / 3)) $((${api_seconds:-12} / 3))
+      bridges=$(rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)
+      rest_within /bridges/ID/dhcp "$bridges" collection.DhcpSubnet-v2 || exit 0
+      rest_within /bridges/ID/hosts "$(printf '%s\n' "$rest_answers" | rest_subnets)" collection.DhcpHost-v2 || exit 0
     after: topology.rest
     lane: slow
     timeout: 15
-    cap: 2097152
+    cap: 8388608
     redact: api
 
   - id: topology.machines
@@ -72,14 +74,48 @@ commands:
     redact: api
 
   - id: topology.neutron_copy
-    describes: MidoNet's own copy of Neutron's networks, ports, floating addresses and security groups. Needs no OpenStack credentials.
+    describes: >-
+      MidoNet's own copy of Neutron's networks, subnets, routers, ports, floating addresses and security groups. Needs no OpenStack
+      credentials.
     groups: [api]
-    cost: heavy
-    command: rest_login && rest_neutron
+    command: rest_login && together rest_neutron 'rest_get /neutron/subnets' 'rest_get /neutron/routers'
     after: topology.rest
     lane: slow
     timeout: 15
-    cap: 16777216
+    cap: 33554432
+    redact: api
+
+  - id: topology.rules
+    describes: >-
+      Routes, load balancers, the rules of routers, security groups and ports, and the bridges' tables, most valuable first, within two
+      thirds of midonet_api_requests and midonet_api_seconds.
+    groups: [api]
+    script: rules.sh
+    after: topology.rest
+    lane: slow
+    timeout: 20
+    cap: 33554432
+    redact: api
+
+  - id: topology.way
+    describes: For trace and reachability_info, only the routes, rules and tables on the way of the packets in question.
+    groups: [api]
+    rounds: [2]
+    needs:
+      - way_requests
+      - way_routers
+      - way_bridges
+      - way_end_bridges
+      - way_dhcp_bridges
+      - way_balancers
+      - way_chains
+      - way_other_routers
+      - way_other_bridges
+      - way_other_chains
+    script: way.sh
+    lane: slow
+    timeout: 25
+    cap: 33554432
     redact: api
 
   - id: topology.neutron

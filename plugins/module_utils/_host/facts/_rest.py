@@ -16,7 +16,7 @@ from __future__ import annotations
 import re
 from typing import Dict, List, Mapping, NamedTuple, Optional, TypeVar, cast
 
-from ..parsers import http_response
+from ..parsers import _parsed, http_response
 from ..parsers._parsed import TOOL_ERROR, Parsed
 from ..parsers._sections import Section, spans, without_codes
 from ._context import Evidence, Parser
@@ -25,7 +25,8 @@ T = TypeVar("T")
 
 LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
-COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", DETAILS)
+_WAY = "topology.way"
+COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", "topology.machines", "topology.rules", _WAY, DETAILS)
 
 OK = 200
 UNAUTHORIZED = 401
@@ -57,9 +58,12 @@ class Responses:
     def __init__(self, evidence: Evidence) -> None:
         self._evidence = evidence
         self._by_path: Dict[str, Response] = {}
+        self.complete_paths: List[str] = []  # those that were parsed so far, and in full
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
-                self._add_responses_of(command_id)
+                self._add_responses_of(command_id, 1)
+        if evidence.was_collected(_WAY, 2):
+            self._add_responses_of(_WAY, 2)
 
     def get(self, path: str) -> Optional[Response]:
         """The response to a path, or to "login"; None if it was not requested."""
@@ -99,9 +103,9 @@ class Responses:
             self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {parent_kind}")
         return objects if any_was_read else None
 
-    def _add_responses_of(self, command_id: str) -> None:
+    def _add_responses_of(self, command_id: str, round_number: int) -> None:
         # The exit code only reflects the last request.
-        text = self._evidence.text_optional(command_id, accept=None)
+        text = self._evidence.text_optional(command_id, round_number, accept=None)
         if text is None:
             return
         self._evidence.note_error_line(command_id)
@@ -122,10 +126,20 @@ class Responses:
         if response.status in _NO_SUCH_LIST:
             return None
         if response.status == OK:
-            return self._evidence.parse_section(response.command_id, response.body, parse, empty_is_known=False)
+            parse_and_note = self._noting_completeness(response.path, parse)
+            return self._evidence.parse_section(response.command_id, response.body, parse_and_note, empty_is_known=False)
         reason = _why_failed(response.status, parse(response.body.text))
         self._evidence.note_gap(f"{response.command_id}: {response.path}: {reason}")
         return None
+
+    def _noting_completeness(self, path: str, parse: Parser[T]) -> Parser[T]:
+        def parse_and_note(text: str) -> Parsed[T]:
+            parsed = parse(text)
+            if parsed.state == _parsed.OK:
+                self.complete_paths.append(path)
+            return parsed
+
+        return parse_and_note
 
 
 def _is_request(header: str) -> bool:

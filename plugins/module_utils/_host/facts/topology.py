@@ -25,9 +25,11 @@ from ..parsers import (
     http_response,
     midonet_cli,
     neutron_list,
+    rest_balancers,
     rest_bgp,
     rest_bridges,
     rest_chains,
+    rest_groups,
     rest_hosts,
     rest_ports,
     rest_routers,
@@ -76,6 +78,9 @@ class Router(TypedDict):
     name: Annotated[str | None, "Name."]
     admin_up: Annotated[bool | None, "It is enabled."]
     asn: Annotated[int | None, "AS number; null when it has none, and in MidoNet before 5.0."]
+    in_filters: Annotated[list[str], "UUIDs of the chains before routing, in order; only from the REST API."]
+    out_filters: Annotated[list[str], "UUIDs of the chains after routing, in order; only from the REST API."]
+    load_balancer: Annotated[str | None, "UUID of its load balancer."]
 
 
 class RouterPort(TypedDict):
@@ -112,10 +117,22 @@ class Port(TypedDict):
     out_filter: Annotated[str | None, "UUID of the chain for packets to the port."]
     tunnel_key: Annotated[int | None, "The port's tunnel key; 5.2 and later use different keys on the wire."]
     bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of the port's BGP daemon (5.x); null if not reported."]
+    container: Annotated[str | None, "UUID of the service container behind it (5.x)."]
+    redirects: Annotated[bool, "It has a service insertion, or puts frames into VXLAN for a peered router."]
 
 
 class Lease(rest_bridges.Lease):
     bridge: Annotated[str, "UUID of the bridge."]
+    subnet: Annotated[str, "Its subnet, as in the API's paths (10.0.0.0_24)."]
+
+
+class Balancers(TypedDict):
+    """The parts of all load balancers."""
+
+    balancers: Annotated[list[rest_balancers.Part], "Load balancers."]
+    pools: Annotated[list[rest_balancers.Part], "Their pools."]
+    vips: Annotated[list[rest_balancers.Part], "Their virtual addresses."]
+    members: Annotated[list[rest_balancers.Part], "The members of the pools."]
 
 
 class NeutronName(TypedDict):
@@ -132,6 +149,9 @@ class NeutronRouter(TypedDict):
     name: Annotated[str | None, "Name."]
     status: Annotated[str | None, "active, down, build or error."]
     admin_up: Annotated[bool | None, "It is administratively up."]
+    gateway_port: Annotated[str | None, "UUID of its port on an external network; null if it has none, or not reported."]
+    snat: Annotated[bool | None, "Its gateway translates source addresses; null without a gateway, or if not reported."]
+    routes: Annotated[list[rest_bridges.HostRoute], "Its extra routes."]
 
 
 class NeutronPort(TypedDict):
@@ -145,6 +165,9 @@ class NeutronPort(TypedDict):
     kind: Annotated[str | None, "Its device_owner, such as compute:nova."]
     host: Annotated[str | None, "The host that it is bound to; only administrators see it."]
     admin_up: Annotated[bool | None, "It is administratively up."]
+    device: Annotated[str | None, "UUID of the VM or router that it belongs to."]
+    port_security: Annotated[bool | None, "Port security is enabled; null if not reported."]
+    address_pairs: Annotated[list[str], "Other addresses or networks that it may use."]
 
 
 class NeutronAgent(TypedDict):
@@ -156,19 +179,25 @@ class NeutronAgent(TypedDict):
 
 
 class NeutronObjects(TypedDict):
-    """Neutron's objects as MidoNet stores them; null when they were not requested. A list that was not read in full is null."""
+    """Neutron's objects. A list that was not read in full is null."""
 
     networks: Annotated[list[NeutronNetwork] | None, "Networks."]
     ports: Annotated[list[NeutronPort] | None, "Ports."]
     security_group_rules: Annotated[list[neutron_list.Rule] | None, "Security group rules; null if not listed."]
     floating_ips: Annotated[list[neutron_list.FloatingAddress] | None, "Floating IPs; null if not listed."]
     security_groups: Annotated[list[NeutronName] | None, "Security groups."]
+    routers: Annotated[list[NeutronRouter] | None, "Routers."]
+
+
+class NeutronCopy(NeutronObjects):
+    """What Neutron sent to MidoNet; null when it was not requested. Agents do not read this, but the objects that were made from it."""
+
+    subnets: Annotated[list[neutron_list.Subnet] | None, "Subnets."]
 
 
 class Neutron(NeutronObjects):
     """Neutron's own lists; null when they were not requested."""
 
-    routers: Annotated[list[NeutronRouter] | None, "Routers."]
     agents: Annotated[list[NeutronAgent] | None, "Agents."]
     changing: Annotated[list[str] | None, "UUIDs of objects that changed in MidoNet while Neutron was listing."]
     error: Annotated[str | None, "Why lists are missing: no client, no credentials, or the client's error."]
@@ -209,7 +238,7 @@ class Topology(TypedDict):
     ]
     routes: Annotated[
         list[rest_routers.Route] | None,
-        "Routes of virtual routers (in a fleet run, only BGP routers); null if not requested.",
+        "Routes of virtual routers; null if not requested.",
     ]
     interfaces: Annotated[
         list[rest_hosts.Interface] | None,
@@ -222,8 +251,14 @@ class Topology(TypedDict):
         "Entries in the bridges' MAC and ARP tables; null if not requested.",
     ]
     rules: Annotated[list[rest_chains.Rule] | None, "Chain rules; null if not requested."]
+    group_members: Annotated[list[rest_groups.Member] | None, "Members of address groups and port groups; null if not requested."]
+    load_balancers: Annotated[Balancers | None, "Null unless all four lists were read."]
+    complete_lists: Annotated[
+        list[str] | None,
+        "The API paths whose lists were read in full, such as /chains/ID/rules. This tells an empty list from one that was not read.",
+    ]
     neutron: Neutron | None
-    neutron_copy: NeutronObjects | None
+    neutron_copy: NeutronCopy | None
 
 
 class _NeutronOutput(NamedTuple):
@@ -249,6 +284,7 @@ COMMANDS = (_CLI_HOSTS, _CLI_ZONES, _CLI_BINDINGS, _CLI_ROUTERS, *_rest.COMMANDS
 GROUPS = ("api",)
 
 _HOST_BINDINGS_PATH = r"/hosts/(?P<host>[^/]+)/ports"
+_LEASES_PATH = r"/bridges/(?P<bridge>[^/]+)/dhcp/(?P<subnet>[^/]+)/hosts"
 # The path in 5.x, then the one up to 2015.06.
 _BGP_PEERS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_peers|ports/(?P<port>[^/]+)/bgps)"
 _BGP_NETWORKS_PATH = r"/(?:routers/(?P<router>[^/]+)/bgp_networks|bgps/(?P<peer>[^/]+)/ad_routes)"
@@ -312,13 +348,24 @@ def _read_rest_api(evidence: Evidence) -> Topology:
         routes=read(r"/routers/(?P<router>[^/]+)/routes", rest_routers.parse_routes),
         interfaces=read(r"/hosts/(?P<host>[^/]+)/interfaces", rest_hosts.parse_interfaces),
         subnets=read(r"/bridges/(?P<bridge>[^/]+)/dhcp", rest_bridges.parse_subnets),
-        # The path adds the bridge.
-        leases=cast("list[Lease] | None", read(r"/bridges/(?P<bridge>[^/]+)/dhcp/[^/]+/hosts", rest_bridges.parse_leases)),
+        # The path adds the bridge and the subnet.
+        leases=cast("list[Lease] | None", read(_LEASES_PATH, rest_bridges.parse_leases)),
         table_entries=read(r"/bridges/(?P<bridge>[^/]+)/(?:mac|arp)_table", rest_bridges.parse_tables),
         rules=read(r"/chains/(?P<chain>[^/]+)/rules", rest_chains.parse_rules),
+        group_members=read(r"/(?:ip_addr|port)_groups/(?P<group>[^/]+)/(?:ip_addrs|ports)", rest_groups.parse),
+        load_balancers=_read_balancers(responses),
+        complete_lists=responses.complete_paths or None,  # last, because reading adds to it
         neutron=None,
         neutron_copy=None,
     )
+
+
+def _read_balancers(responses: Responses) -> Optional[Balancers]:
+    paths = ("/load_balancers", "/pools", "/vips", "/pool_members")
+    balancers, pools, vips, members = (responses.read_list(path, rest_balancers.parse) or [] for path in paths)
+    if not set(paths).issubset(responses.complete_paths):
+        return None
+    return Balancers(balancers=balancers, pools=pools, vips=vips, members=members)
 
 
 def _read_host_bindings(evidence: Evidence, responses: Responses) -> Optional[List[Binding]]:
@@ -355,6 +402,8 @@ def _port(port: rest_ports.Port) -> Port:
         tunnel_key=port["tunnel_key"],
         host_id=port["host"],
         bgp_sessions=_bgp_sessions(port["bgp_status"]),
+        container=port["container"],
+        redirects=port["redirects"],
     )
 
 
@@ -393,7 +442,19 @@ def _binding(binding: _Listed) -> Binding:
 
 
 def _router(router: _Listed) -> Router:
-    return Router(id=router["id"], name=router["name"], admin_up=router["admin_up"], asn=router["asn"])
+    return Router(
+        id=router["id"],
+        name=router["name"],
+        admin_up=router["admin_up"],
+        asn=router["asn"],
+        in_filters=_chain_ids(router, "redirect_filter", "in_filter"),
+        out_filters=_chain_ids(router, "forward_filter", "out_filter"),
+        load_balancer=router.get("load_balancer"),
+    )
+
+
+def _chain_ids(router: _Listed, *fields: str) -> List[str]:
+    return [router[field] for field in fields if router.get(field)]
 
 
 def _router_port(port: _Listed, plugged: Optional[bool]) -> RouterPort:
@@ -519,8 +580,10 @@ def _neutron_bodies(texts: Mapping[str, str]) -> Dict[str, str]:
     return {name: body for name, (status, body, _line) in responses.items() if status == _rest.OK}
 
 
-def _neutron_copy(bodies: Mapping[str, str]) -> NeutronObjects:
-    copy = NeutronObjects(
+def _neutron_copy(bodies: Mapping[str, str]) -> NeutronCopy:
+    copy = NeutronCopy(
+        routers=_neutron_list(_neutron_router, bodies.get("routers")),
+        subnets=_whole_list(neutron_list.parse_subnets, bodies.get("subnets")),
         networks=_neutron_list(_neutron_network, bodies.get("networks")),
         ports=_neutron_list(_neutron_port, bodies.get("ports")),
         security_group_rules=_whole_list(neutron_list.parse_rules, bodies.get("security_group_rules")),
@@ -552,7 +615,15 @@ def _neutron_network(entry: neutron_list.Entry) -> NeutronNetwork:
 
 
 def _neutron_router(entry: neutron_list.Entry) -> NeutronRouter:
-    return NeutronRouter(id=entry["id"], name=entry["name"], status=entry["status"], admin_up=entry["admin_up"])
+    return NeutronRouter(
+        id=entry["id"],
+        name=entry["name"],
+        status=entry["status"],
+        admin_up=entry["admin_up"],
+        gateway_port=entry["gateway_port"],
+        snat=entry["snat"],
+        routes=entry["routes"],
+    )
 
 
 def _neutron_port(entry: neutron_list.Entry) -> NeutronPort:
@@ -567,6 +638,9 @@ def _neutron_port(entry: neutron_list.Entry) -> NeutronPort:
         kind=entry["kind"],
         host=entry["host"],
         admin_up=entry["admin_up"],
+        device=entry["device"],
+        port_security=entry["port_security"],
+        address_pairs=entry["address_pairs"],
     )
 
 

@@ -29,6 +29,7 @@ from ..annotated import Annotated
 from . import _json
 from ._lines import MAX_ERROR_LENGTH, outcome
 from ._parsed import Parsed
+from .rest_bridges import HostRoute
 
 
 class Entry(TypedDict):
@@ -46,6 +47,24 @@ class Entry(TypedDict):
     network: Optional[str]
     kind: Optional[str]  # a port's device_owner, a network's type
     alive: Optional[bool]
+    device: Optional[str]  # the VM or router that a port belongs to
+    port_security: Optional[bool]
+    address_pairs: List[str]  # other addresses or networks that a port may use
+    routes: List[HostRoute]  # the extra routes of a router
+    gateway_port: Optional[str]  # of a router
+    snat: Optional[bool]  # of a router with a gateway
+
+
+class Subnet(TypedDict):
+    """A subnet, in the API's form."""
+
+    id: Annotated[str, "UUID."]
+    name: Annotated[Optional[str], "Name."]
+    network: Annotated[Optional[str], "UUID of its network."]
+    prefix: Annotated[Optional[str], "Its addresses in CIDR notation."]
+    gateway: Annotated[Optional[str], "Default gateway."]
+    dhcp: Annotated[Optional[bool], "DHCP is enabled."]
+    routes: Annotated[List[HostRoute], "Its host routes."]
 
 
 class Rule(TypedDict):
@@ -68,6 +87,7 @@ class FloatingAddress(TypedDict):
     address: Annotated[Optional[str], "The external address."]
     fixed_address: Annotated[Optional[str], "The associated fixed address, if any."]
     port: Annotated[Optional[str], "UUID of the port that has that address."]
+    router: Annotated[Optional[str], "UUID of the router that translates it; null if not reported."]
 
 
 T = TypeVar("T")
@@ -98,6 +118,11 @@ def parse_rules_of_groups(text: str) -> Parsed[List[List[Rule]]]:
 def parse_floating(text: str) -> Parsed[List[FloatingAddress]]:
     """The floating addresses."""
     return _parse_list(text, _floating)
+
+
+def parse_subnets(text: str) -> Parsed[List[Subnet]]:
+    """The subnets, from Neutron's API or MidoNet's copy."""
+    return _parse_list(text, _subnet)
 
 
 def _parse_list(text: str, convert: Callable[[Dict[str, Any], str], Optional[T]]) -> Parsed[List[T]]:
@@ -176,8 +201,31 @@ def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddres
     if address is None:
         return None
     return FloatingAddress(
-        id=identity, address=address, fixed_address=_first_value(columns, "fixed_ip_address"), port=_first_value(columns, "port", "port_id")
+        id=identity,
+        address=address,
+        fixed_address=_first_value(columns, "fixed_ip_address"),
+        port=_first_value(columns, "port", "port_id"),
+        router=_first_value(columns, "router", "router_id"),
     )
+
+
+def _subnet(columns: Dict[str, Any], identity: str) -> Optional[Subnet]:
+    if "cidr" not in columns:
+        return None
+    return Subnet(
+        id=identity,
+        name=_json.get_str(columns, "name"),
+        network=_json.get_str(columns, "network_id"),
+        prefix=_json.get_str(columns, "cidr"),
+        gateway=_json.get_str(columns, "gateway_ip"),
+        dhcp=_json.get_bool(columns, "enable_dhcp"),
+        routes=_routes(columns, "host_routes"),
+    )
+
+
+def _routes(columns: Dict[str, Any], name: str) -> List[HostRoute]:
+    routes = _json.get_objects(columns, name)
+    return [HostRoute(destination=_json.get_str(route, "destination"), gateway=_json.get_str(route, "nexthop")) for route in routes]
 
 
 def _first_value(columns: Dict[str, Any], *names: str) -> Optional[str]:
@@ -203,7 +251,18 @@ def _entry(columns: Dict[str, Any], identity: str) -> Optional[Entry]:
         network=_first_value(columns, "network_id"),
         kind=_first_value(columns, "device_owner", "provider:network_type"),
         alive=_boolean(columns.get("alive")),
+        device=_first_value(columns, "device_id"),
+        port_security=_json.get_bool(columns, "port_security_enabled"),
+        address_pairs=_address_pairs(columns),
+        routes=_routes(columns, "routes"),
+        gateway_port=_first_value(columns, "gw_port_id"),
+        snat=_json.get_bool(_json.get_object(columns, "external_gateway_info"), "enable_snat"),
     )
+
+
+def _address_pairs(columns: Dict[str, Any]) -> List[str]:
+    addresses = (_json.get_str(pair, "ip_address") for pair in _json.get_objects(columns, "allowed_address_pairs"))
+    return list(filter(None, addresses))
 
 
 def _groups(value: Any) -> Optional[List[str]]:

@@ -20,7 +20,7 @@ from typing import List, Optional, TypedDict
 
 from ..annotated import Annotated
 from . import _rest
-from ._json import get_bool, get_int, get_str, get_strings
+from ._json import get_bool, get_int, get_objects, get_str, get_strings
 from ._parsed import Parsed
 
 
@@ -35,6 +35,20 @@ class Bridge(TypedDict):
     out_filter: Annotated[Optional[str], "UUID of the outbound chain."]
 
 
+class HostRoute(TypedDict):
+    """A route that is given to VMs, or that Neutron asks for."""
+
+    destination: Annotated[Optional[str], "Destination, with prefix length."]
+    gateway: Annotated[Optional[str], "Next hop."]
+
+
+class DhcpOption(TypedDict):
+    """A DHCP option that replaces the subnet's for one VM."""
+
+    name: Annotated[Optional[str], "Its name or code."]
+    value: Annotated[Optional[str], "Its value; *** unless it is a small number or made of addresses."]
+
+
 class Subnet(TypedDict):
     """A bridge's DHCP subnet."""
 
@@ -45,6 +59,7 @@ class Subnet(TypedDict):
     dns_servers: Annotated[List[str], "Addresses of name servers."]
     mtu: Annotated[Optional[int], "Announced MTU, in bytes; null if the agent chooses it."]
     enabled: Annotated[Optional[bool], "It is enabled."]
+    routes: Annotated[List[HostRoute], "Routes in option 121."]
 
 
 class Lease(TypedDict):
@@ -53,6 +68,7 @@ class Lease(TypedDict):
     mac: Annotated[str, "The VM's MAC address."]
     address: Annotated[Optional[str], "Its address."]
     name: Annotated[Optional[str], "Its name."]
+    options: Annotated[List[DhcpOption], "Its extra options."]
 
 
 class Entry(TypedDict):
@@ -110,12 +126,21 @@ def _subnet(record: _rest.Record) -> Optional[Subnet]:
         dns_servers=get_strings(record, "dnsServerAddrs"),
         mtu=get_int(record, "interfaceMTU") or None,
         enabled=get_bool(record, "enabled"),
+        routes=[_host_route(route) for route in get_objects(record, "opt121Routes")],
     )
+
+
+def _host_route(record: _rest.Record) -> HostRoute:
+    return HostRoute(destination=_rest.prefix(record, "destinationPrefix", "destinationLength"), gateway=get_str(record, "gatewayAddr"))
 
 
 def _lease(record: _rest.Record) -> Optional[Lease]:
     mac = get_str(record, "macAddr")
-    return None if mac is None else Lease(mac=mac.lower(), address=get_str(record, "ipAddr"), name=get_str(record, "name"))
+    if mac is None:
+        return None
+    extras = get_objects(record, "extraDhcpOpts")
+    options = [DhcpOption(name=get_str(extra, "optName"), value=get_str(extra, "optValue")) for extra in extras]
+    return Lease(mac=mac.lower(), address=get_str(record, "ipAddr"), name=get_str(record, "name"), options=options)
 
 
 def _entry(record: _rest.Record) -> Optional[Entry]:

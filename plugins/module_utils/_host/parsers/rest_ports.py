@@ -37,6 +37,8 @@ class Port(TypedDict):
     out_filter: Optional[str]
     tunnel_key: Optional[int]
     bgp_status: Optional[str]  # what the BGP daemon said, 5.x
+    container: Optional[str]  # the service container behind it, 5.x
+    redirects: bool  # it has a service insertion, or puts frames into VXLAN for a peered router
 
 
 # Before 2014.11, the type also distinguished interior and exterior ports.
@@ -79,4 +81,6 @@ def _port(record: _rest.Record) -> Optional[Port]:
         out_filter=get_str(record, "outboundFilterId"),
         tunnel_key=_rest.positive(record, "tunnelKey"),
         bgp_status=get_str(record, "bgpStatus"),
+        container=get_str(record, "serviceContainerId"),
+        redirects=bool(record.get("insertionIds") or record.get("rtrPortVni")),
     )

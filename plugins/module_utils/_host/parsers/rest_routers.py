@@ -29,6 +29,8 @@ class Router(TypedDict):
     asn: Optional[int]
     in_filter: Optional[str]
     out_filter: Optional[str]
+    redirect_filter: Optional[str]  # runs before in_filter, 5.x
+    forward_filter: Optional[str]  # runs before out_filter, 5.x
     load_balancer: Optional[str]
 
 
@@ -71,6 +73,8 @@ def _router(record: _rest.Record) -> Optional[Router]:
         asn=_rest.positive(record, "asNumber"),
         in_filter=get_str(record, "inboundFilterId"),
         out_filter=get_str(record, "outboundFilterId"),
+        redirect_filter=get_str(record, "localRedirectChainId"),
+        forward_filter=get_str(record, "forwardChainId"),
         load_balancer=get_str(record, "loadBalancerId"),
     )
 

@@ -23,6 +23,7 @@ _FIELDS = frozenset(
     flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
     remote remotegroup remotesecuritygroup securitygroup securitygroups state status tenantid type uri version writeversion adminstateup
     connectionstate
+    dlsrcmask dldstmask optname
     """.split()
 )
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
@@ -34,6 +35,8 @@ _VALUE = re.compile(
     r'(?P<member>"(?P<key>[^"\\]*(?:\\.[^"\\]*)*)" ?: ?)?(?P<value>"[^"\\]*(?:\\.?[^"\\]*)*"?|-?\d[\d.eE+-]*)?'
 )
 _CODE = re.compile(r"(?:pin|otp|(?<!tunnel)(?<!gre)key|token|secret|pass\w*|pwd?|psk)$")
+# An MTU, or a list of addresses and networks.
+_PLAIN_DHCP_OPTION = re.compile(rf"\d{{1,4}}|{_ADDRESS}(?:, ?{_ADDRESS})*")
 _MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")
 _JSON = re.compile(r'[\s\[\]{},]*(?:"|(?:-?\d+|true|false|null)?,?$)')
 _FRAME = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
@@ -142,6 +145,8 @@ def _mask_text(field: str, text: str, secrets: Pseudonymiser) -> str:
     # A malformed ID is a finding, so it stays.
     if field in _FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
         return _mask_notes(secrets.scrub_text(text))
+    if field == "optvalue" and _PLAIN_DHCP_OPTION.fullmatch(text):
+        return text
     if field == "bgpstatus":
         return free_text.sessions(secrets.scrub_text(text))
     if field == "message":

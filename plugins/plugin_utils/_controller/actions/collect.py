@@ -67,7 +67,7 @@ _OPTIONS = (
     "midonet_pseudonym_key",
     "midonet_skip_evidence",
     "midonet_api_bytes",
-    *public.OF_LOGS,
+    *public.OF_COMMANDS,
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
 

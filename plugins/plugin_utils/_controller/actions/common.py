@@ -56,9 +56,12 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
     return not set(command.groups).isdisjoint(groups)
 
 
+_LONG_LISTINGS = ("topology.rest", "topology.subnets", "topology.neutron_copy", "topology.rules")
+
+
 def with_limits(command: Command, options: Mapping[str, Any]) -> Command:
-    """Apply the user's limits to the command that reads the API's lists: midonet_api_bytes, and two thirds of a longer host deadline."""
-    if command.id != "topology.rest":
+    """Apply the user's limits to the commands that read the API's lists: midonet_api_bytes, and two thirds of a longer host deadline."""
+    if command.id not in _LONG_LISTINGS:
         return command
     timeout_s = max(command.timeout_s, options["host_deadline"] * 2 // 3)
     return replace(command, cap_bytes=options["api_bytes"] or command.cap_bytes, timeout_s=timeout_s)

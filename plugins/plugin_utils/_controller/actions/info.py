@@ -35,7 +35,7 @@ _OPTIONS = (
     "midonet_replay",
     "midonet_pseudonym_key",
     "midonet_api_bytes",
-    *public.OF_LOGS,
+    *public.OF_COMMANDS,
     *(f"midonet_{group}_group" for group in layers.GROUPS),
 )
 

@@ -158,7 +158,7 @@ def _switch(value: Any) -> bool:
 SECRET = "midonet_pseudonym_key"
 
 # Optional command parameters, by option name.
-OF_LOGS = ("midonet_log_bytes", "midonet_log_age_s")
+OF_COMMANDS = ("midonet_log_bytes", "midonet_log_age_s", "midonet_api_requests", "midonet_api_seconds")
 
 # Per-host options.
 OF_HOST = "midonet_replay"
@@ -220,6 +220,18 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_skip_evidence", _list, [], "Commands to skip: IDs, or patterns such as cassandra.*."),
         Option(
             "midonet_api_bytes", _optional_integer(100_000, 200_000_000, "a number of bytes"), None, "Bytes to keep of the API's lists."
+        ),
+        Option(
+            "midonet_api_requests",
+            _optional_integer(0, 1_000_000, "a number of requests"),
+            None,
+            "Requests for the routes, rules and tables of the virtual topology; 1,500 by default.",
+        ),
+        Option(
+            "midonet_api_seconds",
+            _optional_integer(0, 3600, "a number of seconds"),
+            None,
+            "Seconds for these requests; 12 by default. Raise midonet_host_deadline by as much.",
         ),
         Option("midonet_log_bytes", _optional_integer(1000, 100_000_000, "a number of bytes"), None, "Bytes to read from each log."),
         Option("midonet_log_age_s", _optional_integer(1, 31_536_000, "a number of seconds"), None, "Ignore older log entries."),

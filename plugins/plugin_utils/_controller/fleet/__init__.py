@@ -24,7 +24,7 @@ from .index import Fleet, index_hosts
 from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, vteps, zones
 from .round_two import RoundTwo
-from .topology import chains, neutron, taps, virtual_routers
+from .topology import neutron, problems, taps, virtual_routers
 from .underlay import (
     access_control,
     bundles,
@@ -52,7 +52,6 @@ class FleetFacts(
     bindings.BindingFacts,
     bundles.BundleFacts,
     cassandra.CassandraFacts,
-    chains.ChainFacts,
     clients.ClientFacts,
     clocks.ClockFacts,
     coverage.CoverageFacts,
@@ -72,6 +71,7 @@ class FleetFacts(
     neutron.NeutronFacts,
     nics.NicFacts,
     outside.OutsideFacts,
+    problems.ProblemFacts,
     reachability.ServerPathFacts,
     routers.RouterFacts,
     server_logs.ServerLogFacts,
@@ -118,7 +118,7 @@ _INDEPENDENT_BUILDERS = (
     server_logs.build,
     routers.build,
     sessions.build,
-    chains.build,
+    problems.build,
 )
 
 

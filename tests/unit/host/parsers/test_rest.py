@@ -80,7 +80,7 @@ def test_dhcp_and_tables() -> None:
     assert (first["network"], first["mtu"], first["dns_servers"], first["enabled"]) == ("10.1.0.0/24", 1450, ["8.8.8.8"], True)
     assert (second["mtu"], second["enabled"], second["dns_servers"]) == (None, None, [])
     leases = rest_bridges.parse_leases('[{"macAddr":"FA:16:3E:00:00:01","ipAddr":"10.1.0.5","name":"vm1"}]')
-    assert leases.data == [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": "vm1"}]
+    assert leases.data == [{"mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": "vm1", "options": []}]
     tables = rest_bridges.parse_tables('[{"macAddr":"fa:16:3e:00:00:01","portId":"p"},{"ip":"10.1.0.5","mac":"fa:16:3e:00:00:01"}]')
     assert [(one["port"], one["address"]) for one in tables.data] == [("p", None), (None, "10.1.0.5")]
 
@@ -88,7 +88,7 @@ def test_dhcp_and_tables() -> None:
 RULES = """[
 {"id":"1","chainId":"c","type":"accept","position":1,"nwProto":6,"tpDst":{"start":22,"end":22},"nwSrcAddress":"10.0.0.0","nwSrcLength":8,
  "dlType":2048,"matchReturnFlow":false,"invNwSrc":true,"inPorts":["p"],"vlan":null},
-{"id":"2","type":"jump","position":2,"jumpChainId":"d","jumpChainName":"OS_SG"},
+{"id":"2","type":"jump","position":2,"jumpChainId":"d","jumpChainName":"OS_SG","matchFutureField":true,"unsetFutureField":null},
 {"id":"3","type":"dnat","position":3,"natTargets":[{"addressFrom":"10.1.0.5","addressTo":"10.1.0.5"},{"addressFrom":"a","addressTo":"b"}]}]"""
 
 
@@ -97,7 +97,8 @@ def test_rules() -> None:
     assert parsed.state == "ok"
     accept, jump, nat = parsed.data
     assert (accept["protocol"], accept["destination_ports"], accept["source"], accept["ether_type"]) == (6, [22, 22], "10.0.0.0/8", 2048)
-    assert (accept["inverted"], accept["other"], accept["return_flow"]) == (["source"], ["inPorts"], False)
+    assert (accept["inverted"], accept["in_ports"], accept["return_flow"]) == (["source"], ["p"], False)
+    assert (accept["other"], jump["other"]) == ([], ["matchFutureField"])
     assert (jump["type"], jump["jump_chain"], nat["targets"]) == ("jump", "d", ["10.1.0.5", "a-b"])
 
 

@@ -1,0 +1,109 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What is wrong in the virtual topology as a whole, with the VMs that it hurts, and how much of the topology was read."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Annotated, Literal, TypedDict
+
+from ...reachability import audit, names
+from ...simulation import VirtualTopology
+from ..entry import Lists, about
+from ..index import Fleet
+
+Kind = Literal["missing_chain", "not_made", "too_open", "disabled", "dead_end", "choice"]
+
+
+class TopologyProblem(TypedDict):
+    kind: Annotated[Kind, "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; choice: a tenant's own."]
+    name: Annotated[str, "The kind of object and its name."]
+    key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
+    problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
+    fix: Annotated[str, "What to do about it."]
+    vm_count: Annotated[int, "Running VMs that it hurts (count)."]
+    vms: Annotated[str, "The first of them, as a phrase."]
+    hosts: Annotated[list[str], "Inventory names of their hosts."]
+    reason: Annotated[str | None, "Why it is unknown."]
+
+
+class TopologyCoverage(TypedDict):
+    complete: Annotated[bool, "The routes, rules and DHCP settings of all devices were read."]
+    reason: Annotated[str | None, "How much was read, if not all."]
+
+
+class ProblemFacts(TypedDict):
+    topology_problems: Annotated[
+        list[TopologyProblem] | None,
+        "One entry for each problem, and one for each kind that has none; null when the API returned no ports.",
+    ]
+    topology_coverage: Annotated[TopologyCoverage | None, "Null when the rules were not requested."]
+
+
+_RULES = "topology.rules"
+_MOST_NAMED_VMS = 5
+
+
+def build(fleet: Fleet) -> Lists:
+    shared = [*fleet.shared(_RULES), *fleet.shared("topology.neutron_copy")]
+    if fleet.topology["all_ports"] is None:
+        unknown = about("unknown", fleet.topology_reason or "the REST API did not list ports", (), shared)
+        return {"topology_problems": (None, unknown), "topology_coverage": (None, unknown)}
+    topology = VirtualTopology(fleet.topology)
+    known = about("known", "", (), shared)
+    was_requested = any(evidence["item"] == _RULES for evidence in shared)
+    coverage = (_coverage(topology), known) if was_requested else (None, about("not_applicable", f"{_RULES} was not run"))
+    return {"topology_problems": (_entries(fleet, topology), known), "topology_coverage": coverage}
+
+
+def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:
+    problems = audit.problems(topology)
+    entries = [_entry(fleet, topology, problem) for problem in problems]
+    found = {problem.kind for problem in problems}
+    unread = [path for path in ("/ports", "/chains") if not topology.was_read(path)]
+    reason = fleet.topology_reason or f"the API's list {' and '.join(unread)} is missing or incomplete"
+    for kind in audit.Kind:
+        if kind not in found:
+            entries.append(_no_problem(kind.value, reason if unread else None))
+    return entries
+
+
+def _entry(fleet: Fleet, topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem:
+    vms = list(dict.fromkeys(problem.vms))
+    hosts = {fleet.member(topology.ports[vm]["host_id"] or "") for vm in vms}
+    return TopologyProblem(
+        kind=problem.kind.value,
+        name=str(problem.subject),
+        key=problem.subject.id,
+        problem=problem.text,
+        fix=problem.fix,
+        vm_count=len(vms),
+        vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
+        hosts=sorted(hosts - {""}),
+        reason=None,
+    )
+
+
+def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
+    problem = None if why_unknown else ""
+    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", vm_count=0, vms="", hosts=[], reason=why_unknown)
+
+
+def _coverage(topology: VirtualTopology) -> TopologyCoverage:
+    shares = {
+        "routes of {} routers": _share(topology, "/routers/{}/routes", topology.routers),
+        "rules of {} chains": _share(topology, "/chains/{}/rules", topology.chain_names),
+        "DHCP settings of {} networks": _share(topology, "/bridges/{}/dhcp", topology.bridges),
+        "tables of {} networks": _share(topology, "/bridges/{}/mac_table", topology.bridges),
+    }
+    partial = [what.format(f"{read:,} of {total:,}") for what, (read, total) in shares.items() if read < total]
+    if not partial:
+        return TopologyCoverage(complete=True, reason=None)
+    reason = f"only the {names.listing(partial, len(shares))} were read; raise midonet_api_requests and midonet_api_seconds for more"
+    return TopologyCoverage(complete=False, reason=reason)
+
+
+def _share(topology: VirtualTopology, path: str, ids: Iterable[str]) -> tuple[int, int]:
+    """How many of these lists were read, and how many there are."""
+    was_read = [topology.was_read(path.format(uuid)) for uuid in ids]
+    return sum(was_read), len(was_read)

@@ -1,0 +1,106 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A problem, and the VMs behind each object."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from functools import cached_property
+
+from ...simulation.packet import contains
+from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_bound, may_use
+from ..names import Named
+
+
+class Kind(Enum):
+    MISSING_CHAIN = "missing_chain"
+    NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
+    TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
+    DISABLED = "disabled"
+    DEAD_END = "dead_end"
+    CHOICE = "choice"  # a tenant's
+
+
+@dataclass(frozen=True)
+class Problem:
+    """Something that is wrong with one object.
+
+    text      a clause that names the object
+    fix       whole sentences, with commands in backticks
+    vms       UUIDs of the ports of the running VMs that it hurts
+    place     UUID of the device at which packets meet it; empty: any
+    prefixes  it sends packets from or to these networks astray; empty if the simulation names it directly
+    """
+
+    kind: Kind
+    subject: Named
+    text: str
+    fix: str
+    vms: Sequence[str]
+    place: str = ""
+    prefixes: Sequence[str | None] = ()
+
+
+class Cloud:
+    """The topology, with the running VMs on it."""
+
+    def __init__(self, topology: VirtualTopology) -> None:
+        self.topology = topology
+        self.running = [port for port in topology.ports.values() if self._has_running_vm(port)]
+        self._running_ids = {port["id"] for port in self.running}
+        self._on_bridge = group_by(self.running, lambda port: port["device"])
+        self.gateway_ports = {router["id"]: router["gateway_port"] for router in topology.neutron["routers"] or ()}
+        self.static_nat: dict[str, set[tuple[str, str | None, str]]] = {}  # by router; a cache
+
+    def _has_running_vm(self, port: Port) -> bool:
+        neutron_port = self.topology.neutron_ports.get(port["id"])
+        is_neutrons_own = neutron_port is not None and str(neutron_port["kind"]).startswith(("network:", "neutron:"))
+        return port["kind"] == "bridge" and is_bound(port) and port["active"] is not False and not is_neutrons_own
+
+    def among(self, port_ids: Iterable[str | None]) -> list[str]:
+        """Those of these ports that have a running VM."""
+        return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
+
+    def on(self, bridge: str | None) -> list[str]:
+        return [port["id"] for port in self._on_bridge.get(bridge or "", ())]
+
+    def behind(self, device: str) -> list[str]:
+        """The VMs on a bridge, or on a router's networks other than its external one."""
+        if device in self.topology.bridges:
+            return self.on(device)
+        peers = [self.topology.peer(port) for port in self.topology.ports_of(device)]
+        inner = [peer for peer in peers if peer and peer["id"] != self.gateway_ports.get(device)]
+        return [vm for bridge in dict.fromkeys(peer["device"] for peer in inner) for vm in self.on(bridge)]
+
+    def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
+        """Neutron's ports of the running VMs in a subnet."""
+        ports = filter(None, map(self.topology.neutron_ports.get, self.on(bridge)))
+        return [port for port in ports if any(contains(str(prefix), address) for address in port["addresses"] or ())]
+
+    @cached_property
+    def _neutron_ports_on(self) -> dict[str, list[NeutronPort]]:
+        return group_by(self.topology.neutron_ports.values(), lambda port: port["network"])
+
+    def neutron_ports_on(self, bridge: str | None) -> list[NeutronPort]:
+        return self._neutron_ports_on.get(bridge or "", [])
+
+    def why_nobody_answers(self, bridge: str, address: str) -> str:
+        """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it."""
+        if any(port["address"] == address for port in self.topology.router_ports_on(bridge)):
+            return ""
+        bound = [port["id"] for port in self.topology.ports_of(bridge) if is_bound(port) and port["active"] is not False]
+        # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
+        if not bound or any(port_id not in self.topology.neutron_ports for port_id in bound):
+            return ""
+        holders = [port for port in self.neutron_ports_on(bridge) if may_use(port, address)]
+        if not holders:
+            return "which no port has"
+        if any(port["id"] in bound or self._is_linked(port["id"]) for port in holders):
+            return ""
+        return f"whose port {holders[0]['name'] or holders[0]['id']} is not active"
+
+    def _is_linked(self, port_id: str) -> bool:
+        port = self.topology.ports.get(port_id)
+        return bool(port and port["peer"])

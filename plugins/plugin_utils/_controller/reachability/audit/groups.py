@@ -1,0 +1,130 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Security groups and the filters of ports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ...simulation.topology import Port, VirtualTopology
+from .. import names, security_groups
+from ..names import Named
+from .cloud import Cloud, Kind, Problem
+
+_DIRECTIONS = ("ingress", "egress")
+
+
+def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
+    """One problem for each chain that is gone, with all devices that it keeps agents from loading."""
+    topology = cloud.topology
+    devices_by_chain: dict[str, list[str]] = {}
+    for device in devices:
+        for chain in topology.missing_chains(device):
+            devices_by_chain.setdefault(chain, []).append(device)
+    for chain, needing in devices_by_chain.items():
+        subject, fix = lost_chain(topology, chain, needing[0])
+        listed = names.listing(names.device(topology, device) for device in needing)
+        text = f"{subject} has lost a chain that is still in use ({chain}): an agent that starts now drops all packets of {listed}"
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, [vm for device in needing for vm in cloud.behind(device)])
+
+
+def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
+    """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one."""
+    in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
+    for group in dict.fromkeys(in_use):
+        if not all(_chain_of(topology, group, direction) for direction in _DIRECTIONS):
+            fix = (
+                "Do not restart any agent yet. Create a new group with the same rules, move each port to it with "
+                f"`openstack port unset --security-group {group} PORT` and `openstack port set --security-group NEW PORT`, "
+                "and delete the old one."
+            )
+            return names.group(topology, group), fix
+    fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
+    return names.device(topology, device), fix
+
+
+def _chain_of(topology: VirtualTopology, group: str, direction: str | None) -> str | None:
+    return topology.chain_for(f"OS_SG_{str(direction).upper()}", group)
+
+
+def _members(cloud: Cloud, group: str) -> list[str]:
+    return cloud.among(port["id"] for port in cloud.topology.group_ports[group])
+
+
+def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
+    """MidoNet's rule has the ID of Neutron's."""
+    topology = cloud.topology
+    for rule in security_groups.rules_of(topology, group):
+        chain = _chain_of(topology, group, rule["direction"])
+        if chain is None or any(made["id"] == rule["id"] for made in topology.rules(chain)):
+            continue
+        wanted = security_groups.describe(topology, rule)
+        text = f"rule {rule['id']} of {names.group(topology, group)} ({wanted}) exists in Neutron, but MidoNet does not enforce it"
+        fix = f"Recreate it: `openstack security group rule delete {rule['id']}`, then `{security_groups.create_command(rule)}`."
+        yield Problem(Kind.NOT_MADE, Named("security group rule", rule["id"], rule["id"]), text, fix, _members(cloud, group))
+
+
+def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
+    """A rule with ports has a twin for later fragments, under another ID."""
+    topology = cloud.topology
+    if topology.neutron["security_group_rules"] is None:
+        return
+    wanted = {rule["id"] for rule in security_groups.rules_of(topology, group)}
+    for chain in filter(None, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
+        for rule in topology.rules(chain):
+            if rule["id"] in wanted or rule["fragments"] == "nonheader":
+                continue
+            kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
+            subject = names.group(topology, group)
+            text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
+            fix = f"Unless it was added on purpose, run `midonet-cli -e chain {chain} delete rule {rule['id']}` on an API host."
+            yield Problem(kind, subject, text, fix, _members(cloud, group))
+
+
+def remote_groups(topology: VirtualTopology) -> list[str]:
+    """The groups whose members some rule admits."""
+    referred = (rule["remote_group"] for rule in topology.neutron["security_group_rules"] or ())
+    return [group for group in dict.fromkeys(referred) if group and group in topology.group_ports]
+
+
+def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
+    topology = cloud.topology
+    addresses = topology.addresses_in(group)
+    absent = {
+        address: port["id"]
+        for port in topology.group_ports[group]
+        for address in port["addresses"] or ()
+        if "." in address and address not in addresses and cloud.among([port["id"]])
+    }
+    if not absent:
+        return
+    subject = names.group(topology, group)
+    port_id = next(iter(absent.values()))
+    text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
+    fix = f"Have Neutron send each port again: {_reapply(group, port_id)}."
+    yield Problem(Kind.NOT_MADE, subject, text, fix, list(dict.fromkeys(absent.values())))
+
+
+def _reapply(group: str, port_id: str) -> str:
+    return f"`openstack port unset --security-group {group} {port_id}`, then `openstack port set --security-group {group} {port_id}`"
+
+
+def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Both filters of a VM's port must jump to each of its groups."""
+    topology = cloud.topology
+    groups = security_groups.groups_of(topology, port["id"])
+    if not groups or topology.neutron_ports[port["id"]]["port_security"] is False:
+        return
+    subject = names.port(topology, port["id"])
+    for direction, chain in (("ingress", port["out_filter"]), ("egress", port["in_filter"])):
+        if chain is None:
+            text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
+            yield Problem(Kind.TOO_OPEN, subject, text, "Detach the port from its VM, and attach a new one.", [port["id"]])
+            continue
+        targets = {rule["jump_chain"] for rule in topology.rules(chain)}
+        for group in groups:
+            group_chain = _chain_of(topology, group, direction)
+            if group_chain and group_chain not in targets:
+                text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
+                fix = f"Have Neutron send the port again: {_reapply(group, port['id'])}."
+                yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]])

@@ -1,0 +1,164 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Networks: their state, DHCP and tables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...simulation import Fate, Packet, Reason, simulate
+from ...simulation.dhcp import settings_for
+from ...simulation.packet import ARP, ARP_REQUEST, BROADCAST_MAC, ECHO_REQUEST, ICMP, METADATA_ADDRESS, contains, network
+from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Subnet
+from .. import drops, names
+from ..ends import is_ipv4
+from ..names import Named
+from .cloud import Cloud, Kind, Problem
+
+_DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
+
+
+def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
+    if bridge["admin_up"] is False:
+        decision = drops.disabled_device(cloud.topology, bridge["id"])
+        yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.on(bridge["id"]))
+
+
+def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
+    """Each running VM of a subnet with DHCP must get its own address from the agent."""
+    bridge = str(wanted["network"])
+    if not is_ipv4(wanted["prefix"]) or bridge not in cloud.topology.bridges:
+        return
+    subject = Named("subnet", wanted["id"], wanted["name"] or str(wanted["prefix"]))
+    vms = cloud.in_subnet(bridge, wanted["prefix"])
+    if wanted["dhcp"] is False:
+        yield _dhcp_off(cloud, subject, wanted, vms)
+        return
+    made = [subnet for subnet in cloud.topology.subnets(bridge) if network(str(subnet["network"])) == network(str(wanted["prefix"]))]
+    if not made or made[0]["enabled"] is False:
+        text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
+        fix = f"Run `openstack subnet set --no-dhcp {subject.id}`, then `openstack subnet set --dhcp {subject.id}`."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+        return
+    if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
+        text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
+        fix = f"Have Neutron send the subnet again: `openstack subnet set --gateway {wanted['gateway']} {subject.id}`."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+    yield from _missing_leases(cloud, subject, made[0], vms)
+
+
+def _ids(ports: list[NeutronPort]) -> list[str]:
+    return [port["id"] for port in ports]
+
+
+def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[NeutronPort]) -> Problem:
+    """Many subnets never have DHCP. One whose VMs still have a DHCP port beside them had it until lately."""
+    bridge = str(wanted["network"])
+    neighbours = cloud.neutron_ports_on(bridge)
+    dhcp_addresses = [address for port in neighbours if port["kind"] == "network:dhcp" for address in port["addresses"] or ()]
+    had_dhcp = any(contains(str(wanted["prefix"]), address) for address in dhcp_addresses)
+    text = f"DHCP is disabled on {subject}, so its VMs get no address"
+    fix = f"Unless they are configured by other means, run `openstack subnet set --dhcp {subject.id}`."
+    return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+
+
+def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[NeutronPort]) -> Iterator[Problem]:
+    leases = cloud.topology.leases(subnet)
+    offered = {mac: lease["address"] for mac, lease in leases.items()}
+    lacking = [port for port in vms if offered.get(str(port["mac"])) not in (port["addresses"] or ())]
+    if lacking:
+        listed = names.listing(names.port(cloud.topology, port["id"]) for port in lacking)
+        text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
+        fix = f"Have Neutron send each port again: `openstack port set --enable {lacking[0]['id']}`."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS)
+
+
+def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
+    """The next hops that DHCP gives running VMs must exist. A subnet without a router is a tenant's choice."""
+    for subnet in cloud.topology.subnets(bridge):
+        if subnet["enabled"] is False:
+            continue
+        for (destination, next_hop), vms in _announced_routes(cloud, subnet).items():
+            why = cloud.why_nobody_answers(bridge, next_hop) if next_hop != "0.0.0.0" else ""
+            if why:
+                yield _dead_route(cloud, subnet, destination, f"{next_hop}, {why}", vms)
+
+
+def _announced_routes(cloud: Cloud, subnet: Subnet) -> dict[tuple[str, str], list[str]]:
+    """(destination, next hop) → the VMs that get this route."""
+    leases = cloud.topology.leases(subnet)
+    routes: dict[tuple[str, str], list[str]] = {}
+    for port in cloud.in_subnet(subnet["bridge"], subnet["network"]):
+        if port["mac"] not in leases:
+            continue
+        settings = settings_for(subnet, leases[str(port["mac"])])
+        default = [("0.0.0.0/0", settings.router)] if settings.router else []
+        for route in settings.routes or default:
+            routes.setdefault(route, []).append(port["id"])
+    return routes
+
+
+def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, vms: list[str]) -> Problem:
+    bridge = str(subnet["bridge"])
+    subject = names.device(cloud.topology, bridge)
+    if destination == f"{METADATA_ADDRESS}/32":
+        text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
+        fix = f"Check Neutron's DHCP agent: `openstack network agent list --network {bridge}`."
+        return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+    if destination == "0.0.0.0/0" and not cloud.topology.router_ports_on(bridge):
+        text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
+        fix = "If it needs one, run `openstack router add subnet ROUTER SUBNET`."
+        return Problem(Kind.CHOICE, subject, text, fix, vms, bridge, [destination])
+    text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
+    fix = f"Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {bridge}`."
+    return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+
+
+def address_entries(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """A VM must be allowed to use its own address, and the bridge's tables must lead to it."""
+    neutron_port = cloud.topology.neutron_ports.get(port["id"])
+    if neutron_port is None or port["admin_up"] is False:
+        return
+    for address in filter(is_ipv4, neutron_port["addresses"] or ()):
+        yield from _wrong_entries(cloud, port, str(neutron_port["mac"]), address)
+        yield from _cannot_send(cloud, port, str(neutron_port["mac"]), address)
+
+
+def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
+    topology = cloud.topology
+    bridge = str(port["device"])
+    subject = names.port(topology, port["id"])
+    listed_mac = topology.mac_of_address(bridge, address)
+    if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
+        text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
+        fix = f"Look for a VM that uses {address} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {address}`."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
+    listed_port = topology.port_of_mac(bridge, mac)
+    if listed_port not in (None, port["id"]):
+        other = names.port(topology, str(listed_port))
+        text = f"the MAC table of {names.device(topology, bridge)} sends frames for {subject} ({mac}) to {other}"
+        fix = f"Check whether the VM on {other} uses or reflects {mac}."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
+
+
+def _is_shared(cloud: Cloud, bridge: str, address: str) -> bool:
+    return any(contains(prefix, address) for port in cloud.neutron_ports_on(bridge) for prefix in port["address_pairs"])
+
+
+def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
+    """Neutron's rules never drop a VM's own ARP, and its anti-spoofing never drops the VM's own address."""
+    topology = cloud.topology
+    router_port = next(iter(topology.router_ports_on(str(port["device"]))), None)
+    if router_port is None:
+        return
+    arp = Packet(mac, BROADCAST_MAC, address, str(router_port["address"]), ARP_REQUEST, ether_type=ARP)
+    ping = Packet(mac, str(router_port["mac"]), address, str(router_port["address"]), ICMP, ECHO_REQUEST)
+    for probe in (arp, ping):
+        ending = simulate(topology, port["id"], probe)[-1].endings[0]
+        if ending.fate is not Fate.DROPPED or ending.reason is not Reason.RULE or ending.rule is None:
+            continue
+        role, _owner = topology.chain_owner(ending.rule["chain"])
+        if probe is arp or role == "OS_PORT_ANTI_SPOOF":
+            decision = drops.explain(topology, ending, ())
+            yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, [port["id"]])
+            return

@@ -1,0 +1,273 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Routers: their state, interfaces, gateways, routes and floating IPs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from .....module_utils._host.facts.topology import NeutronRouter
+from ...simulation import Fate, Packet, Reason, balancer, simulate
+from ...simulation.nat import is_static
+from ...simulation.packet import METADATA_ADDRESS, TCP, contains, network
+from ...simulation.router import is_plugged
+from ...simulation.topology import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
+from .. import drops, names
+from ..ends import is_ipv4, is_uplink, outside
+from ..names import Named
+from .cloud import Cloud, Kind, Problem
+
+_ANYWHERE = "0.0.0.0/0"
+# Each probe runs through the rules of all floating IPs of its router, so probing them all would take quadratic time.
+_MOST_PROBED_RULES = 200
+_PROBE_PORTS = (49152, 443)
+_PROBE_MAC = "02:00:00:00:00:01"
+
+
+def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
+    """Such a router's state and routes are checked with its gateways."""
+    return any(map(is_uplink, topology.ports_of(router)))
+
+
+def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """The router, or one of its links."""
+    topology = cloud.topology
+    if router["admin_up"] is False and not _has_uplinks(topology, router["id"]):
+        decision = drops.disabled_device(topology, router["id"])
+        yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+    for port in topology.ports_of(router["id"]):
+        peer = topology.peer(port)
+        down = [end for end in (peer, port) if peer and end and end["admin_up"] is False]
+        if down:
+            decision = drops.disabled_port(topology, down[0]["id"])
+            yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+
+
+def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    topology = cloud.topology
+    for chain in topology.reachable_chains(router["out_filters"]):
+        if drops.is_disabled_firewall(topology, chain):
+            decision = drops.disabled_firewall(topology, chain, router["id"])
+            yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+
+
+def _router_side(topology: VirtualTopology, neutron_port: str | None, router: str) -> Port | None:
+    """Neutron's ID is that of the port at the other end of the link."""
+    port = topology.ports.get(neutron_port or "")
+    peer = topology.peer(port) if port else None
+    return peer if peer and peer["device"] == router else None
+
+
+def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | None = None) -> bool:
+    fitting = [route for route in routes if route["type"] == "normal" and network(str(route["destination"])) == network(str(destination))]
+    return any(gateway in (None, route["gateway"]) for route in fitting)
+
+
+def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
+    """An interface on an uplink network has no bridge, and is checked with the gateways."""
+    topology = cloud.topology
+    router = str(wanted["device"])
+    addresses = list(filter(is_ipv4, wanted["addresses"] or ()))
+    if wanted["kind"] != "network:router_interface" or wanted["network"] not in topology.bridges or not addresses:
+        return
+    bridge = str(wanted["network"])
+    subject = names.device(topology, router)
+    interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
+    fix = f"Recreate it: `openstack router remove port {router} {wanted['id']}`, then `openstack router add subnet {router} SUBNET`."
+    port = _router_side(topology, wanted["id"], router)
+    if port is None:
+        prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+        yield Problem(Kind.NOT_MADE, subject, f"{interface} exists in Neutron, but not in MidoNet", fix, cloud.on(bridge), "", prefixes)
+    elif not _has_route(topology.routes(router), port["network"]):
+        text = f"{interface} has lost its route to {port['network']}"
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.on(bridge), router, [port["network"]])
+
+
+def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    topology = cloud.topology
+    router = wanted["id"]
+    if not wanted["gateway_port"] or router not in topology.routers:
+        return
+    subject = names.device(topology, router)
+    fix = (
+        f"Set its gateway again: `openstack router unset --external-gateway {router}`, then "
+        f"`openstack router set --external-gateway NETWORK {router}`. Its floating IPs must be disassociated meanwhile."
+    )
+    port = _router_side(topology, wanted["gateway_port"], router)
+    lack = _gateway_lack(topology, wanted, port) if port else "no port on the external network"
+    if lack:
+        text = f"{subject} has a gateway in Neutron, but {lack} in MidoNet"
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
+    elif wanted["snat"] is False:
+        text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
+        fix = f"Unless these are routed outside, run `openstack router set --external-gateway NETWORK --enable-snat {router}`."
+        yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
+    elif port:
+        yield from _probe_outbound(cloud, router, port)
+
+
+def _gateway_lack(topology: VirtualTopology, wanted: NeutronRouter, port: Port) -> str:
+    router = topology.routers[wanted["id"]]
+    if not _has_route(topology.routes(router["id"]), _ANYWHERE):
+        return "no default route"
+    if not wanted["snat"]:
+        return ""
+    outbound = _rules(topology, router["out_filters"])
+    if not any(rule["type"] == "snat" and rule["targets"] == [port["address"]] and port["id"] in rule["out_ports"] for rule in outbound):
+        return f"no SNAT rule for {port['address']}"
+    inbound = _rules(topology, router["in_filters"])
+    if not any(rule["type"] == "rev_snat" and rule["destination"] == f"{port['address']}/32" for rule in inbound):
+        return f"no rule that translates replies to {port['address']} back"
+    return ""
+
+
+def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
+    return [rule for chain in topology.reachable_chains(filters) for rule in topology.rules(chain)]
+
+
+def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    router = wanted["id"]
+    for route in wanted["routes"]:
+        if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
+            subject = names.device(cloud.topology, router)
+            option = f"--route destination={route['destination']},gateway={route['gateway']} {router}"
+            text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
+            fix = f"Recreate it: `openstack router unset {option}`, then `openstack router set {option}`."
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+
+
+def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
+    topology = cloud.topology
+    router = str(floating["router"])
+    address = str(floating["address"])
+    if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating["fixed_address"]):
+        return
+    subject = Named("floating IP", floating["id"], address)
+    vms = cloud.among([floating["port"]])
+    about = f"{subject} of {names.port(topology, str(floating['port']))}"
+    lack = _floating_lack(cloud, floating)
+    if lack:
+        fix = (
+            f"Associate it again: `openstack floating ip unset --port {subject.id}`, then "
+            f"`openstack floating ip set --port {floating['port']} {subject.id}`."
+        )
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
+    elif not _is_attached(topology, router, str(floating["fixed_address"])):
+        text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
+        yield Problem(Kind.NOT_MADE, subject, text, f"Run `openstack router add subnet {router} SUBNET`.", vms, router, [address])
+    else:
+        yield from _probe_inbound(cloud, floating)
+
+
+def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
+    topology = cloud.topology
+    router = str(floating["router"])
+    address = str(floating["address"])
+    fixed = str(floating["fixed_address"])
+    translations = _static_nat(cloud, router)
+    if ("dnat", f"{address}/32", fixed) not in translations:
+        return f"has no DNAT rule to {fixed} on {names.device(topology, router)}, so nothing from outside arrives"
+    if ("snat", f"{fixed}/32", address) not in translations:
+        return f"has no SNAT rule on {names.device(topology, router)}, so replies leave with another address"
+    port = _gateway_port(cloud, router)
+    upstream = topology.peer(port) if port else None
+    if port and upstream and upstream["kind"] == "bridge" and topology.mac_of_address(str(upstream["device"]), address) != port["mac"]:
+        return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives"
+    return ""
+
+
+def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str]]:
+    """(type, matched network, target) of a router's static NAT rules."""
+    if router not in cloud.static_nat:
+        rules = [rule for rule in _rules(cloud.topology, cloud.topology.filters_of(router)) if is_static(rule) and rule["targets"]]
+        cloud.static_nat[router] = {(rule["type"], _translated(rule), rule["targets"][0]) for rule in rules}
+    return cloud.static_nat[router]
+
+
+def _translated(rule: Rule) -> str | None:
+    return rule["destination"] if rule["type"] == "dnat" else rule["source"]
+
+
+def _gateway_port(cloud: Cloud, router: str) -> Port | None:
+    return _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
+
+
+def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
+    """Whether a router has a way to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
+    networks = [port["network"] for port in topology.ports_of(router) if port["network"]]
+    networks += [route["destination"] for route in topology.routes(router) if route["destination"] != _ANYWHERE]
+    return any(contains(str(prefix), address) for prefix in networks)
+
+
+def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
+    router = str(floating["router"])
+    port = _gateway_port(cloud, router)
+    if port is None or len(_static_nat(cloud, router)) > _MOST_PROBED_RULES:
+        return
+    packet = Packet(_PROBE_MAC, str(port["mac"]), str(outside().address), str(floating["address"]), TCP, *_PROBE_PORTS)
+    for decision in _foreign_drops(cloud.topology, port, packet):
+        yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, cloud.among([floating["port"]]))
+
+
+def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[Problem]:
+    topology = cloud.topology
+    for port in topology.ports_of(router):
+        peer = topology.peer(port)
+        vms = cloud.in_subnet(peer["device"], port["network"]) if peer and port != gateway_port else []
+        if not vms:
+            continue
+        source = next(address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
+        packet = Packet(_PROBE_MAC, str(port["mac"]), source, str(outside().address), TCP, *_PROBE_PORTS)
+        for decision in _foreign_drops(topology, port, packet):
+            yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, [vm["id"] for vm in vms])
+
+
+def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Iterator[drops.Decision]:
+    """The rule with which a router drops a probe, unless it is a firewall's. This finds what no comparison above looks for."""
+    outcome = simulate(topology, port["id"], packet)[-1]
+    ending = outcome.endings[0]
+    if ending.fate is Fate.DROPPED and ending.reason is Reason.RULE and ending.rule and ending.device == port["device"]:
+        role, _owner = topology.chain_owner(ending.rule["chain"])
+        if not role.startswith("OS_FW_"):
+            yield drops.explain(topology, ending, outcome.steps)
+
+
+def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
+    """Routes whose next hop does not exist. A black hole is meant to be one."""
+    topology = cloud.topology
+    subject = names.device(topology, router)
+    if subject.kind != "router" or _has_uplinks(topology, router):
+        return
+    for route in topology.routes(router):
+        fix = f"If it is not wanted, run `midonet-cli -e router {router} delete route {route['id']}` on an API host."
+        if route["type"] in ("blackhole", "reject"):
+            text = f"{subject} has a {route['type']} route for {names.route(route)}"
+            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+            continue
+        why = _why_dead(cloud, route)
+        if why:
+            text = f"{subject} routes {names.route(route)}, {why}"
+            fix = f"Bring the next hop back, or correct the route: `openstack router show -c routes {router}`."
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+
+
+def _why_dead(cloud: Cloud, route: Route) -> str:
+    """The route to the metadata service is checked with DHCP, which announces the same next hop."""
+    if route["type"] != "normal" or not route["gateway"] or route["destination"] == f"{METADATA_ADDRESS}/32":
+        return ""
+    port = cloud.topology.port(route["port"])
+    if not is_plugged(port):
+        return "through a port that is not connected"
+    peer = cloud.topology.peer(port)
+    return cloud.why_nobody_answers(str(peer["device"]), route["gateway"]) if peer and peer["kind"] == "bridge" else ""
+
+
+def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """A pool that has members, and none that is up."""
+    topology = cloud.topology
+    for vip in balancer.enabled_vips(topology, router["load_balancer"]) if router["load_balancer"] else ():
+        pool = str(vip["pool"])
+        has_members = any(member["pool"] == pool for member in topology.balancers["members"])
+        if has_members and not balancer.members_up(topology, pool):
+            decision = drops.empty_pool(pool, f"{vip['address']}:{vip['port']}")
+            yield Problem(Kind.DEAD_END, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))

@@ -1,0 +1,310 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What two ends would do: the sender asks by ARP and sends, and the receiver replies. Each possible outcome is a journey."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+
+from ..simulation import Ending, Fate, Outcome, Packet, Reason, State, StepKind, World, dhcp, simulate
+from ..simulation.packet import (
+    ARP,
+    ARP_REQUEST,
+    BROADCAST_ADDRESS,
+    BROADCAST_MAC,
+    ECHO_REQUEST,
+    ICMP,
+    TCP,
+    UDP,
+    MalformedAddress,
+)
+from ..simulation.router import UNKNOWN_MAC, is_plugged
+from ..simulation.topology import NotSimulated, Port, VirtualTopology, may_use
+from . import names
+from .decision import Decider, Decision
+from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks
+from .names import Named
+from .next_hop import next_hop
+
+_CLIENT_PORT = 49152
+_OUTSIDE_MAC = "02:00:00:00:00:01"
+
+
+class Verdict(Enum):
+    REACHES = "reaches"  # the request arrives, and the reply comes back
+    BLOCKED = "blocked"
+    DEPENDS = "depends"  # some journeys reach and some do not; only of an Answer
+    UNKNOWN = "unknown"  # not simulated
+
+
+@dataclass(frozen=True)
+class Journey:
+    """One possible course of a request and its reply.
+
+    request    the ARP request instead, if the journey ends there; None if nothing could be sent
+    reply      None if the request does not arrive
+    arrival    where the request leaves the virtual topology, with its last headers
+    decision   why it is blocked or unknown
+    """
+
+    verdict: Verdict
+    request: Outcome | None = None
+    reply: Outcome | None = None
+    arrival: Ending | None = None
+    decision: Decision | None = None
+    conditions: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Answer:
+    """journey: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
+
+    verdict: Verdict
+    summary: str
+    journey: Journey
+    journeys: tuple[Journey, ...]
+
+
+def ask(topology: VirtualTopology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
+    """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
+    exchange = _Exchange(topology, question, world or World(), decider or Decider(topology))
+    try:
+        journeys = tuple(exchange.journeys())
+    except NotSimulated as error:
+        journeys = (_unknown(str(error)),)
+    except MalformedAddress as error:
+        journeys = (_unknown(f"{str(error)[:60]!r} is not an address"),)
+    order = (Verdict.BLOCKED, Verdict.UNKNOWN, Verdict.REACHES)
+    shown = min(journeys, key=lambda journey: order.index(journey.verdict))
+    is_mixed = shown.verdict is Verdict.BLOCKED and any(journey.verdict is not Verdict.BLOCKED for journey in journeys)
+    verdict = Verdict.DEPENDS if is_mixed else shown.verdict
+    return Answer(verdict, _summary(question, verdict, shown), shown, journeys)
+
+
+def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> Journey:
+    return Journey(Verdict.UNKNOWN, request, reply, decision=Decision(Named("simulation", "", ""), why))
+
+
+def _summary(question: Question, verdict: Verdict, shown: Journey) -> str:
+    source, destination, service = question
+    goal = destination.label
+    if destination.kind not in ("dhcp", "metadata"):
+        goal += f" on {names.protocol(service.protocol)}/{service.port}" if service.port else f" with {names.protocol(service.protocol)}"
+    if shown.decision is None:
+        return f"the virtual topology lets {source.label} reach {goal}"
+    if verdict is Verdict.UNKNOWN:
+        return f"whether {source.label} can reach {goal} was not simulated: {shown.decision.text}"
+    leg = "the reply is lost, because " if shown.reply else ""
+    if verdict is Verdict.DEPENDS:
+        return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.decision.text}"
+    return f"{source.label} cannot reach {goal}: {leg}{shown.decision.text}"
+
+
+@dataclass(frozen=True)
+class _Exchange:
+    topology: VirtualTopology
+    question: Question
+    world: World
+    decider: Decider
+
+    def journeys(self) -> Iterator[Journey]:
+        source, destination, _service = self.question
+        if source.kind == "outside":
+            yield from self._from_outside()
+        elif source.kind != "vm":
+            raise NotSimulated("the source must be a VM or the outside")
+        elif source.mac is None or source.address is None:
+            raise NotSimulated(f"the API does not tell the MAC and IPv4 address of {source.label}")
+        elif destination.kind == "dhcp":
+            yield from self._to_dhcp(source.mac)
+        else:
+            yield from self._from_vm(source.mac, source.address)
+
+    def _packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
+        destination = destination_address(self.topology, self.question)
+        if destination is None:
+            raise NotSimulated(f"the API does not tell an IPv4 address of {self.question.destination.label}")
+        protocol, port = self.question.service
+        if self.question.destination.kind == "metadata":
+            protocol, port = Service(TCP, dhcp.METADATA_PORT)
+        ports = {ICMP: (ECHO_REQUEST, 0), TCP: (_CLIENT_PORT, port), UDP: (_CLIENT_PORT, port)}.get(protocol, (0, 0))
+        return Packet(source_mac, destination_mac, source, destination, protocol, *ports, icmp_id=1)
+
+    def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
+        return simulate(self.topology, str(port_id), packet, state, self.world)
+
+    # Sending
+
+    def _from_outside(self) -> Iterator[Journey]:
+        source, destination, _service = self.question
+        uplinks = nearest_uplinks(self.topology, device_of(self.topology, destination))
+        if not uplinks:
+            raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
+        active = list(filter(is_plugged, uplinks))
+        if not active:
+            router = names.device(self.topology, str(uplinks[0]["device"]))
+            decision = Decision(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
+            yield Journey(Verdict.BLOCKED, decision=decision)
+        for uplink in active:
+            packet = self._packet(_OUTSIDE_MAC, str(uplink["mac"]), str(source.address))
+            entry = (f"it enters by {names.port(self.topology, uplink['id'])}",) if len(active) > 1 else ()
+            yield from self._request(uplink["id"], packet, entry)
+
+    def _from_vm(self, mac: str, address: str) -> Iterator[Journey]:
+        source = self.question.source
+        packet = self._packet(mac, BROADCAST_MAC, address)
+        neighbour = next_hop(self.topology, source, packet.destination)
+        if neighbour is None:
+            network = names.device(self.topology, str(device_of(self.topology, source)))
+            fix = "To set one, run `openstack subnet set --gateway ADDRESS SUBNET`."
+            yield Journey(Verdict.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
+            return
+        for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
+            neighbour_mac = self._resolved(arp, neighbour)
+            if neighbour_mac is None:
+                yield self._unresolved(arp, neighbour)
+            else:
+                yield from self._request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions)
+
+    def _resolved(self, arp: Outcome, neighbour: str) -> str | None:
+        """The MAC address that the sender learns: from MidoNet, or from the VM that has the address."""
+        if arp.fate is Fate.ANSWERED:
+            return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC
+        goal = self.question.destination
+        for ending in arp.endings:
+            port = self.topology.neutron_ports.get(ending.port or "")
+            if ending.fate is Fate.DROPPED:
+                continue
+            if ending.port == goal.port and neighbour == goal.address:
+                return goal.mac
+            if port and may_use(port, neighbour):
+                return port["mac"]
+        return None
+
+    def _unresolved(self, arp: Outcome, neighbour: str) -> Journey:
+        goal = self.question.destination
+        was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.endings[0].reason is Reason.NO_OTHER_PORT
+        if not was_flooded or any(ending.port == goal.port for ending in arp.endings if neighbour == goal.address):
+            return self._failed(arp, None, arp.conditions)
+        if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
+            return _unknown(f"the API does not tell who answers ARP for {neighbour}", arp)
+        network = names.device(self.topology, arp.steps[0].device)
+        nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
+        return Journey(Verdict.BLOCKED, arp, decision=self.decider.on_the_way([arp]) or nobody, conditions=arp.conditions)
+
+    def _to_dhcp(self, mac: str) -> Iterator[Journey]:
+        source = self.question.source
+        discover = Packet(mac, BROADCAST_MAC, "0.0.0.0", BROADCAST_ADDRESS, UDP, dhcp.CLIENT_PORT, dhcp.SERVER_PORT, dhcp="discover")
+        for request in self._simulate(source.port, discover):
+            was_flooded = any(step.kind is StepKind.FLOOD for step in request.steps)
+            if request.fate is Fate.ANSWERED:
+                yield self._offered(request)
+            elif was_flooded:
+                network = names.device(self.topology, request.steps[0].device)
+                unanswered = Decision(network, f"{network} has no enabled DHCP entry for {mac}")
+                yield Journey(Verdict.BLOCKED, request, decision=self.decider.on_the_way([request]) or unanswered)
+            else:
+                yield self._failed(request, None, request.conditions)
+
+    def _offered(self, request: Outcome) -> Journey:
+        source = self.question.source
+        offer = request.answer
+        if offer is None or offer.fate is not Fate.DELIVERED:
+            return self._failed(request, offer, request.conditions)
+        settings = offer.endings[0].packet.dhcp_answer
+        if settings and settings.address != source.address:
+            port = names.port(self.topology, str(source.port))
+            fix = f"Have Neutron send the port again: `openstack port set --enable {port.id}`."
+            decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
+            return Journey(Verdict.BLOCKED, request, decision=decision)
+        return Journey(Verdict.REACHES, request, offer, conditions=request.conditions)
+
+    # Arriving and replying
+
+    def _request(self, port_id: str, packet: Packet, before: Sequence[str]) -> Iterator[Journey]:
+        for request in self._simulate(port_id, packet):
+            conditions = _joined(before, request.conditions)
+            if conditions is None:
+                continue
+            arrival = self._arrival(request, self.question.destination)
+            if request.fate is Fate.ANSWERED and request.answer is None:  # the agent's own metadata proxy
+                yield Journey(Verdict.REACHES, request, conditions=conditions)
+            elif request.fate is Fate.ANSWERED and request.answer and self.question.destination.kind != "vm":
+                yield self._returned(request, request.answer, None, conditions)
+            elif arrival is None:
+                yield self._failed(request, None, conditions)
+            else:
+                yield from self._reply(request, arrival, conditions)
+
+    def _arrival(self, outcome: Outcome, goal: Endpoint) -> Ending | None:
+        """The delivery at which a packet reaches an end."""
+        return next((ending for ending in outcome.deliveries if self._is_at(self.topology.port(ending.port), goal, ending.packet)), None)
+
+    def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
+        if goal.kind == "vm":
+            return port["id"] == goal.port
+        if goal.kind == "outside":
+            # A bridge port that is not Neutron's leads to a physical network.
+            return is_uplink(port) or (port["kind"] == "bridge" and port["id"] not in self.topology.neutron_ports)
+        if goal.kind == "metadata" and is_uplink(port):
+            return False
+        neutron_port = self.topology.neutron_ports.get(port["id"])
+        return neutron_port is None or neutron_port["mac"] == packet.destination_mac
+
+    def _reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[Journey]:
+        port = self.topology.port(arrival.port)
+        if port["active"] is False:
+            named = names.port(self.topology, port["id"])
+            host = names.host(self.topology, port["host_id"])
+            decision = Decision(named, f"{named} is not active on {host}", f"Check that its VM runs, and the agent on {host}.")
+            yield Journey(Verdict.BLOCKED, request, None, arrival, decision, tuple(before))
+            return
+        for reply in self._simulate(port["id"], self._reply_packet(port, arrival.packet), request.state):
+            conditions = _joined(before, reply.conditions)
+            if conditions is not None:
+                yield self._returned(request, reply, arrival, conditions)
+
+    def _reply_packet(self, port: Port, request: Packet) -> Packet:
+        """A VM replies through its own next hop, which need not be the router that the request came from."""
+        reply = request.reply()
+        if port["kind"] == "router":
+            return replace(reply, source_mac=_OUTSIDE_MAC)
+        neighbour = next_hop(self.topology, Endpoint("vm", "", request.destination, port["id"]), request.source)
+        router_macs = [linked["mac"] for linked in self.topology.router_ports_on(str(port["device"])) if linked["address"] == neighbour]
+        return replace(reply, destination_mac=router_macs[0]) if router_macs and router_macs[0] else reply
+
+    def _returned(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> Journey:
+        """The sender accepts a reply only from the address and port that it sent to."""
+        source = self.question.source
+        back = self._arrival(reply, source)
+        if back is None:
+            return replace(self._failed(request, reply, conditions), arrival=arrival)
+        if back.packet.flow == request.steps[0].packet.flow.reversed():
+            return Journey(Verdict.REACHES, request, reply, arrival, None, conditions)
+        subject = names.device(self.topology, back.device)
+        mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
+        return Journey(Verdict.BLOCKED, request, reply, arrival, self.decider.astray([request, reply], source, mismatch), conditions)
+
+    def _failed(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> Journey:
+        """The journey whose last packet did not reach its end."""
+        outcomes = [request, reply] if reply else [request]
+        goal = self.question.source if reply else self.question.destination
+        endings = outcomes[-1].endings
+        ending = next((ending for ending in endings if goal.port and ending.port == goal.port), endings[0])
+        if ending.fate is Fate.NOT_SIMULATED:
+            return replace(_unknown(ending.detail, request, reply), conditions=conditions)
+        if ending.fate is Fate.DROPPED:
+            decision = self.decider.dropped(ending, outcomes, goal)
+        else:
+            place = names.port(self.topology, ending.port) if ending.port else names.device(self.topology, ending.device)
+            elsewhere = Decision(place, f"the packet ({names.headers(ending.packet)}) goes to {place} instead")
+            decision = self.decider.astray(outcomes, goal, elsewhere)
+        return Journey(Verdict.BLOCKED, request, reply, None, decision, conditions)
+
+
+def _joined(before: Sequence[str], more: Sequence[str]) -> tuple[str, ...] | None:
+    """The conditions of two packets of one journey; None if they contradict each other."""
+    joined = tuple(dict.fromkeys([*before, *more]))
+    return None if set(dhcp.METADATA_SETTINGS).issubset(joined) else joined

@@ -1,0 +1,79 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A recorded Neutron cloud (see neutron-topology-5.6.0/NOTES.md) as the facts that a run gets: through redaction and parsers."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.simulation import VirtualTopology
+
+RECORDED = Path(__file__).resolve().parent / "neutron-topology-5.6.0"
+ORACLE = Path(os.environ.get("ORACLE_DIR") or RECORDED)
+ROLES = Path(__file__).resolve().parents[2] / "roles"
+COMMANDS = load_commands([ROLES / role / "commands.yml" for role in ("topology", "api")])
+
+Listings = dict[str, Any]  # path → body
+
+
+def listings(variant: str = "healthy", folder: Path = RECORDED) -> Listings:
+    """A fresh copy, which a test may change."""
+    bodies = json.loads((folder / "rest" / "healthy.json").read_text())
+    bodies.update(json.loads((folder / "rest" / f"{variant}.json").read_text()))
+    return {path: body for path, body in bodies.items() if body is not None}
+
+
+def as_output(bodies: Mapping[str, Any]) -> str:
+    """As the collector prints responses. A body that is a string stands as it is."""
+    texts = {path: body if isinstance(body, str) else json.dumps(body, separators=(",", ":")) for path, body in bodies.items()}
+    responses = [f"### {path}\nHTTP/1.1 200 OK\nContent-Type: application/json\n\n{text}\n" for path, text in texts.items()]
+    return "### login\nHTTP/1.1 200 OK\n" + "".join(responses)
+
+
+def outputs_of(bodies: Listings) -> list[Output]:
+    """The redacted outputs of an API host that was asked for everything."""
+    copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
+    rest = {path: body for path, body in bodies.items() if path not in copy}
+    outputs = [
+        Output("topology.rest", exit_code=0, stdout=as_output(rest)),
+        Output("topology.neutron_copy", exit_code=0, stdout=as_output(copy)),
+    ]
+    return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS, 30))
+
+
+def from_outputs(outputs: list[Output]) -> VirtualTopology:
+    by_command = {(output.item, output.round): output for output in outputs}
+    built = facts.build(by_command, {"name": "api1", "groups": ["api"], "state": "complete"})
+    assert built["topology"], built["about"]["topology"]
+    return VirtualTopology(built["topology"])
+
+
+def topology_of(bodies: Listings) -> VirtualTopology:
+    return from_outputs(outputs_of(bodies))
+
+
+@cache
+def topology(variant: str = "healthy", folder: Path = RECORDED) -> VirtualTopology:
+    return topology_of(listings(variant, folder))
+
+
+@cache
+def uuid(name: str) -> str:
+    """Of a name in packets.json, such as port:web1 or sg:db."""
+    names = json.loads((RECORDED / "packets.json").read_text())["names"]
+    return next(identity for identity, known in names.items() if known == name)
+
+
+def rules(bodies: Listings, chain_name: str) -> list[dict[str, Any]]:
+    """The list of a chain's rules, to change in place."""
+    chain = next(chain for chain in bodies["/chains"] if chain["name"] == chain_name)
+    return bodies[f"/chains/{chain['id']}/rules"]
