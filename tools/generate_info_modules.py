@@ -67,6 +67,7 @@ ActionModule = load_action("info", InfoAction, module="{name}")
 _TYPES = {"array": "list", "boolean": "bool", "integer": "int", "number": "float", "object": "dict", "string": "str"}
 _ANSWERED = "when the host answered"
 # A longer list of plain values is cut in a sample; one of objects is cut to the one with most values.
+_LONG_TEXT = 50  # characters; a list of such texts would not fit on a line
 _SAMPLE_LENGTH = 4
 
 
@@ -172,7 +173,8 @@ def sample(value: Any) -> Any:
     if isinstance(value, list):
         if any(isinstance(part, dict) for part in value):
             return [sample(max(value, key=_known_values))]
-        return value[:_SAMPLE_LENGTH]
+        has_long_texts = any(len(str(part)) > _LONG_TEXT for part in value)
+        return value[: 1 if has_long_texts else _SAMPLE_LENGTH]
     return value
 
 

@@ -574,7 +574,7 @@ topology:
     rules: null
     group_members: null
     load_balancers: null
-    complete_lists: [/ports, /routers, /routers/2eeccce9-c77e-56ef-bb96-3414788c985f/bgp_peers, /routers/2eeccce9-c77e-56ef-bb96-3414788c985f/bgp_networks]
+    complete_lists: [/ports]
     neutron: null
     neutron_copy: null
 about:

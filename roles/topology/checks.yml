@@ -102,7 +102,7 @@ checks:
       - when: vm_count > 0
         text: "{problem} (VMs: {vms})"
       - "{problem}"
-    remedy: "{fix}"
+    remedy: "{fix:remedy}"
     proof: {output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
@@ -117,7 +117,7 @@ checks:
     warns_when: problem != '' and vm_count > 0
     info_when: problem != ''
     message: *with_vms
-    remedy: "{fix}"
+    remedy: "{fix:remedy}"
     proof: {output: topology.neutron_copy, line: '{key}'}
 
   - id: topology.disabled
@@ -131,7 +131,7 @@ checks:
     # Only a warning, because somebody may have meant it.
     warns_when: problem != '' and vm_count > 0
     message: *with_vms
-    remedy: "{fix}"
+    remedy: "{fix:remedy}"
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.dead_ends
@@ -144,7 +144,7 @@ checks:
     warns_when: problem != '' and vm_count > 0 and kind == 'dead_end'
     info_when: problem != '' and vm_count > 0
     message: *with_vms
-    remedy: "{fix}"
+    remedy: "{fix:remedy}"
     proof: {output: topology.rules, line: '{key}'}
 
   - id: topology.coverage

@@ -109,6 +109,7 @@ commands:
       - way_dhcp_bridges
       - way_balancers
       - way_chains
+      - way_skipped_chains
       - way_other_routers
       - way_other_bridges
       - way_other_chains

@@ -312,6 +312,7 @@ def _listens(world: World, host: Host) -> bool:
 def _rest(world: World, host: Host, api: Api, heavy: bool) -> Answers:
     assert host.api is not None
     printers = {"topology.rest": rest.lists, "topology.host_bindings": rest.host_bindings, "topology.subnets": rest.subnets}
+    printers |= {"topology.neutron_copy": rest.neutron_copy, "topology.rules": rest.rules}
     if heavy:
         printers |= {"topology.machines": rest.machines, "topology.rest_details": rest.details}
     if not _listens(world, host):

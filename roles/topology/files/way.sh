@@ -8,6 +8,9 @@
 
 rest_login || exit
 rest_budget "$way_requests" "${api_seconds:-12}"
+for chain in ${way_skipped_chains#none}; do
+  rest_asked="$rest_asked /chains/$chain/rules"
+done
 rest_within /routers/ID/routes "${way_routers#none}" collection.Route-v1
 rest_within /bridges/ID/arp_table "${way_bridges#none}" collection.IP4Mac-v1
 rest_within /bridges/ID/mac_table "${way_end_bridges#none}" collection.MacPort-v2

@@ -18,6 +18,8 @@ _AT_MOST = 100  # of each kind in the detailed answers
 _ZONES = _EDGES = 64
 _BRIDGES = 500
 _HOSTS = 1000
+_REQUESTS = 1500
+_UNSET_FLAG = re.compile(r'"[A-Za-z]*":false,')
 _HOSTS_WITH_TAPS = 500
 _LINK = re.compile(r'"https?://[^"]*"')
 _PASSWORD = re.compile(r'("password":)"[^"]*"')
@@ -46,6 +48,35 @@ class Client:
     def each(self, path: str, identities: Iterable[object], *types: str) -> list[dict[str, object]]:
         """Call get() for each identity, substituting it for "ID" in the path."""
         return [row for identity in identities for row in self.get(path.replace("ID", str(identity)), *types)]
+
+
+class Budgeted(Client):
+    """Like the collector's rest_within and rest_rules."""
+
+    def __init__(self, api: rest.Api, requests: int) -> None:
+        super().__init__(api)
+        self.left = requests
+        self.asked: set[str] = set()
+
+    def within(self, template: str, identities: Iterable[object], *types: str) -> list[dict[str, object]]:
+        paths = dict.fromkeys(template.replace("ID", str(identity), 1) for identity in identities)
+        new = [path for path in paths if path not in self.asked][: self.left]
+        self.asked.update(new)
+        self.left -= len(new)
+        return [row for path in new for row in self.get(path, *types, lean=path.endswith("/rules"))]
+
+    def rules(self, chains: Iterable[object]) -> None:
+        while chains:
+            start = len(self.text)
+            found = self.within("/chains/ID/rules", chains, "collection.Rule-v2")
+            self.text = self.text[:start] + _UNSET_FLAG.sub("", self.text[start:])
+            self.within("/ip_addr_groups/ID/ip_addrs", _values(found, "ipAddrGroup"), "collection.IpAddrGroupAddr-v1")
+            self.within("/port_groups/ID/ports", _values(found, "portGroup", "inPortGroup", "outPortGroup"), "collection.PortGroupPort-v1")
+            chains = _values(found, "jumpChainId")
+
+
+def _values(rows: Iterable[dict[str, object]], *prefixes: str) -> list[object]:
+    return [value for row in rows for field, value in row.items() if field.startswith(prefixes) and value]
 
 
 def _kept(path: str, status: int, media: str, body: str, lean: bool = False) -> str:
@@ -97,11 +128,45 @@ def host_bindings(api: rest.Api) -> str:
 
 
 def subnets(api: rest.Api) -> str:
-    """topology.subnets: what DHCP announces on the first bridges."""
-    client = Client(api)
+    """topology.subnets: what DHCP announces, and to whom."""
+    client = Budgeted(api, _REQUESTS // 3)
     bridges = _ids(Client(api).get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
-    client.each("/bridges/ID/dhcp", bridges[:_BRIDGES], "collection.DhcpSubnet-v2")
+    found = [(bridge, subnet) for bridge in bridges for subnet in client.within("/bridges/ID/dhcp", [bridge], "collection.DhcpSubnet-v2")]
+    places = [f"{bridge}/dhcp/{subnet['subnetPrefix']}_{subnet['subnetLength']}" for bridge, subnet in found]
+    client.within("/bridges/ID/hosts", places, "collection.DhcpHost-v2")
     return client.text
+
+
+def neutron_copy(api: rest.Api) -> str:
+    """topology.neutron_copy"""
+    client = Client(api)
+    client.each("/neutron/ID", ("networks", "ports", "security_groups", "floating_ips", "subnets", "routers"))
+    return client.text
+
+
+def rules(api: rest.Api) -> str:
+    """topology.rules: routes, rules and tables, most valuable first."""
+    client, unseen = Budgeted(api, _REQUESTS * 2 // 3), Client(api)
+    routers = unseen.get("/routers", "collection.Router-v3", "collection.Router-v2")
+    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
+    chains = sorted(map(_chain_order, unseen.get("/chains", "collection.Chain-v1")))
+    client.within("/routers/ID/routes", sorted(map(str, _ids(routers))), "collection.Route-v1")
+    if _ids(routers, "loadBalancerId"):
+        for name, kind in (("load_balancers", "LoadBalancer"), ("pools", "Pool"), ("vips", "VIP"), ("pool_members", "PoolMember")):
+            client.within("/ID", [name], f"collection.{kind}-v1")
+    client.rules([chain for kind, _owner, chain in chains if kind == "device"])
+    client.rules([chain for kind, _owner, chain in chains if kind == "group"])
+    client.within("/bridges/ID/arp_table", bridges, "collection.IP4Mac-v1")
+    client.rules([chain for kind, _owner, chain in chains if kind == "port"])
+    client.within("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")
+    return client.text
+
+
+def _chain_order(chain: dict[str, object]) -> tuple[str, str, str]:
+    name = str(chain.get("name"))
+    kind = {"OS_SG": "group", "OS_PORT": "port"}.get("_".join(name.split("_")[:2]), "device")
+    owner = re.search(r"_[0-9a-f]+-[0-9a-f-]+", name)
+    return kind, owner[0] if owner else "-", str(chain["id"])
 
 
 def machines(api: rest.Api) -> str:

@@ -62,6 +62,8 @@ def served(api: rest.Api, home: Path) -> Iterator[None]:
 PRINTERS = {
     "topology.rest": printer.lists,
     "topology.subnets": printer.subnets,
+    "topology.neutron_copy": printer.neutron_copy,
+    "topology.rules": printer.rules,
     "topology.machines": printer.machines,
     "topology.rest_details": printer.details,
 }

@@ -7,7 +7,8 @@
 (``{used_for:words}``), and ``duration`` writes seconds in the fitting unit. A missing value is written as "unknown".
 
 A message can also be a list of whole sentences. The first one whose ``when`` holds and whose values are all known is used; the last
-one is the fallback. In a remedy, backticks mark a command to paste.
+one is the fallback. In a remedy, backticks mark a command to paste. ``{fix:remedy}`` inserts a fact that is a whole remedy, with
+its commands already quoted.
 """
 
 from __future__ import annotations
@@ -26,6 +27,7 @@ from .expression import Expression, Frame, Scope, compile_condition, compile_val
 
 WORDS_FORMAT = "words"
 DURATION_FORMAT = "duration"
+REMEDY_FORMAT = "remedy"
 
 
 class _Piece(NamedTuple):
@@ -70,7 +72,7 @@ class Template:
             if piece.expression is None:
                 continue
             formatted = _format_value(value, piece.spec)
-            if self.has_commands and formatted:
+            if self.has_commands and formatted and piece.spec != REMEDY_FORMAT:
                 formatted = _safe_to_paste(formatted, in_command=text.count("`") % 2 == 1)
             text += formatted
         return text
@@ -120,7 +122,7 @@ def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
 
 def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
     is_number = "number" in types
-    if spec in ("", WORDS_FORMAT):
+    if spec in ("", WORDS_FORMAT, REMEDY_FORMAT):
         return
     if spec == DURATION_FORMAT and is_number:
         return
@@ -144,7 +146,7 @@ def _format_value(value: Any, spec: str) -> str:
         return _printable(term(value))
     if spec == DURATION_FORMAT:
         return duration(value)
-    if spec:
+    if spec and spec != REMEDY_FORMAT:
         return format(value, spec)
     return f"{value:g}" if isinstance(value, float) else _printable(str(value))
 

@@ -10,6 +10,7 @@
 ends       who asks whom: vm(), address(), outside(), DHCP, METADATA
 way        way_params(): what the command topology.way must read for some questions, given only the lists of topology.rest and
            topology.neutron_copy. Without it, or topology.rules, the verdict is "unknown" and says what was not read.
+           further_params(): for one more call, if the packet took an unexpected way; rounds 1 and 2 can each hold one.
 journey    does what the two ends would do (ARP, request, reply), and judges each outcome
 decision   names the deciding object; drops and security_groups explain a drop, and names has the words
 narration  the steps as sentences
@@ -22,7 +23,7 @@ from .decision import Decider, Decision
 from .ends import DHCP, METADATA, PING, Endpoint, Question, Service, address, outside, vm
 from .journey import Answer, Journey, Verdict, ask
 from .narration import Line, Narration, narrate
-from .way import way_params
+from .way import further_params, way_params
 
 __all__ = [
     "DHCP",
@@ -40,6 +41,7 @@ __all__ = [
     "Verdict",
     "address",
     "ask",
+    "further_params",
     "narrate",
     "outside",
     "vm",

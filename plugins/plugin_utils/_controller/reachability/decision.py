@@ -16,6 +16,7 @@ from .audit import Kind, Problem
 from .audit.groups import lost_chain
 from .drops import Decision
 from .ends import Endpoint, device_of, floating_ips, is_uplink, neighbours
+from .remedies import remedy
 
 __all__ = ["Decider", "Decision"]
 
@@ -89,7 +90,7 @@ class Decider:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, f"Delete it, and run `{security_groups.create_command(rule)}`.", is_fault=True)
+                return Decision(subject, text, remedy("Delete it, and run `{}`.", security_groups.create_command(rule)), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
@@ -105,7 +106,7 @@ class Decider:
         if floating:
             return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0]['address']}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
-        return Decision(port, text, f"To give it one, run `openstack floating ip create --port {port.id} NETWORK`.")
+        return Decision(port, text, remedy("To give it one, run `openstack floating ip create --port {} NETWORK`.", port.id))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
         """The first router has no interface on the goal's network, so it uses its default route."""
@@ -116,7 +117,7 @@ class Decider:
             return None
         router = names.device(topology, routed.device)
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
-        return Decision(router, text, f"To connect them, run `openstack router add subnet {router.id} SUBNET`.")
+        return Decision(router, text, remedy("To connect them, run `openstack router add subnet {} SUBNET`.", router.id))
 
 
 def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:

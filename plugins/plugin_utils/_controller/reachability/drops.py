@@ -12,6 +12,7 @@ from ..simulation.conditions import set_fields
 from ..simulation.topology import Rule, VirtualTopology, is_bound
 from . import names, security_groups
 from .names import Named
+from .remedies import Command, remedy
 
 
 @dataclass(frozen=True)
@@ -55,7 +56,7 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
     if leads_nowhere(topology, ending):
         port = names.port(topology, str(ending.port))
         text = f"packets for {ending.packet.destination} go to {port}, which is not bound to any host"
-        return Decision(port, text, f"Check its VM and binding: `openstack port show {port.id}`.")
+        return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
     if ending.rule is not None:
         return _rule(topology, ending, ending.rule)
     if reason in (Reason.BRIDGE_DOWN, Reason.ROUTER_DOWN):
@@ -79,24 +80,24 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
-        fix = f"Attach the destination's subnet, or set a gateway: `openstack router set --external-gateway NETWORK {router.id}`."
+        fix = remedy("Attach the destination's subnet, or set a gateway: `openstack router set --external-gateway NETWORK {}`.", router.id)
         if any(port["host_id"] for port in topology.ports_of(ending.device)):
             fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = Named("route", str(route["id"]), names.route(route))
-    fix = f"If it is not wanted, run `midonet-cli -e router {ending.device} delete route {route['id']}` on an API host."
+    fix = remedy("If it is not wanted, run `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
     return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix)
 
 
 def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
     device = names.device(topology, device_id)
-    command = f"openstack {device.kind} set --enable {device.id}"
+    command = Command.of("openstack", device.kind, "set", "--enable", device.id)
     if device.kind == "load balancer":
-        command = f"neutron lbaas-loadbalancer-update --admin-state-up True {device.id}"
+        command = Command.of("neutron", "lbaas-loadbalancer-update", "--admin-state-up", "True", device.id)
     elif not _is_up_to_neutron(topology, device_id):
         kind = "router" if device_id in topology.routers else "bridge"
-        command = f"midonet-cli -e {kind} {device_id} set state up"
-    return Decision(device, f"{device} is administratively down", f"Unless it was disabled on purpose, run `{command}`.")
+        command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
+    return Decision(device, f"{device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
 
 
 def _is_up_to_neutron(topology: VirtualTopology, device_id: str) -> bool:
@@ -107,15 +108,17 @@ def _is_up_to_neutron(topology: VirtualTopology, device_id: str) -> bool:
 def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
     port = names.port(topology, port_id)
     device = names.device(topology, str(topology.ports[port_id]["device"]))
-    command = f"openstack port set --enable {port_id}"
+    command = Command.of("openstack", "port", "set", "--enable", port_id)
     if port_id not in topology.neutron_ports:
-        command = f"midonet-cli -e port {port_id} set state up"
-    return Decision(port, f"{port} of {device} is administratively down", f"Unless it was disabled on purpose, run `{command}`.")
+        command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
+    return Decision(port, f"{port} of {device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
 
 
 def empty_pool(pool: str, vip: str) -> Decision:
     subject = Named("pool", pool, pool)
-    return Decision(subject, f"{subject} behind {vip} is disabled or has no member that is up", f"See `neutron lbaas-member-list {pool}`.")
+    return Decision(
+        subject, f"{subject} behind {vip} is disabled or has no member that is up", remedy("See `neutron lbaas-member-list {}`.", pool)
+    )
 
 
 def is_disabled_firewall(topology: VirtualTopology, chain: str) -> bool:
@@ -130,8 +133,8 @@ def is_disabled_firewall(topology: VirtualTopology, chain: str) -> bool:
 def disabled_firewall(topology: VirtualTopology, chain: str, router: str) -> Decision:
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
-    command = f"neutron firewall-update --admin-state-up True {firewall.id}"
-    return Decision(firewall, text, f"Unless it was disabled on purpose, run `{command}`.")
+    command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
+    return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command))
 
 
 def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
@@ -147,7 +150,7 @@ def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
     chain = topology.chain_names.get(str(rule["chain"]), rule["chain"])
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule['position']} of chain {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
-    fix = f"If it is not wanted, run `midonet-cli -e chain {rule['chain']} delete rule {rule['id']}` on an API host."
+    fix = remedy("If it is not wanted, run `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
     return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix)
 
 
@@ -179,9 +182,9 @@ def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> D
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron_ports.get(port_id)
     if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
-        fix = f"Have Neutron send the port again: `openstack port set --enable {port_id}`."
+        fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port_id)
         return Decision(port, f"{text}, although these are its own", fix, is_fault=True)
-    return Decision(port, text, f"To allow it, run `openstack port set --allowed-address ip-address={packet.source} {port_id}`.")
+    return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 
 def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, direction: str) -> Decision:
@@ -192,12 +195,14 @@ def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, dire
     if direction == "egress":
         traffic = f"{names.service(packet)} out to {packet.destination}"
     if not groups:
-        return Decision(port, f"no security group of {port} lets {traffic}", f"Run `openstack port set --security-group GROUP {port_id}`.")
+        return Decision(
+            port, f"no security group of {port} lets {traffic}", remedy("Run `openstack port set --security-group GROUP {}`.", port_id)
+        )
     # The default group is shared by most of a tenant's VMs, so another is the better place for a new rule.
     group = min(groups, key=lambda group: group.name == "default")
     command = security_groups.create_command(security_groups.rule_for(group.id, direction, packet))
     listed = names.listing(group.name for group in groups)
-    return Decision(group, f"no rule in the security groups of {port} ({listed}) lets {traffic}", f"To allow it, run `{command}`.")
+    return Decision(group, f"no rule in the security groups of {port} ({listed}) lets {traffic}", remedy("To allow it, run `{}`.", command))
 
 
 def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
@@ -206,7 +211,7 @@ def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision
         return disabled_firewall(topology, chain, ending.device)
     firewall = names.chain(topology, chain)
     where = f"{firewall} of {names.device(topology, ending.device)}"
-    fix = f"To allow it, add a rule to the firewall's policy: see `neutron firewall-show {firewall.id}`."
+    fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
     if rule == topology.rules(chain)[-1]:
         return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix)
     return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule['id']})", fix)

@@ -27,6 +27,7 @@ from .decision import Decider, Decision
 from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks
 from .names import Named
 from .next_hop import next_hop
+from .remedies import remedy
 
 _CLIENT_PORT = 49152
 _OUTSIDE_MAC = "02:00:00:00:00:01"
@@ -47,6 +48,7 @@ class Journey:
     reply      None if the request does not arrive
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
+    unread     the API path without which it is unknown
     """
 
     verdict: Verdict
@@ -55,6 +57,7 @@ class Journey:
     arrival: Ending | None = None
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
+    unread: str = ""
 
 
 @dataclass(frozen=True)
@@ -73,7 +76,7 @@ def ask(topology: VirtualTopology, question: Question, world: World | None = Non
     try:
         journeys = tuple(exchange.journeys())
     except NotSimulated as error:
-        journeys = (_unknown(str(error)),)
+        journeys = (replace(_unknown(str(error)), unread=error.unread),)
     except MalformedAddress as error:
         journeys = (_unknown(f"{str(error)[:60]!r} is not an address"),)
     order = (Verdict.BLOCKED, Verdict.UNKNOWN, Verdict.REACHES)
@@ -216,7 +219,7 @@ class _Exchange:
         settings = offer.endings[0].packet.dhcp_answer
         if settings and settings.address != source.address:
             port = names.port(self.topology, str(source.port))
-            fix = f"Have Neutron send the port again: `openstack port set --enable {port.id}`."
+            fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port.id)
             decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
             return Journey(Verdict.BLOCKED, request, decision=decision)
         return Journey(Verdict.REACHES, request, offer, conditions=request.conditions)
@@ -258,7 +261,7 @@ class _Exchange:
         if port["active"] is False:
             named = names.port(self.topology, port["id"])
             host = names.host(self.topology, port["host_id"])
-            decision = Decision(named, f"{named} is not active on {host}", f"Check that its VM runs, and the agent on {host}.")
+            decision = Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
             yield Journey(Verdict.BLOCKED, request, None, arrival, decision, tuple(before))
             return
         for reply in self._simulate(port["id"], self._reply_packet(port, arrival.packet), request.state):
@@ -294,7 +297,7 @@ class _Exchange:
         endings = outcomes[-1].endings
         ending = next((ending for ending in endings if goal.port and ending.port == goal.port), endings[0])
         if ending.fate is Fate.NOT_SIMULATED:
-            return replace(_unknown(ending.detail, request, reply), conditions=conditions)
+            return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
         if ending.fate is Fate.DROPPED:
             decision = self.decider.dropped(ending, outcomes, goal)
         else:

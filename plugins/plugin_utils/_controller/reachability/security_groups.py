@@ -7,6 +7,7 @@ from __future__ import annotations
 from ..simulation.packet import ICMP, Packet, contains
 from ..simulation.topology import GroupRule, VirtualTopology
 from . import names
+from .remedies import Command
 
 
 def rules_of(topology: VirtualTopology, group: str) -> list[GroupRule]:
@@ -50,7 +51,7 @@ def describe(topology: VirtualTopology, rule: GroupRule) -> str:
     return f"{rule['direction']} {service} {preposition} {remote}"
 
 
-def create_command(rule: GroupRule) -> str:
+def create_command(rule: GroupRule) -> Command:
     """The command that makes such a rule."""
     options = {
         "--ethertype": "IPv6" if rule["ether_type"] == "ipv6" else None,
@@ -59,8 +60,8 @@ def create_command(rule: GroupRule) -> str:
         "--remote-ip": rule["remote"],
         "--remote-group": rule["remote_group"],
     }
-    words = " ".join(f"{option} {value}" for option, value in options.items() if value)
-    return f"openstack security group rule create --{rule['direction']} {words} {rule['group']}"
+    words = [word for option, value in options.items() if value for word in (option, value)]
+    return Command.of("openstack", "security", "group", "rule", "create", f"--{rule['direction']}", *words, rule["group"])
 
 
 def _port_options(rule: GroupRule) -> dict[str, str | None]:

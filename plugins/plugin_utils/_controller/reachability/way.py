@@ -8,12 +8,15 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from ....module_utils._host.collector.command import is_word
-from ..simulation.topology import NotSimulated, Port, VirtualTopology
-from .ends import Question, destination_address, device_of, floating_ips, nearest_uplinks, neighbours, shortest_paths
+from ..simulation.packet import ICMP, TCP, UDP
+from ..simulation.topology import NotSimulated, Port, VirtualTopology, group_by
+from .journey import ask
+from .security_groups import groups_of
+from .ends import Endpoint, Question, destination_address, device_of, floating_ips, nearest_uplinks, neighbours, shortest_paths
 
 # With the lists and the logins, a trace stays within 60 requests.
 REQUESTS_PER_QUESTION = 38
-_MOST_OTHER_DEVICES = 10
+_MOST_OTHER_DEVICES = 5
 _NEED_DHCP = ("dhcp", "metadata")  # the route to the metadata service comes by DHCP
 
 
@@ -25,28 +28,85 @@ class _Way(NamedTuple):
     ports: list[Port]
 
 
-def way_params(topology: VirtualTopology, questions: Sequence[Question]) -> dict[str, list[str] | str]:
+Params = dict[str, list[str] | str]
+
+
+def way_params(topology: VirtualTopology, questions: Sequence[Question]) -> Params:
     """The parameters of the command topology.way. The host follows jumps and groups itself, and stops at the limit of requests."""
-    ways = [_way(topology, question) for question in questions]
-    devices = [device for way in ways for device in way.devices]
-    others = [device for way in ways for device in way.others]
-    ports = [port for way in ways for port in way.ports]
-    end_bridges = [str(port["device"]) for port in ports if port["kind"] == "bridge"]
+    devices: list[str] = []
+    others: list[str] = []
+    ports: list[Port] = []
+    for question in questions:
+        way = _way(topology, question)
+        devices += way.devices
+        others += way.others
+        ports += way.ports
     # Without Neutron's subnets, only DHCP tells a VM's gateway.
     asking_dhcp = [question for question in questions if question.destination.kind in _NEED_DHCP or not topology.neutron["subnets"]]
-    has_balancer = any(topology.routers[device]["load_balancer"] for device in devices if device in topology.routers)
     return {
         "way_requests": str(REQUESTS_PER_QUESTION * len(questions)),
         "way_routers": _routers_to_read(topology, devices),
-        "way_bridges": _words(device for device in devices if device in topology.bridges),
-        "way_end_bridges": _words(end_bridges),
+        "way_bridges": _bridges(topology, devices),
+        "way_end_bridges": _bridges(topology, (port["device"] for port in ports)),
         "way_dhcp_bridges": _words(device_of(topology, question.source) for question in asking_dhcp),
-        "way_balancers": "yes" if has_balancer else "no",
+        "way_balancers": "yes" if _has_balancer(topology, devices) else "no",
         "way_chains": _words([*_port_chains(ports), *_device_chains(topology, devices)]),
+        "way_skipped_chains": _words(_only_for_replies(topology, questions)),
         "way_other_routers": _routers_to_read(topology, others),
-        "way_other_bridges": _words(device for device in others if device in topology.bridges),
+        "way_other_bridges": _bridges(topology, others),
         "way_other_chains": _words(_device_chains(topology, others)),
     }
+
+
+def further_params(topology: VirtualTopology, questions: Sequence[Question]) -> Params | None:
+    """For another call of topology.way: what the answers turned out to need, such as the chains of a pool member. None if nothing."""
+    unread = [journey.unread.split("/") for question in questions for journey in ask(topology, question).journeys if journey.unread]
+    if not unread:
+        return None
+    wanted = group_by(unread, lambda path: path[3] if len(path) > 3 else path[1])
+
+    def ids(kind: str) -> list[str]:
+        return [path[2] for path in wanted.get(kind, ())]
+
+    ports = [port for port in topology.ports.values() if port["out_filter"] in ids("rules")]
+    router_chains = [chain for router in ids("routes") for chain in topology.filters_of(router)]
+    return {
+        **way_params(topology, []),
+        "way_requests": str(REQUESTS_PER_QUESTION * len(questions)),
+        "way_routers": _words(ids("routes")),
+        "way_bridges": _words(ids("arp_table")),
+        "way_end_bridges": _words(ids("mac_table")),
+        "way_dhcp_bridges": _words(ids("dhcp")),
+        "way_balancers": "yes" if "load_balancers" in wanted else "no",
+        "way_chains": _words([*ids("rules"), *_port_chains(ports), *router_chains]),
+        "way_skipped_chains": _words(chain for chain in topology.chain_names if topology.was_read(f"/chains/{chain}/rules")),
+    }
+
+
+def _bridges(topology: VirtualTopology, devices: Iterable[str | None]) -> list[str]:
+    return _words(device for device in devices if device in topology.bridges)
+
+
+def _has_balancer(topology: VirtualTopology, devices: Iterable[str]) -> bool:
+    return any(topology.routers[device]["load_balancer"] for device in devices if device in topology.routers)
+
+
+def _only_for_replies(topology: VirtualTopology, questions: Sequence[Question]) -> list[str | None]:
+    """The chains of security groups that only replies would come to. A port accepts a tracked reply before it jumps to them."""
+    needed: set[str | None] = set()
+    for_replies: list[str | None] = []
+    for source, destination, service in questions:
+        needed.update(_group_chains(topology, source, "OS_SG_EGRESS"), _group_chains(topology, destination, "OS_SG_INGRESS"))
+        backwards = [*_group_chains(topology, source, "OS_SG_INGRESS"), *_group_chains(topology, destination, "OS_SG_EGRESS")]
+        if service.protocol in (ICMP, TCP, UDP) and destination.kind != "address":
+            for_replies += backwards
+        else:
+            needed.update(backwards)
+    return [chain for chain in for_replies if chain not in needed]
+
+
+def _group_chains(topology: VirtualTopology, end: Endpoint, role: str) -> list[str | None]:
+    return [topology.chain_for(role, group) for group in groups_of(topology, end.port)]
 
 
 def _way(topology: VirtualTopology, question: Question) -> _Way:
@@ -67,11 +127,11 @@ def _find_way(topology: VirtualTopology, question: Question) -> _Way:
         ports = [*ports, *uplinks]
     goals = [*(str(port["device"]) for port in ports), *_translating_routers(topology, question)]
     goals += [str(peer["device"]) for peer in filter(None, map(topology.peer, ports))]
-    if destination.kind in ("metadata", "address"):
-        goals += neighbours(topology, anchor)[:_MOST_OTHER_DEVICES]
+    goals += [router for router in neighbours(topology, anchor) if not _has_balancer(topology, [router])][:1]
     devices = [device for goal in goals for device in paths.get(goal, [goal])]
     towards_uplink = paths.get(str(uplinks[0]["device"]), []) if uplinks else []
-    others = [*towards_uplink, *neighbours(topology, anchor)[:_MOST_OTHER_DEVICES]]
+    nearby = list(paths)[:_MOST_OTHER_DEVICES]
+    others = [*towards_uplink, *(device for device in nearby if device in topology.bridges and destination.kind == "address")]
     return _Way(devices, others, ports)
 
 

@@ -56,8 +56,21 @@ def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
     if router_port:
         return walk.topology.peer(router_port)
     learned = walk.state.macs.get((walk.device, packet.destination_mac))
-    port_id = learned or walk.topology.port_of_mac(walk.device, packet.destination_mac)
+    port_id = learned or _listed_port(walk, packet.destination_mac)
     return walk.topology.port(port_id) if port_id else None
+
+
+def _listed_port(walk: Walk, mac: str) -> str | None:
+    """From the MAC table. If that was not read, Neutron's port with this address is named as a condition."""
+    topology = walk.topology
+    try:
+        return topology.port_of_mac(walk.device, mac)
+    except NotSimulated:
+        for port in topology.ports_of(walk.device):
+            if port["id"] in topology.neutron_ports and topology.neutron_ports[port["id"]]["mac"] == mac:
+                walk.assume(f"the network's MAC table has {mac} on its own port")
+                return port["id"]
+        raise
 
 
 def _port_for_arp(walk: Walk, in_port: Port) -> Port | None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
 from . import bridge, router
@@ -24,7 +25,7 @@ def endings_of(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
     except Stop as stop:
         return [stop.ending]
     except NotSimulated as error:
-        return [walk.ending(Fate.NOT_SIMULATED, detail=str(error))]
+        return [replace(walk.ending(Fate.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
     except MalformedAddress as error:
         return [walk.ending(Fate.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
 

@@ -23,7 +23,7 @@ from .packet import (
     contains,
     network,
 )
-from .topology import NotSimulated, Port, Route, Router, Rule, VirtualTopology, is_bound, may_use
+from .topology import NotSimulated, Port, Route, Router, Rule, VirtualTopology, is_active, is_bound, may_use
 from .walk import Walk
 
 # Stands for the MAC address of a neighbour outside the cloud, which no listing has.
@@ -122,7 +122,7 @@ def _rank(route: Route) -> tuple[int, int]:
 
 def is_plugged(port: Port) -> bool:
     """Whether a router port is linked, or bound and not known to be inactive. The API lists the routes of other ports all the same."""
-    return bool(port["peer"]) or (is_bound(port) and port["active"] is not False)
+    return bool(port["peer"]) or is_active(port)
 
 
 def _is_in_table(walk: Walk, route: Route) -> bool:
@@ -212,7 +212,7 @@ def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
 
 def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
     """The request is flooded, so only somebody behind an active port can answer. The bridge learns from the answer where that is."""
-    listeners = [port for port in walk.topology.ports_of(bridge_id) if is_bound(port) and False not in (port["admin_up"], port["active"])]
+    listeners = [port for port in walk.topology.ports_of(bridge_id) if is_active(port) and port["admin_up"] is not False]
     for port in listeners:
         mac = _answer_from(walk, port, next_hop)
         if mac:

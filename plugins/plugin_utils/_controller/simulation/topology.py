@@ -37,18 +37,24 @@ __all__ = [
     "Subnet",
     "VirtualTopology",
     "group_by",
+    "is_active",
     "is_bound",
     "may_use",
 ]
 
 T = TypeVar("T")
+Listed = TypeVar("Listed", Port, Bridge, Router, NeutronPort)
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
 
 
 class NotSimulated(Exception):
-    """The simulation cannot go on. The message is a clause that says why."""
+    """The simulation cannot go on. The message is a clause that says why. unread: the API path that it would need, if that is why."""
+
+    def __init__(self, message: str, unread: str = "") -> None:
+        super().__init__(message)
+        self.unread = unread
 
 
 def group_by(objects: Iterable[T] | None, key: Callable[[T], str | None]) -> dict[str, list[T]]:
@@ -58,9 +64,18 @@ def group_by(objects: Iterable[T] | None, key: Callable[[T], str | None]) -> dic
     return dict(groups)
 
 
+def _by_id(objects: Iterable[Listed] | None) -> dict[str, Listed]:
+    return {listed["id"]: listed for listed in objects or ()}
+
+
 def is_bound(port: Port) -> bool:
     """Whether packets leave the virtual topology at this port."""
     return bool(port["host_id"] and port["interface"]) or port["kind"] == "vxlan"
+
+
+def is_active(port: Port) -> bool:
+    """Whether a port is bound, and not known to be inactive. Not all releases tell."""
+    return is_bound(port) and port["active"] is not False
 
 
 def may_use(port: NeutronPort, address: str) -> bool:
@@ -77,11 +92,11 @@ class VirtualTopology:
     def __init__(self, facts: Topology) -> None:
         self.facts = facts
         self.neutron = facts["neutron_copy"] or blank(NeutronCopy)
-        self.ports = {port["id"]: port for port in facts["all_ports"] or ()}
-        self.bridges = {bridge["id"]: bridge for bridge in facts["bridges"] or ()}
-        self.routers = {router["id"]: router for router in facts["routers"] or ()}
+        self.ports = _by_id(facts["all_ports"])
+        self.bridges = _by_id(facts["bridges"])
+        self.routers = _by_id(facts["routers"])
         self.chain_names = {chain["id"]: chain["name"] or chain["id"] for chain in facts["chains"] or ()}
-        self.neutron_ports = {port["id"]: port for port in self.neutron["ports"] or ()}
+        self.neutron_ports = _by_id(self.neutron["ports"])
         self._complete = frozenset(facts["complete_lists"] or ())
         self._ports = group_by(self.ports.values(), lambda port: port["device"])
         self._rules = group_by(sorted(facts["rules"] or (), key=lambda rule: rule["position"] or 0), lambda rule: rule["chain"])
@@ -95,7 +110,7 @@ class VirtualTopology:
 
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
-            raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})")
+            raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)
 
     def port(self, port_id: str | None) -> Port:
         if port_id not in self.ports:
@@ -180,7 +195,7 @@ class VirtualTopology:
     @property
     def balancers(self) -> Balancers:
         if self.facts["load_balancers"] is None:
-            raise NotSimulated("the lists of load balancers could not be read in full")
+            raise NotSimulated("the lists of load balancers could not be read in full", "/load_balancers")
         return self.facts["load_balancers"]
 
     @cached_property
@@ -243,7 +258,7 @@ class VirtualTopology:
         presumed = []
         for port in self._ports.get(device, ()):
             # A port that is being deleted loses its binding first. Its chains may be gone by the time that they are listed.
-            is_in_use = port["peer"] or (is_bound(port) and port["active"] is not False)
+            is_in_use = port["peer"] or is_active(port)
             filters += [chain for chain in _filters(port) if is_in_use or chain in self.chain_names]
             presumed += self._missing_group_chains(port)
         missing = [chain for chain in self.reachable_chains(filters) if self.is_missing(chain)]

@@ -187,7 +187,7 @@ rest_within() {
   [ -n "$c_new" ] || return 1
   rest_asked="$rest_asked $c_new"
   rest_left=$((rest_left - $(printf '%s\n' "$c_new" | grep -c .)))
-  rest_answers=$(printf '%s\n' "$c_new" | rest_each ID "$@" | rest_lean)
+  rest_answers=$(printf '%s\n' "$c_new" | rest_each ID "$@")
   printf '%s\n' "$rest_answers"
 }
 
@@ -197,8 +197,8 @@ rest_rules() {
   c_chains=$1
   while rest_within /chains/ID/rules "$c_chains" collection.Rule-v2 >/dev/null; do
     c_rules=$rest_answers
-    # Most of a rule is flags that are not set.
-    printf '%s\n' "$c_rules" | sed 's/"[A-Za-z]*":false,//g'
+    # Most of a rule is fields that are not set.
+    printf '%s\n' "$c_rules" | rest_lean | sed 's/"[A-Za-z]*":false,//g'
     rest_within /ip_addr_groups/ID/ip_addrs "$(c_references 'ipAddrGroup[SD][a-z]*')" collection.IpAddrGroupAddr-v1
     rest_within /port_groups/ID/ports "$(c_references '[a-zP]*ortGroup')" collection.PortGroupPort-v1
     c_chains=$(c_references jumpChainId)

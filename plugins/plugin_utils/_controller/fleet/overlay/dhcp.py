@@ -31,7 +31,6 @@ class DhcpFacts(TypedDict):
 
 
 _RESERVED_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
-_MAX_BRIDGES = 500  # topology.subnets queries no more than these
 _SUBNETS = "topology.subnets"
 _NO_ENDPOINT = blank(Endpoint)
 
@@ -49,6 +48,7 @@ def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMt
     endpoint_by_host = {endpoint["host"]: endpoint for endpoint in endpoints}
     bridges_by_host = _bridges_by_host(fleet)
     mtu_by_bridge = _subnet_mtus(fleet)
+    has_all_subnets = _has_all_subnets(fleet)
     entries = []
     for host in fleet.agents:
         if not host.is_in("compute"):
@@ -60,18 +60,18 @@ def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMt
             # A host without bridges is checked with the default MTU.
             bridges = bridges_by_host.get(host.name, {""})
             offers = [mtu_by_bridge.get(bridge, default) for bridge in bridges]
-        entries.append(_announced_mtu(fleet, host, endpoint, offers))
+        entries.append(_announced_mtu(fleet, host, endpoint, offers, has_all_subnets))
     return entries
 
 
-def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> AnnouncedMtu:
+def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> AnnouncedMtu:
     return {
         "host": host.name,
-        "told": _largest_vm_mtu(fleet, host, endpoint, offers),
+        "told": _largest_vm_mtu(host, endpoint, offers, has_all_subnets),
         "room": _tunnel_room(endpoint),
         "link": endpoint["link"],
         "mtu": endpoint["mtu"],
-        "reason": _why_unknown(fleet, host, endpoint, offers),
+        "reason": _why_unknown(fleet, host, endpoint, offers, has_all_subnets),
     }
 
 
@@ -82,7 +82,7 @@ def _tunnel_room(endpoint: Endpoint) -> int | None:
     return endpoint["mtu"] - endpoint["overhead"]
 
 
-def _largest_vm_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> int | None:
+def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> int | None:
     """The largest MTU that the host's VMs get; None if it is unknown."""
     generation = host.info["generation"]
     known_offers = [mtu for mtu in offers or () if mtu is not None]
@@ -92,7 +92,7 @@ def _largest_vm_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offer
     if generation != "legacy" or not known_offers:
         return None
     largest = max(known_offers)
-    if known_offers == offers and _has_all_subnets(fleet):
+    if known_offers == offers and has_all_subnets:
         return largest
     # One offer that is too large is a fault, whatever the unknown ones are.
     room = _tunnel_room(endpoint)
@@ -147,12 +147,12 @@ def _subnet_mtus(fleet: Fleet) -> dict[str, int] | None:
 
 def _has_all_subnets(fleet: Fleet) -> bool:
     bridges = fleet.topology["bridges"]
-    if bridges is None or len(bridges) > _MAX_BRIDGES:
+    if bridges is None or not fleet.is_complete("topology.rest"):
         return False
-    return fleet.is_complete("topology.rest", _SUBNETS, "topology.rest_details")
+    return {f"/bridges/{bridge['id']}/dhcp" for bridge in bridges}.issubset(fleet.topology["complete_lists"] or ())
 
 
-def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None) -> str | None:
+def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> str | None:
     """Why data about the host, its zone or the virtual network is missing."""
     if endpoint["mtu"] is None:
         return endpoint["reason"] or "the host is not in a known tunnel zone"
@@ -160,8 +160,8 @@ def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers |
         return "the agent's version is unknown"
     if offers is None:
         return fleet.topology_reason or f"{_SUBNETS} returned no subnets"
-    if not _has_all_subnets(fleet):
-        return f"{_SUBNETS} covers only the first {_MAX_BRIDGES} bridges"
+    if not has_all_subnets:
+        return f"{_SUBNETS} did not cover all bridges; raise midonet_api_requests and midonet_api_seconds"
     if _default_mtu(host, endpoint) is None:
         cause = host.reason("agent") or "dhcp_mtu is not configured"
         return f"the agent's DHCP MTU is unknown: {cause}"

@@ -62,10 +62,7 @@ def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:
     found = {problem.kind for problem in problems}
     unread = [path for path in ("/ports", "/chains") if not topology.was_read(path)]
     reason = fleet.topology_reason or f"the API's list {' and '.join(unread)} is missing or incomplete"
-    for kind in audit.Kind:
-        if kind not in found:
-            entries.append(_no_problem(kind.value, reason if unread else None))
-    return entries
+    return entries + [_no_problem(kind.value, reason if unread else None) for kind in audit.Kind if kind not in found]
 
 
 def _entry(fleet: Fleet, topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem:

@@ -10,7 +10,7 @@ from enum import Enum
 from functools import cached_property
 
 from ...simulation.packet import contains
-from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_bound, may_use
+from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_active, may_use
 from ..names import Named
 
 
@@ -57,7 +57,7 @@ class Cloud:
     def _has_running_vm(self, port: Port) -> bool:
         neutron_port = self.topology.neutron_ports.get(port["id"])
         is_neutrons_own = neutron_port is not None and str(neutron_port["kind"]).startswith(("network:", "neutron:"))
-        return port["kind"] == "bridge" and is_bound(port) and port["active"] is not False and not is_neutrons_own
+        return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own
 
     def among(self, port_ids: Iterable[str | None]) -> list[str]:
         """Those of these ports that have a running VM."""
@@ -90,9 +90,9 @@ class Cloud:
         """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it."""
         if any(port["address"] == address for port in self.topology.router_ports_on(bridge)):
             return ""
-        bound = [port["id"] for port in self.topology.ports_of(bridge) if is_bound(port) and port["active"] is not False]
+        bound = {port["id"] for port in self.topology.ports_of(bridge) if is_active(port)}
         # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
-        if not bound or any(port_id not in self.topology.neutron_ports for port_id in bound):
+        if not bound or not bound <= self.topology.neutron_ports.keys():
             return ""
         holders = [port for port in self.neutron_ports_on(bridge) if may_use(port, address)]
         if not holders:

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from ...simulation.topology import Port, VirtualTopology
 from .. import names, security_groups
 from ..names import Named
+from ..remedies import Command, remedy
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
@@ -33,10 +34,10 @@ def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Name
     in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
     for group in dict.fromkeys(in_use):
         if not all(_chain_of(topology, group, direction) for direction in _DIRECTIONS):
-            fix = (
-                "Do not restart any agent yet. Create a new group with the same rules, move each port to it with "
-                f"`openstack port unset --security-group {group} PORT` and `openstack port set --security-group NEW PORT`, "
-                "and delete the old one."
+            fix = remedy(
+                "Do not restart any agent yet. Create a new group with the same rules, move each port to it with `openstack port unset "
+                "--security-group {} PORT` and `openstack port set --security-group NEW PORT`, and delete the old one.",
+                group,
             )
             return names.group(topology, group), fix
     fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
@@ -60,7 +61,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             continue
         wanted = security_groups.describe(topology, rule)
         text = f"rule {rule['id']} of {names.group(topology, group)} ({wanted}) exists in Neutron, but MidoNet does not enforce it"
-        fix = f"Recreate it: `openstack security group rule delete {rule['id']}`, then `{security_groups.create_command(rule)}`."
+        fix = remedy("Recreate it: `openstack security group rule delete {}`, then `{}`.", rule["id"], security_groups.create_command(rule))
         yield Problem(Kind.NOT_MADE, Named("security group rule", rule["id"], rule["id"]), text, fix, _members(cloud, group))
 
 
@@ -77,7 +78,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
-            fix = f"Unless it was added on purpose, run `midonet-cli -e chain {chain} delete rule {rule['id']}` on an API host."
+            fix = remedy("Unless it was added on purpose, run `midonet-cli -e chain {} delete rule {}` on an API host.", chain, rule["id"])
             yield Problem(kind, subject, text, fix, _members(cloud, group))
 
 
@@ -101,12 +102,13 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     subject = names.group(topology, group)
     port_id = next(iter(absent.values()))
     text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
-    fix = f"Have Neutron send each port again: {_reapply(group, port_id)}."
+    fix = _reapply(group, port_id)
     yield Problem(Kind.NOT_MADE, subject, text, fix, list(dict.fromkeys(absent.values())))
 
 
 def _reapply(group: str, port_id: str) -> str:
-    return f"`openstack port unset --security-group {group} {port_id}`, then `openstack port set --security-group {group} {port_id}`"
+    option = Command.of("--security-group", group, port_id)
+    return remedy("Have Neutron send the port again: `openstack port unset {}`, then `openstack port set {}`.", option, option)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -126,5 +128,4 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
             group_chain = _chain_of(topology, group, direction)
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
-                fix = f"Have Neutron send the port again: {_reapply(group, port['id'])}."
-                yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]])
+                yield Problem(Kind.NOT_MADE, subject, text, _reapply(group, port["id"]), [port["id"]])

@@ -13,6 +13,7 @@ from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Sub
 from .. import drops, names
 from ..ends import is_ipv4
 from ..names import Named
+from ..remedies import remedy
 from .cloud import Cloud, Kind, Problem
 
 _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
@@ -37,12 +38,12 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     made = [subnet for subnet in cloud.topology.subnets(bridge) if network(str(subnet["network"])) == network(str(wanted["prefix"]))]
     if not made or made[0]["enabled"] is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
-        fix = f"Run `openstack subnet set --no-dhcp {subject.id}`, then `openstack subnet set --dhcp {subject.id}`."
+        fix = remedy("Run `openstack subnet set --no-dhcp {}`, then `openstack subnet set --dhcp {}`.", subject.id, subject.id)
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
         return
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
-        fix = f"Have Neutron send the subnet again: `openstack subnet set --gateway {wanted['gateway']} {subject.id}`."
+        fix = remedy("Have Neutron send the subnet again: `openstack subnet set --gateway {} {}`.", wanted["gateway"], subject.id)
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
     yield from _missing_leases(cloud, subject, made[0], vms)
 
@@ -58,7 +59,7 @@ def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[Neu
     dhcp_addresses = [address for port in neighbours if port["kind"] == "network:dhcp" for address in port["addresses"] or ()]
     had_dhcp = any(contains(str(wanted["prefix"]), address) for address in dhcp_addresses)
     text = f"DHCP is disabled on {subject}, so its VMs get no address"
-    fix = f"Unless they are configured by other means, run `openstack subnet set --dhcp {subject.id}`."
+    fix = remedy("Unless they are configured by other means, run `openstack subnet set --dhcp {}`.", subject.id)
     return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
 
 
@@ -69,7 +70,7 @@ def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[Neut
     if lacking:
         listed = names.listing(names.port(cloud.topology, port["id"]) for port in lacking)
         text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
-        fix = f"Have Neutron send each port again: `openstack port set --enable {lacking[0]['id']}`."
+        fix = remedy("Have Neutron send each port again: `openstack port set --enable {}`.", lacking[0]["id"])
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS)
 
 
@@ -103,14 +104,16 @@ def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, v
     subject = names.device(cloud.topology, bridge)
     if destination == f"{METADATA_ADDRESS}/32":
         text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
-        fix = f"Check Neutron's DHCP agent: `openstack network agent list --network {bridge}`."
+        fix = remedy("Check Neutron's DHCP agent: `openstack network agent list --network {}`.", bridge)
         return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
     if destination == "0.0.0.0/0" and not cloud.topology.router_ports_on(bridge):
         text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
         fix = "If it needs one, run `openstack router add subnet ROUTER SUBNET`."
         return Problem(Kind.CHOICE, subject, text, fix, vms, bridge, [destination])
     text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
-    fix = f"Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {bridge}`."
+    fix = remedy(
+        "Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {}`.", bridge
+    )
     return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
 
 
@@ -131,7 +134,9 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     listed_mac = topology.mac_of_address(bridge, address)
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
-        fix = f"Look for a VM that uses {address} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {address}`."
+        fix = remedy(
+            "Look for a VM that uses {} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {}`.", address, address
+        )
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
     listed_port = topology.port_of_mac(bridge, mac)
     if listed_port not in (None, port["id"]):

@@ -15,6 +15,7 @@ from ...simulation.topology import FloatingAddress, NeutronPort, Port, Route, Ro
 from .. import drops, names
 from ..ends import is_ipv4, is_uplink, outside
 from ..names import Named
+from ..remedies import Command, remedy
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
@@ -73,7 +74,9 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
     bridge = str(wanted["network"])
     subject = names.device(topology, router)
     interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
-    fix = f"Recreate it: `openstack router remove port {router} {wanted['id']}`, then `openstack router add subnet {router} SUBNET`."
+    fix = remedy(
+        "Recreate it: `openstack router remove port {} {}`, then `openstack router add subnet {} SUBNET`.", router, wanted["id"], router
+    )
     port = _router_side(topology, wanted["id"], router)
     if port is None:
         prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
@@ -89,9 +92,11 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     if not wanted["gateway_port"] or router not in topology.routers:
         return
     subject = names.device(topology, router)
-    fix = (
-        f"Set its gateway again: `openstack router unset --external-gateway {router}`, then "
-        f"`openstack router set --external-gateway NETWORK {router}`. Its floating IPs must be disassociated meanwhile."
+    fix = remedy(
+        "Set its gateway again: `openstack router unset --external-gateway {}`, then `openstack router set --external-gateway "
+        "NETWORK {}`. Its floating IPs must be disassociated meanwhile.",
+        router,
+        router,
     )
     port = _router_side(topology, wanted["gateway_port"], router)
     lack = _gateway_lack(topology, wanted, port) if port else "no port on the external network"
@@ -100,7 +105,7 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
     elif wanted["snat"] is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
-        fix = f"Unless these are routed outside, run `openstack router set --external-gateway NETWORK --enable-snat {router}`."
+        fix = remedy("Unless these are routed outside, run `openstack router set --external-gateway NETWORK --enable-snat {}`.", router)
         yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
     elif port:
         yield from _probe_outbound(cloud, router, port)
@@ -130,9 +135,9 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     for route in wanted["routes"]:
         if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
             subject = names.device(cloud.topology, router)
-            option = f"--route destination={route['destination']},gateway={route['gateway']} {router}"
+            option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
             text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
-            fix = f"Recreate it: `openstack router unset {option}`, then `openstack router set {option}`."
+            fix = remedy("Recreate it: `openstack router unset {}`, then `openstack router set {}`.", option, option)
             yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
 
 
@@ -147,14 +152,16 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     about = f"{subject} of {names.port(topology, str(floating['port']))}"
     lack = _floating_lack(cloud, floating)
     if lack:
-        fix = (
-            f"Associate it again: `openstack floating ip unset --port {subject.id}`, then "
-            f"`openstack floating ip set --port {floating['port']} {subject.id}`."
+        fix = remedy(
+            "Associate it again: `openstack floating ip unset --port {}`, then `openstack floating ip set --port {} {}`.",
+            subject.id,
+            floating["port"],
+            subject.id,
         )
         yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
     elif not _is_attached(topology, router, str(floating["fixed_address"])):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
-        yield Problem(Kind.NOT_MADE, subject, text, f"Run `openstack router add subnet {router} SUBNET`.", vms, router, [address])
+        yield Problem(Kind.NOT_MADE, subject, text, remedy("Run `openstack router add subnet {} SUBNET`.", router), vms, router, [address])
     else:
         yield from _probe_inbound(cloud, floating)
 
@@ -194,9 +201,9 @@ def _gateway_port(cloud: Cloud, router: str) -> Port | None:
 
 def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
     """Whether a router has a way to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
-    networks = [port["network"] for port in topology.ports_of(router) if port["network"]]
+    networks = [port["network"] for port in topology.ports_of(router)]
     networks += [route["destination"] for route in topology.routes(router) if route["destination"] != _ANYWHERE]
-    return any(contains(str(prefix), address) for prefix in networks)
+    return any(contains(str(prefix), address) for prefix in filter(None, networks))
 
 
 def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
@@ -228,7 +235,7 @@ def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Ite
     ending = outcome.endings[0]
     if ending.fate is Fate.DROPPED and ending.reason is Reason.RULE and ending.rule and ending.device == port["device"]:
         role, _owner = topology.chain_owner(ending.rule["chain"])
-        if not role.startswith("OS_FW_"):
+        if ending.rule["chain"] in topology.chain_names and not role.startswith("OS_FW_"):
             yield drops.explain(topology, ending, outcome.steps)
 
 
@@ -239,7 +246,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
     if subject.kind != "router" or _has_uplinks(topology, router):
         return
     for route in topology.routes(router):
-        fix = f"If it is not wanted, run `midonet-cli -e router {router} delete route {route['id']}` on an API host."
+        fix = remedy("If it is not wanted, run `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
         if route["type"] in ("blackhole", "reject"):
             text = f"{subject} has a {route['type']} route for {names.route(route)}"
             yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
@@ -247,7 +254,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
         why = _why_dead(cloud, route)
         if why:
             text = f"{subject} routes {names.route(route)}, {why}"
-            fix = f"Bring the next hop back, or correct the route: `openstack router show -c routes {router}`."
+            fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]])
 
 
