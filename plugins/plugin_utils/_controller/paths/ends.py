@@ -10,6 +10,7 @@ from itertools import chain
 from typing import Any, TypedDict
 
 from ....module_utils._host.facts.topology import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
+from ....module_utils._host.parsers._parsed import blank
 from ..texts import t
 from . import vm_macs
 from .networks import holds
@@ -18,10 +19,8 @@ from .networks import holds
 EXTERNAL = "external"
 
 _CANDIDATES = 4  # that are listed for an ambiguous name
-_NO_NEUTRON = NeutronObjects(networks=None, ports=None, security_group_rules=None, floating_ips=None, security_groups=None)
-_NO_TWIN = NeutronPort(
-    id="", name=None, status=None, mac=None, addresses=None, security_groups=None, network=None, kind=None, host=None, admin_up=None
-)
+_NO_NEUTRON = blank(NeutronObjects)
+_NO_TWIN: NeutronPort = {**blank(NeutronPort), "id": "", "address_pairs": []}
 
 
 class End(TypedDict):
@@ -155,7 +154,9 @@ def _neutron(topology: Topology) -> NeutronObjects:
         return neutron
     if not copy:
         return _NO_NEUTRON
-    return {**copy, "ports": [{**port, "status": None} for port in copy["ports"] or ()]}
+    without_status = copy.copy()
+    without_status["ports"] = [{**port, "status": None} for port in copy["ports"] or ()]
+    return without_status
 
 
 def _short(name: str | None) -> str:

@@ -10,13 +10,13 @@ from typing import NamedTuple
 from ....module_utils._host.collector.command import is_word
 from ..simulation.packet import ICMP, TCP, UDP
 from ..simulation.topology import NotSimulated, Port, VirtualTopology, group_by
+from .ends import Endpoint, Question, destination_address, device_of, floating_ips, nearest_uplinks, neighbours, shortest_paths
 from .journey import ask
 from .security_groups import groups_of
-from .ends import Endpoint, Question, destination_address, device_of, floating_ips, nearest_uplinks, neighbours, shortest_paths
 
 # With the lists and the logins, a trace stays within 60 requests.
 REQUESTS_PER_QUESTION = 38
-_MOST_OTHER_DEVICES = 5
+_MOST_NEARBY_BRIDGES = 4
 _NEED_DHCP = ("dhcp", "metadata")  # the route to the metadata service comes by DHCP
 
 
@@ -118,21 +118,30 @@ def _way(topology: VirtualTopology, question: Question) -> _Way:
 
 def _find_way(topology: VirtualTopology, question: Question) -> _Way:
     source, destination, _service = question
-    vm_ports = [topology.port(end.port) for end in (source, destination) if end.port]
-    ports = vm_ports if destination.kind != "address" else [*vm_ports, *_holders(topology, question)]
+    ports = [topology.port(end.port) for end in (source, destination) if end.port]
+    if destination.kind == "address":
+        ports += _holders(topology, question)
     anchor = str(ports[0]["device"]) if ports else ""
     paths = shortest_paths(topology, anchor)
     uplinks = nearest_uplinks(topology, anchor)
     if "outside" in (source.kind, destination.kind):
-        ports = [*ports, *uplinks]
-    goals = [*(str(port["device"]) for port in ports), *_translating_routers(topology, question)]
-    goals += [str(peer["device"]) for peer in filter(None, map(topology.peer, ports))]
-    goals += [router for router in neighbours(topology, anchor) if not _has_balancer(topology, [router])][:1]
+        ports += uplinks
+    goals = [*_devices_at(topology, ports), *_translating_routers(topology, question), *_gateway(topology, anchor)]
     devices = [device for goal in goals for device in paths.get(goal, [goal])]
-    towards_uplink = paths.get(str(uplinks[0]["device"]), []) if uplinks else []
-    nearby = list(paths)[:_MOST_OTHER_DEVICES]
-    others = [*towards_uplink, *(device for device in nearby if device in topology.bridges and destination.kind == "address")]
+    others = paths.get(str(uplinks[0]["device"]), []) if uplinks else []
+    if destination.kind == "address":  # routes decide where that is, so the first call is spent on what is near
+        others = [device for router in _gateway(topology, anchor) for device in neighbours(topology, router)][:_MOST_NEARBY_BRIDGES]
     return _Way(devices, others, ports)
+
+
+def _devices_at(topology: VirtualTopology, ports: Sequence[Port]) -> list[str]:
+    """The devices of these ports and of their peers."""
+    return [str(port["device"]) for port in (*ports, *map(topology.peer, ports)) if port]
+
+
+def _gateway(topology: VirtualTopology, bridge: str) -> list[str]:
+    """A network's first router, if it has one. An external network can have thousands."""
+    return [router for router in neighbours(topology, bridge) if not _has_balancer(topology, [router])][:1]
 
 
 def _translating_routers(topology: VirtualTopology, question: Question) -> list[str]:

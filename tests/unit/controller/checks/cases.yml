@@ -844,7 +844,7 @@
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: info, says: "has a blackhole route for 10.9.0.1/32", regex: ['("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '\1"BlackHole"'], and: *linked}
-- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['"nextHopPort":"[^"]*",("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '"nextHopGateway":"10.9.0.99","nextHopPort":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009",\1"Normal"'], and: *linked}
+- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '\1"Normal","nextHopGateway":"10.9.0.99","nextHopPort":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009"'], and: *linked}
 - {check: topology.dead_ends, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 0 of 1 networks", replace: ["/mac_table", "/not_read"]}
@@ -862,7 +862,7 @@
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: fail, says: "g1, g2 learned a default route", replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15']}
 - {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: skipped, note: nobody learnt one, replace: ['"dstNetworkAddr":"0.0.0.0","dstNetworkLength":0', '"dstNetworkAddr":"198.18.0.0","dstNetworkLength":15'],
    and: [{host: g1, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}, {host: g2, item: bgp.routes, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}]}
-- {check: topology.router.routes, host: a1, item: topology.rest, at: "", expect: unknown}
+- {check: topology.router.routes, host: a1, item: [topology.rest, topology.rules], at: "", expect: unknown}
 
 - {check: underlay.link.speed, host: c1, item: underlay.link_settings, expect: warn, says: "100 Mb/s", replace: ["10000Mb", "100Mb"]}
 - {check: underlay.link.speed, host: c1, item: underlay.link_settings, expect: info, says: "1000 Mb/s", replace: ["10000Mb", "1000Mb"]}
