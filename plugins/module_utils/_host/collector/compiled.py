@@ -72,7 +72,9 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'topology.routers', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'midonet_cli', 'scrub': ()},
     {'id': 'topology.rest', 'timeout_s': 20, 'cap_bytes': 67108864, 'redact': 'api', 'scrub': ()},
     {'id': 'topology.host_bindings', 'timeout_s': 10, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
-    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 2097152, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.subnets', 'timeout_s': 15, 'cap_bytes': 8388608, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.neutron_copy', 'timeout_s': 15, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
+    {'id': 'topology.rules', 'timeout_s': 20, 'cap_bytes': 33554432, 'redact': 'api', 'scrub': ()},
     {'id': 'underlay.system', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.ip_link', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.ip_addr', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
@@ -111,7 +113,7 @@ COMMANDS: List[Dict[str, Any]] = [
 
 # The script but for its beginning, which gives nonce, key, soft and token_key.
 SCRIPT: str = (
-    "\nbuffer=107081536\nopen='\x1e' close='\x1f'\n"
+    "\nbuffer=180521856\nopen='\x1e' close='\x1f'\n"
     'c_sed_ini_secrets=\'y/\x1e\x1f/??/\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][Ss][Ss][Ww][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0'
     ',1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f/\nt\ns/^\\([[:blank:]#;\\"\'\\\'\']*[A-Za-z0-9_.-]*[Pp][Aa][S'
     's][Ss][Pp][Hh][Rr][Aa][Ss][Ee][A-Za-z0-9_.-]*[\\"\'\\\'\']\\{0,1\\}[[:blank:]]*[=:][[:blank:]]*\\)\\([^[:blank:]].*\\)$/\\1\x1e\\2\x1f'
@@ -310,29 +312,42 @@ SCRIPT: str = (
     "collection.VTEP-v1 ;; esac'\n"
     'c_34=\'[ "$generation" != v5 ] || exit 0\nrest_login || exit\nrest_get /hosts collection.Host-v3 collection.Host-v2 | rest_ids | head '
     "-n 1000 |\n  rest_each /hosts/ID/ports collection.HostInterfacePort-v1'\n"
-    "c_35='rest_login || exit\nrest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids | head -n 500 |\n  rest_each /bridges"
-    "/ID/dhcp collection.DhcpSubnet-v2'\n"
-    'c_36=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
-    "c_37='ip -s -s -d link show || ip link show'\n"
-    "c_38='ip addr show'\n"
-    "c_39='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
+    "c_35='rest_login || exit\nrest_budget $((${api_requests:-1500} / 3)) $((${api_seconds:-12} / 3))\nbridges=$(rest_get /bridges collecti"
+    'on.Bridge-v4 collection.Bridge-v3 | rest_ids)\nrest_within /bridges/ID/dhcp "$bridges" collection.DhcpSubnet-v2 || exit 0\nrest_within'
+    ' /bridges/ID/hosts "$(printf \'\\\'\'%s\\n\'\\\'\' "$rest_answers" | rest_subnets)" collection.DhcpHost-v2 || exit 0\'\n'
+    "c_36='rest_login && together rest_neutron '\\''rest_get /neutron/subnets'\\'' '\\''rest_get /neutron/routers'\\'''\n"
+    "c_37='rest_login || exit\nrest_budget $((${api_requests:-1500} * 2 / 3)) $((${api_seconds:-12} * 2 / 3))\nrouters=$(rest_get /routers "
+    'collection.Router-v3 collection.Router-v2)\nbridges=$(rest_get /bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nchains='
+    '$(rest_get /chains collection.Chain-v1 | awk -v RS=\'\\\'\'}\'\\\'\' \'\\\'\'match($0, /"id" *: *"[0-9a-fA-F-]+"/) {\nid = substr($0, '
+    'RSTART, RLENGTH)\ngsub(/^"id" *: *"|"$/, "", id)\nkind = "device"\nif ($0 ~ /"name" *: *"OS_SG_/) kind = "group"\nif ($0 ~ /"name" *: '
+    '*"OS_PORT_/) kind = "port"\nowner = "-"\nif (match($0, /_[0-9a-f]+-[0-9a-f-]+/)) owner = substr($0, RSTART, RLENGTH)\nprint kind, owne'
+    "r, id\n}\n'\\'' | sort)\n"
+    'chains_of() { printf \'\\\'\'%s\\n\'\\\'\' "$chains" | sed -n "s/^$1 .* //p"; }\nrest_within /routers/ID/routes "$(printf \'\\\'\'%s\\'
+    'n\'\\\'\' "$routers" | rest_ids | sort)" collection.Route-v1\n[ -z "$(printf \'\\\'\'%s\\n\'\\\'\' "$routers" | rest_ids loadBalancerI'
+    'd)" ] || rest_balancers\nrest_rules "$(chains_of device)"\nrest_rules "$(chains_of group)"\nrest_within /bridges/ID/arp_table "$bridge'
+    's" collection.IP4Mac-v1\nrest_rules "$(chains_of port)"\nrest_within /bridges/ID/mac_table "$bridges" collection.MacPort-v2\nexit 0\''
+    '\n'
+    'c_38=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
+    "c_39='ip -s -s -d link show || ip link show'\n"
+    "c_40='ip addr show'\n"
+    "c_41='if command -v ip >/dev/null 2>&1\nthen ip -4 route show\nelse netstat -rn\nfi || exit\nsection rules\ncommand -v ip >/dev/null 2"
     ">&1 || exit 0\nip -4 rule show\nfor table in $(ip -4 rule show 2>/dev/null | sed -n '\\''s/.* lookup \\([^ ]*\\).*/\\1/p'\\'' | sort -"
     'u); do\ncase $table in\nlocal | main | default | \\[*) ;;\n*)\nsection "table $table"\nip -4 route show table "$table" 2>/dev/null\n;;'
     "\nesac\ndone'\n"
-    "c_40='ip -4 neigh show'\n"
-    'c_41=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
+    "c_42='ip -4 neigh show'\n"
+    'c_43=\'places=-l\ntext=$(df -l -P -k)\nif [ -z "$text" ]; then\nplaces=$(while read -r device mount type rest; do\ncase $type in nfs* '
     '| cifs | smb* | fuse* | ceph | gluster* | 9p | afs | autofs | gfs* | ocfs*) continue ;; esac\ncase $device:$type:$mount in\n*[][*?\\\\'
     ']*) ;;\n/*:*:* | *:tmpfs:* | *:overlay:*) printf \'\\\'\'%s\\n\'\\\'\' "$mount" ;;\nesac\ndone </proc/mounts)\ntext=$(df -P -k $places'
     ')\nfi\nprintf \'\\\'\'%s\\n\'\\\'\' "$text"\nsection inodes\ndf -P -i $places\'\n'
-    'c_42=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
+    'c_44=\'cat /proc/modules\nsection modinfo\nmodinfo openvswitch\nsection builtin\ngrep -E \'\\\'\'/(openvswitch|vxlan)\\.ko\'\\\'\' "/l'
     'ib/modules/$(uname -r)/modules.builtin"\'\n'
-    "c_43='date '\\''+%s %z %Z'\\'''\n"
-    "c_44='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
+    "c_45='date '\\''+%s %z %Z'\\'''\n"
+    "c_46='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
     '&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/'
     'null | grep -x -E \'\\\'\'chronyd|ntpd|openntpd|phc2sys\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timeda'
     "tectl >/dev/null 2>&1 && timedatectl status; }'\n"
-    "c_45='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
+    "c_47='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
     "nft\nthen echo '\\''legacy iptables tables are loaded, but iptables-legacy-save is not installed'\\'' >&2\nelif command -v iptables-sa"
@@ -341,11 +356,11 @@ SCRIPT: str = (
     'f \'\\\'\'%s\\n\'\\\'\' "${tables:-# table filter is not loaded}"\n;;\nesac\n[ "$asked" ] || echo \'\\\'\'# table filter is not loaded'
     "'\\''\nsection nft\nif ! is_loaded nf_tables\nthen echo '\\''# nf_tables is not loaded'\\''\nelif command -v nft >/dev/null 2>&1\nthen"
     " nft list ruleset && echo '\\''# these are all rules'\\''\nfi'\n"
-    "c_46='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
-    'c_47=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
+    "c_48='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
+    'c_49=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
     '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
-    "c_48='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
+    "c_50='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /proc/sys/net/ipv4/conf/all/arp_filter'
     ' /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys/net/ipv4/ip_default_ttl /proc/sys/n'
     'et/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_rec'
@@ -353,35 +368,35 @@ SCRIPT: str = (
     "dr_assign_type\nsection swapped\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '"
     '\\\'\'^VmSwap:.*[1-9]\'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
     'nd##*/}"\ncat "$bond"\ndone\'\n'
-    "c_49='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
+    "c_51='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
-    "c_50='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
+    "c_52='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nsection selinux\nif [ -r /sys/fs/selinux/enforce ] || [ -r /selinux/enforce ]; then\nca"
     't "$(first_file /sys/fs/selinux/enforce /selinux/enforce)"\necho\nelse echo Disabled\nfi\nsection apparmor\nif [ -r /sys/module/apparm'
     'or/parameters/enabled ]\nthen cat /sys/module/apparmor/parameters/enabled /sys/kernel/security/apparmor/profiles\nelse echo N\nfi\nsec'
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_51='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
+    "c_53='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
     "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
     "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
     "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
-    'c_52=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
+    'c_54=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_53='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
+    "c_55='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
     "net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_54='file=$(zookeeper_config)\n"
+    "c_56='file=$(zookeeper_config)\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$servers"\necho\nsection myid\ncat "$(setting dataDir)/myid"\'\n'
-    "c_55='printf ruok | say $(zookeeper_at)'\n"
-    "c_56='printf srvr | say $(zookeeper_at)'\n"
-    "c_57='printf mntr | say $(zookeeper_at)'\n"
-    "c_58='printf isro | say $(zookeeper_at)'\n"
-    "c_59='printf cons | say $(zookeeper_at)'\n"
-    "c_60='printf conf | say $(zookeeper_at)'\n"
-    "c_61='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
+    "c_57='printf ruok | say $(zookeeper_at)'\n"
+    "c_58='printf srvr | say $(zookeeper_at)'\n"
+    "c_59='printf mntr | say $(zookeeper_at)'\n"
+    "c_60='printf isro | say $(zookeeper_at)'\n"
+    "c_61='printf cons | say $(zookeeper_at)'\n"
+    "c_62='printf conf | say $(zookeeper_at)'\n"
+    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
     '/zookeeper/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s'
     'bin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE T'
     'ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor'
@@ -571,14 +586,38 @@ SCRIPT: str = (
     'c_each=$1\nshift\n'
     'c_all=$(sed "s#.*#${c_each%%ID*}&${c_each#*ID}#")\n[ -n "$c_all" ] || return 0\nrest_get "${c_all%%"$nl"*}" "$@"\ncase $c_all in *"$nl'
     '"*) ;; *) return 0 ;; esac\nprintf \'%s\\n\' "${c_all#*"$nl"}" | awk \'{ printf "%s%s", $0, NR % 8 ? " " : "\\n" }\nEND { print "" }\n'
-    '\' | while read -r c_1; do\nread -r c_2; read -r c_3; read -r c_4\ntogether \'c_batch "$c_1"\' \'c_batch "$c_2"\' \'c_batch "$c_3"\' '
-    '\'c_batch "$c_4"\'\ndone\n}\n'
+    '\' | while read -r c_1; do\nc_in_time || continue\nread -r c_2; read -r c_3; read -r c_4\ntogether \'c_batch "$c_1"\' \'c_batch "$c_2"'
+    '\' \'c_batch "$c_3"\' \'c_batch "$c_4"\'\ndone\n}\n'
+    'c_in_time() {\nc_now\n[ -z "$rest_until" ] || [ "$t" -lt "$rest_until" ]\n}\n'
     'c_batch() {\n[ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"\n}\n'
+    'rest_budget() {\nc_now\nrest_left=$1 rest_until=$((t + $2 * 100)) rest_asked=\n[ "$rest_until" -lt $((soft - 900)) ] || rest_until=$(('
+    'soft - 900))\n}\n'
+    'rest_within() {\n'
+    'c_template=$1 c_ids=$2 rest_answers=\nshift 2\nc_in_time || return 1\n'
+    'c_new=$(printf \'%s\\n\' $rest_asked -- $c_ids | awk -v template="$c_template" -v most="$rest_left" \'$0 == "--" {\nreading_ids = 1\nn'
+    'ext\n}\n!reading_ids {\nrequested[$0]\nnext\n}\n{\nat = index(template, "ID")\npath = substr(template, 1, at - 1) $0 substr(template, '
+    'at + 2)\nif (path in requested || printed >= most) next\nrequested[path]\nprinted++\nprint path\n}\n\')\n[ -n "$c_new" ] || return 1\n'
+    'rest_asked="$rest_asked $c_new"\nrest_left=$((rest_left - $(printf \'%s\\n\' "$c_new" | grep -c .)))\nrest_answers=$(printf \'%s\\n\' '
+    '"$c_new" | rest_each ID "$@")\nprintf \'%s\\n\' "$rest_answers"\n}\n'
+    'rest_rules() {\n'
+    'c_chains=$1\nwhile rest_within /chains/ID/rules "$c_chains" collection.Rule-v2 >/dev/null; do\n'
+    'c_rules=$rest_answers\nprintf \'%s\\n\' "$c_rules" | rest_lean | sed \'s/"[A-Za-z]*":false,//g\'\nrest_within /ip_addr_groups/ID/ip_ad'
+    'drs "$(c_references \'ipAddrGroup[SD][a-z]*\')" collection.IpAddrGroupAddr-v1\nrest_within /port_groups/ID/ports "$(c_references \'[a-'
+    'zP]*ortGroup\')" collection.PortGroupPort-v1\n'
+    'c_chains=$(c_references jumpChainId)\ndone\n}\n'
+    'c_references() {\nprintf \'%s\\n\' "$c_rules" | tr \',\' \'\\n\' | sed -n "s/.*\\"$1\\" *: *\\"\\([0-9a-fA-F-]*\\)\\".*/\\1/p"\n}\n'
+    'rest_balancers() {\nfor c_list in load_balancers:LoadBalancer pools:Pool vips:VIP pool_members:PoolMember; do\nrest_within /ID "${c_li'
+    'st%:*}" "collection.${c_list#*:}-v1"\ndone\n}\n'
     'rest_lean() {\nsed \'\ns/"hostInterfaces" *: *\\[\\({[^{}]*}[, ]*\\)*\\] *, *//g\ns/"[A-Za-z0-9]*" *: *null *, *//g\ns/"[A-Za-z0-9]*" '
     '*: *"" *, *//g\ns/, *"[A-Za-z0-9]*" *: *null//g\ns/, *"[A-Za-z0-9]*" *: *""//g\'\n}\n'
     'rest_ids() {\nawk -v RS=\'}\' -v fields="$*" \'BEGIN { n = split(fields, field, " ") }\n{\nif (match($0, /"id" *: *"[0-9a-fA-F-]+"/)) '
     '{\nid = substr($0, RSTART, RLENGTH)\nsub(/^"id" *: *"/, "", id)\nsub(/"$/, "", id)\nobject = ""\n}\nif (id == "") next\nobject = objec'
     't $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\n\'\n}\n'
+    "rest_neutron() {\ntogether 'rest_get /neutron/networks' 'rest_get /neutron/ports' 'rest_get /neutron/security_groups' 'rest_get /neutr"
+    "on/floating_ips'\n}\n"
+    'rest_subnets() {\nawk \'/^### / {\nsplit($2, path, "/")\nnext\n}\n{\nwhile (match($0, /"subnetPrefix" *: *"[0-9.]+"/)) {\nprefix = sub'
+    'str($0, RSTART, RLENGTH)\n$0 = substr($0, RSTART + RLENGTH)\nif (!match($0, /"subnetLength" *: *[0-9]+/)) break\nbits = substr($0, RST'
+    'ART, RLENGTH)\ngsub(/[^0-9.]/, "", prefix)\ngsub(/[^0-9]/, "", bits)\nprint path[3] "/dhcp/" prefix "_" bits\n}\n}\n\'\n}\n'
     'listening() {\ncat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v ports="$*" \'function byte(text, at) {\nreturn 16 * index(digits,'
     ' substr(text, at, 1)) + index(digits, substr(text, at + 1, 1)) - 17\n}\nfunction ipv4(text) {\nreturn byte(text, 7) "." byte(text, 5) '
     '"." byte(text, 3) "." byte(text, 1)\n}\nfunction ipv6(text,  at, word, groups) {\nfor (at = 1; at < 32; at += 8) {\nword = substr(text'
@@ -670,20 +709,21 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    'c_serial() {\nc_run 43 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
+    'c_serial() {\nc_run 45 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
     '7 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_process_arguments"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 500 65537\nc_run 8 500 327'
     '69\nc_run 10 500 65537 \'c_scrub "$c_sed_ini_secrets$nl$c_sed_xml_secrets"\'\nc_run 11 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_'
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
-    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 36 500 16385\nc_run 37 500 1048577\nc_'
-    'run 38 500 524289\nc_run 39 500 262145\nc_run 40 500 262145\nc_run 42 500 131073\nc_run 45 500 1048577\nc_run 46 500 262145\nc_run 47 '
-    '500 524289\nc_run 48 500 524289\nc_run 53 500 524289\nc_run 54 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 55 500 4097\nc_run 56'
-    ' 500 65537\nc_run 57 500 131073\nc_run 58 500 4097\nc_run 59 500 1048577\nc_run 60 500 16385\n}\n'
+    'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_'
+    'run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 '
+    '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 57 500 4097\nc_run 58'
+    ' 500 65537\nc_run 59 500 131073\nc_run 60 500 4097\nc_run 61 500 1048577\nc_run 62 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
-    '0 35 && c_run 35 1500 2097153\nc_room 3 && c_run 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_i'
-    'ni_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262'
-    '145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_r'
-    'un 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 27 && c_run 27 2500 1048577\nc_run 41 500 65537\nc_run 44 500 16385\nc_run 49'
-    ' 500 262145\nc_run 50 500 262145\nc_run 51 500 131073\nc_run 52 500 16385\nc_run 61 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ende'
-    'd 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 '
-    '32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
+    '0 35 && c_run 35 1500 8388609\nc_ended 33 0 36 && c_run 36 1500 33554433\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_room 3 && c_run'
+    ' 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 10'
+    '00 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga'
+    '_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_run 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\''
+    '\nc_room 27 && c_run 27 2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 1'
+    '31073\nc_run 54 500 16385\nc_run 63 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 '
+    '0 30 && c_run 30 1500 4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </d'
+    'ev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )
