@@ -217,6 +217,8 @@ _TOPOLOGY_DETAILS = (
     "topology.routers",
     "topology.host_bindings",
     "topology.subnets",
+    "topology.rules",
+    "topology.way",
     "topology.machines",
     "topology.neutron",
     "topology.neutron_copy",
@@ -259,7 +261,7 @@ QUERIES: dict[str, InfoQuery] = {
         second_round=_ping_params,
         learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
-    "topology_info": InfoQuery(("topology",)),
+    "topology_info": InfoQuery(("topology",), leaves_out=("topology.way",)),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
         leaves_out=("overlay.bindings", *_TOPOLOGY_DETAILS),

@@ -844,7 +844,7 @@
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: info, says: "has a blackhole route for 10.9.0.1/32", regex: ['("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '\1"BlackHole"'], and: *linked}
-- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['("dstNetworkAddr":"10.9.0.1"[^}]*)"Local"', '\1"Normal","nextHopGateway":"10.9.0.99","nextHopPort":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009"'], and: *linked}
+- {check: topology.dead_ends, host: a1, item: topology.rules, at: "", expect: warn, says: "via 10.9.0.99, through a port that is not connected", regex: ['0003"([^}]*"10.9.0.1"[^}]*"nextHopGateway":)null([^}]*)"Local"', '0009"\1"10.9.0.99"\2"Normal"'], and: *linked}
 - {check: topology.dead_ends, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 0 of 1 networks", replace: ["/mac_table", "/not_read"]}

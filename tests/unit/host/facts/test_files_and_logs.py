@@ -337,7 +337,7 @@ def test_details_by_rest() -> None:
     assert [(one["name"], one["alive"]) for one in found["hosts"]] == [("gateway1", True), ("compute1", True), ("compute2", False)]
     assert [one["address"] for one in found["members"]] == ["172.16.0.11", "172.16.0.12", "172.16.0.13"]
     assert (found["leases"], len(found["interfaces"])) == (
-        [{"bridge": bridge, "mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None}],
+        [{"bridge": bridge, "mac": "fa:16:3e:00:00:01", "address": "10.1.0.5", "name": None, "options": [], "subnet": "10.1.0.0_24"}],
         3,
     )
     for one in range(100):
