@@ -143,14 +143,36 @@ cassandra:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
-          contains:
+          contains: &id001
             file: {description: The log file that contains it., type: str}
             age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
             logger: {description: Name of the logger., type: str}
             message: {description: 'The message, limited to 160 characters.', type: str}
             signature: {description: ID of a known message; null for other messages., type: str}
-            stack: {description: The first lines of its stack trace., type: list, elements: str}
+            stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list, elements: str}
+        last_burst:
+          description: The first five different errors in the minute up to the last error, oldest first.
+          type: list
+          elements: dict
+          contains: *id001
+        messages:
+          description: Warnings, errors and known messages of the last hour, grouped by message.
+          type: list
+          elements: dict
+          contains:
+            name: {description: 'The signature of a known message; otherwise its first words, with # for numbers and IDs.',
+              type: str}
+            signature: {description: ID of a known message; null for other messages., type: str}
+            level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+            message: {description: 'The last occurrence, limited to 300 characters.', type: str}
+            exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
+            count: {description: Number of occurrences in the ten minutes up to the last one., type: int}
+            span_s: {description: 'Time between the first and the last of those, in seconds.', type: float}
+            interval_s: {description: 'Median time between them, in seconds. Occurrences within one second count as one.',
+              type: float}
+            age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
+              type: float}
     compactions:
       description: Compactions; null if not requested.
       type: dict
@@ -202,9 +224,8 @@ cassandra:
       last_entry_age_s: 723.0
       last_error_age_s: null
       signatures:
-        - {signature: stays_when_out_of_memory, count: 1, last: 1795597493.0, age_s: 739.0, message: The JVM is not configured
-            to stop on OutOfMemoryError which can cause data corruption. Use one of the following JVM options to configure
-            the behavior on OutOfMe}
+        - {signature: cassandra_slow, count: 1, last: 1795597500.0, age_s: 732.0, message: Not marking nodes down due
+            to local pause of 6889331646ns > 5000000000ns}
       loggers:
         - {logger: 'DatabaseDescriptor.java:1124', errors: 0, warnings: 1}
       newest:
@@ -216,6 +237,10 @@ cassandra:
             following JVM options to configure the behavior on OutOfMe
           signature: stays_when_out_of_memory
           stack: []
+      last_burst: []
+      messages:
+        - {name: cassandra_slow, signature: cassandra_slow, level: warn, message: Not marking nodes down due to local
+            pause of 6889331646ns > 5000000000ns, exception: null, count: 1, span_s: 0.0, interval_s: 0.0, age_s: 732.0}
     compactions: null
 about:
   description: How complete the data is, and where it came from.

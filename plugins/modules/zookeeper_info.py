@@ -157,14 +157,36 @@ zookeeper:
           description: The last five errors, warnings and known messages, newest last.
           type: list
           elements: dict
-          contains:
+          contains: &id001
             file: {description: The log file that contains it., type: str}
             age_s: {description: 'Age of the entry, in seconds.', type: float}
             level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
             logger: {description: Name of the logger., type: str}
             message: {description: 'The message, limited to 160 characters.', type: str}
             signature: {description: ID of a known message; null for other messages., type: str}
-            stack: {description: The first lines of its stack trace., type: list, elements: str}
+            stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list, elements: str}
+        last_burst:
+          description: The first five different errors in the minute up to the last error, oldest first.
+          type: list
+          elements: dict
+          contains: *id001
+        messages:
+          description: Warnings, errors and known messages of the last hour, grouped by message.
+          type: list
+          elements: dict
+          contains:
+            name: {description: 'The signature of a known message; otherwise its first words, with # for numbers and IDs.',
+              type: str}
+            signature: {description: ID of a known message; null for other messages., type: str}
+            level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+            message: {description: 'The last occurrence, limited to 300 characters.', type: str}
+            exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
+            count: {description: Number of occurrences in the ten minutes up to the last one., type: int}
+            span_s: {description: 'Time between the first and the last of those, in seconds.', type: float}
+            interval_s: {description: 'Median time between them, in seconds. Occurrences within one second count as one.',
+              type: float}
+            age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
+              type: float}
   sample:
     running: true
     config:
@@ -204,6 +226,8 @@ zookeeper:
       signatures: []
       loggers: []
       newest: []
+      last_burst: []
+      messages: []
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

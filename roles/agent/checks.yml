@@ -185,15 +185,20 @@ checks:
     none_reason: the inventory has no agent host
     skip_when: not installed
     skip_reason: the agent package is not installed
-    fails_when: not same_release
+    fails_when: not same_release and not upgrading
     warns_when: not same_version or (known(newer_than_server) and newer_than_server)
     message:
       fail: "{host} has MidoNet {version}, but most agents have {common_version}: different releases are not compatible"
       warn:
+        - when: not same_release
+          text: "{host} has MidoNet {version}, but most agents have {common_version}: a rolling upgrade to {server_version} is not finished"
         - when: not same_version
           text: "{host} has MidoNet {version}, but most agents have {common_version}"
         - "{host} has MidoNet {version}, but the API server on {server} has the older {server_version}"
-    remedy: "Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the agent."
+    remedy:
+      - when: not same_release and upgrading
+        text: "Finish the upgrade: install {server_version} on the remaining agents, and restart them one at a time."
+      - "Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the agent."
     proof: {output: agent.packages, line: midolman}
 
   - id: agent.bindings.unique
@@ -385,18 +390,20 @@ checks:
 
   - id: agent.log.errors
     label: agent log errors
-    asserts: The agent has logged no errors recently.
+    asserts: The agent has logged no recent errors, and repeats no warning.
     layer: simulation
     effect: true
     guide: [G22]
-    groups: [compute, gateway]
-    subjects: facts.agent
-    subject: {kind: host}
-    # Every real agent has errors in its log that it got over, and those of an earlier process are not this one's.
-    warns_when: >-
-      log.errors_last_hour > limit('agent_log_errors_warn') and log.last_error_age_s < limit('agent_log_recent_s')
-      and not (known(uptime_s) and uptime_s < log.last_error_age_s)
-    message: the agent on {host} logged an error {log.last_error_age_s:duration} ago ({log.errors_last_hour} in the last hour)
-    remedy: Read the errors in the record (agent.log of {host}), starting with the newest.
-    unknown_reason: the agent's log was not read
-    proof: {output: agent.log, line: \bERROR\b}
+    subjects: fleet.log_messages
+    subject: {kind: program, name: name}
+    none_reason: the inventory has no agent host
+    where: service == 'agent'
+    fails_when: signature != '' and persists
+    warns_when: repeats or ((notable or is_error) and count > limit('agent_log_errors_warn') and age_s < limit('agent_log_recent_s'))
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read /var/log/midolman/midolman.log on {host} from where the message first appears.
+    unknown_reason: the log was not read
+    proof: {output: agent.log, line: '{message}'}

@@ -107,21 +107,22 @@ checks:
 
   - id: api.log.errors
     label: API log errors
-    asserts: The API server has logged no known problems recently.
+    asserts: The API server has logged no known problems recently, and repeats no warning or error.
     layer: simulation
     effect: true
     guide: [G29]
-    subjects: fleet.server_messages
-    subject: {kind: server, name: signature}
+    subjects: fleet.log_messages
+    subject: {kind: server, name: name}
     none_reason: the inventory has no API host
     where: service == 'api'
     skip_when: not kept
     skip_reason: there is no log in the default location
-    # Older problems may have been resolved.
-    warns_when: signature != '' and age_s < limit('api_log_recent_s')
-    message: "the API server on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
-    remedy: >-
-      Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} around that time. Expired sessions point to ZooKeeper, VTEP errors to the hardware
-      gateway, and Neutron errors to its database.
+    fails_when: signature != '' and persists
+    warns_when: repeats or (notable and age_s < limit('api_log_recent_s'))
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
     proof: {output: api.log, line: '{message}'}

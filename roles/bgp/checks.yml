@@ -100,6 +100,27 @@ checks:
       warn: A leftover namespace is harmless. The next restart of the agent on {host} removes it.
     proof: {output: bgp.namespaces}
 
+  - id: bgp.log.errors
+    label: BGP log errors
+    asserts: The BGP daemons repeat no error.
+    layer: topology
+    effect: true
+    subjects: fleet.log_messages
+    subject: {kind: program, name: name}
+    none_reason: no gateway speaks BGP
+    where: service == 'bgp'
+    skip_when: not kept
+    skip_reason: there is no log in the default location
+    fails_when: signature != '' and persists
+    warns_when: repeats
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read bgpd.log in /var/log/midolman/quagga.*, /var/log/quagga or /var/log/frr on {host} from where the message first appears.
+    unknown_reason: the log was not read
+    proof: {output: bgp.log, line: '{message}'}
+
   - id: bgp.process
     label: BGP daemon problems
     asserts: One BGP daemon is running in the namespace.

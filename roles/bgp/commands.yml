@@ -129,7 +129,8 @@ commands:
       date '+%s %Y-%m-%d %H:%M:%S %z'
       set -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log
       [ -n "$(bgp_namespaces)" ] || set -- "$@" /var/log/frr/*.log
-      log_records 30000 'NOTIFICATION|OPEN receipt failed|[Ee]rror|MD5|MAXPFX|[Cc]onnect failed|not properly setup|No AFI' "$@"
+      words='NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]'
+      log_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"
     lane: slow
     timeout: 8
     cap: 98304

@@ -95,22 +95,24 @@ checks:
 
   - id: cassandra.log.errors
     label: Cassandra log errors
-    asserts: Cassandra has logged no recent errors.
+    asserts: Cassandra has logged no recent errors, and repeats no warning.
     layer: simulation
     effect: true
     guide: [G54]
-    subjects: fleet.server_messages
-    subject: {kind: server, name: signature}
+    subjects: fleet.log_messages
+    subject: {kind: server, name: name}
     none_reason: the inventory has no Cassandra server
     where: service == 'cassandra'
     skip_when: not kept
     skip_reason: there is no log in the default location
-    # Older problems may have been resolved.
-    warns_when: signature != '' and age_s < limit('cassandra_log_recent_s')
-    message: "Cassandra on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
-    remedy: >-
-      Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to other
-      nodes.
+    fails_when: signature != '' and persists
+    warns_when: repeats or ((notable or is_error) and age_s < limit('cassandra_log_recent_s'))
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to
+        other nodes.
     unknown_reason: the log was not read
     proof: {output: cassandra.log, line: '{message}'}
 

@@ -206,6 +206,25 @@ checks:
     message: "{flows} flows are installed; the limit is {max_flow_count}"
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
 
+  - id: overlay.datapath.messages
+    label: datapath errors
+    asserts: The kernel's datapath repeats no complaint.
+    layer: overlay
+    effect: true
+    subjects: fleet.log_messages
+    subject: {kind: program, name: name}
+    none_reason: the inventory has no agent host
+    where: service == 'kernel_log'
+    fails_when: signature != '' and persists
+    warns_when: repeats
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read `dmesg -T` on {host} from where the message first appears.
+    unknown_reason: the log was not read
+    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
+
   - id: overlay.datapath.bound_ports
     label: ports not in the datapath
     asserts: Interfaces bound to virtual ports are in the datapath.

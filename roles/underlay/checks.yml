@@ -802,6 +802,7 @@ checks:
         text: the host's own name, {name}, does not resolve
       - "{name}, a server in the agent or API configuration, does not resolve"
     remedy: Add {name} to DNS or to /etc/hosts on {host}. If other names fail too, check /etc/resolv.conf.
+    unknown_reason: the lookup timed out
     proof: {run: 'getent hosts {name}', output: underlay.names}
 
   - id: underlay.time.sources

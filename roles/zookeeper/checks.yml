@@ -319,24 +319,26 @@ checks:
 
   - id: zookeeper.log.errors
     label: ZooKeeper log errors
-    asserts: ZooKeeper has logged no recent problems.
+    asserts: ZooKeeper has logged no known problems recently, and repeats no warning or error.
     layer: simulation
     effect: true
     guide: [G54]
-    subjects: fleet.server_messages
-    subject: {kind: server, name: signature, peer: peer}
+    subjects: fleet.log_messages
+    subject: {kind: server, name: name, peer: peer}
     none_reason: the inventory has no ZooKeeper server
     where: service == 'zookeeper'
     skip_when: not kept
     skip_reason: there is no log in the default location
-    # Older problems may have been resolved.
-    warns_when: signature != '' and age_s < limit('zookeeper_log_recent_s')
+    fails_when: signature != '' and persists
+    warns_when: repeats or (notable and age_s < limit('zookeeper_log_recent_s'))
     # Agents that lost their session then may still be down.
     info_when: signature == 'zookeeper_slow_disk' and age_s < 3600
-    message: "ZooKeeper on {host} logged a problem {age_s:.0f} s ago ({count} in total): {message}"
-    remedy: >-
-      Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to dataDir or
-      dataLogDir, and load errors to this server's copy of the data.
+    message: ["{account}: {message}; {exception}", "{account}: {message}"]
+    remedy:
+      - "{remedy}"
+      - >-
+        Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to
+        dataDir or dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
     proof: {output: zookeeper.log, line: '{message}'}
 

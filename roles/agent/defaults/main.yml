@@ -6,7 +6,7 @@
 agent_restarts_warn: 2
 agent_restarts_fail: 5
 
-# Warn if the agent logged more errors than this in the last hour.
+# Warn if the agent logged the same error more often than this within ten minutes.
 agent_log_errors_warn: 0
 
 # Seconds after its last error until the agent counts as recovered.

@@ -30,7 +30,7 @@ argument_specs:
       agent_log_errors_warn:
         type: raw
         default: 0
-        description: Warn if the agent logged more errors than this in the last hour. Must be a number.
+        description: Warn if the agent logged the same error more often than this within ten minutes. Must be a number.
       agent_log_recent_s:
         type: raw
         default: 300

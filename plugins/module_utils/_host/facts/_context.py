@@ -429,12 +429,12 @@ def _was_not_obtained(output: Output) -> bool:
     return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 
 
-def first_line(text: Optional[str]) -> str:
+def first_line(text: Optional[str], longest: int = _LONGEST_LINE) -> str:
     """The first non-blank line, shortened, without control characters or shell noise."""
     if not text:
         return ""
     for raw_line in text.splitlines():
-        line = _printable(strip_ansi(raw_line)).strip()[:_LONGEST_LINE]
+        line = _printable(strip_ansi(raw_line)).strip()[:longest]
         if line:
             not_found = _NOT_FOUND.fullmatch(line)
             return f"command not found: {not_found[1]}" if not_found else line

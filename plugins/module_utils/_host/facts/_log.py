@@ -15,6 +15,7 @@ from typing import (
 
 from ..annotated import Annotated
 from ..parsers import logs
+from . import _messages
 from ._context import Evidence, age_s, first_line
 from ._shared import parse_logs
 
@@ -40,7 +41,7 @@ class Message(TypedDict):
     logger: Annotated[str | None, "Name of the logger."]
     message: Annotated[str, "The message, limited to 160 characters."]
     signature: Annotated[str | None, "ID of a known message; null for other messages."]
-    stack: Annotated[list[str], "The first lines of its stack trace."]
+    stack: Annotated[list[str], "The first lines of its stack trace, and the innermost exceptions."]
 
 
 class Log(TypedDict):
@@ -64,9 +65,13 @@ class Log(TypedDict):
     signatures: Annotated[list[Signature], "Known messages by ID."]
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]
+    last_burst: Annotated[list[Message], "The first five different errors in the minute up to the last error, oldest first."]
+    messages: Annotated[list[_messages.MessageGroup], "Warnings, errors and known messages of the last hour, grouped by message."]
 
 
 HOUR_S = 3600
+# Errors this close to the last one belong to the same failure.
+BURST_S = 60
 # The ending of the files in which the agent and the API log their starts and their NSDB sessions.
 EVENT_LOG = ".event.log"
 
@@ -76,6 +81,7 @@ _ERROR_LEVELS = ("error", "fatal")
 _PROBLEM_LEVELS = (*_ERROR_LEVELS, "warn")
 _NEWEST_MESSAGES = 5
 _BUSIEST_LOGGERS = 20
+_LONGEST_STACK_LINE = 300
 # The clock is read before the log, so an entry can appear to be this far in the future.
 _READING_TIME_S = 60
 
@@ -148,6 +154,8 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         signatures=_signatures(records, now),
         loggers=_loggers(records),
         newest=[_message(record, now) for record in notable[-_NEWEST_MESSAGES:]],
+        last_burst=[_message(record, now) for record in _last_burst(errors)],
+        messages=_messages.group(_occurrence(record, now) for record in records if _is_notable(record) or _has_no_levels(record)),
     )
 
 
@@ -186,6 +194,24 @@ def _without_copies(records: List[logs.Record]) -> List[logs.Record]:
 
 def _is_notable(record: logs.Record) -> bool:
     return record["level"] in _PROBLEM_LEVELS or record["signature"] is not None
+
+
+def _has_no_levels(record: logs.Record) -> bool:
+    """Whether it is from a routing daemon's log, of which the collector keeps only the lines that sound like trouble."""
+    return record["level"] is None and (record["logger"] or "").isupper()
+
+
+def _occurrence(record: logs.Record, now: Optional[int]) -> _messages.Occurrence:
+    return _messages.Occurrence(_age(record, now), record["level"], record["signature"], record["message"], record["stack"])
+
+
+def _last_burst(errors: List[logs.Record]) -> List[logs.Record]:
+    dated = sorted((error for error in errors if error["time_s"] is not None), key=lambda error: error["time_s"] or 0)
+    first_by_message: Dict[str, logs.Record] = {}
+    for error in dated:
+        if (dated[-1]["time_s"] or 0) - (error["time_s"] or 0) <= BURST_S:
+            first_by_message.setdefault(error["message"], error)
+    return list(first_by_message.values())[:_NEWEST_MESSAGES]
 
 
 def _count_last_hour(records: List[logs.Record], now: Optional[int]) -> int:
@@ -249,5 +275,5 @@ def _message(record: logs.Record, now: Optional[int]) -> Message:
         logger=record["logger"],
         message=first_line(record["message"]),
         signature=record["signature"],
-        stack=[first_line(line) for line in record["stack"]],
+        stack=[first_line(line, _LONGEST_STACK_LINE) for line in record["stack"]],
     )

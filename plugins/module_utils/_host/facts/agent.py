@@ -136,6 +136,7 @@ class Agent(TypedDict):
     ]
     ended_age_s: Annotated[float | None, "Time since it ended, in seconds."]
     jvm_error: Annotated[str | None, "The last fatal JVM error on the agent's stderr, if any."]
+    last_output: Annotated[str | None, "The last lines on stderr of a start that failed; null while an agent is running."]
     session_lost: Annotated[
         bool | None,
         "The agent logged an exit after losing ZooKeeper in the last hour; null if the log does not cover that hour.",
@@ -179,6 +180,7 @@ class _History(NamedTuple):
     restarts_last_hour: Optional[int] = None
     last_exit_code: Optional[int] = None
     jvm_error: Optional[str] = None
+    last_output: Optional[str] = None
     ending: Optional[_Ending] = None
 
 
@@ -238,6 +240,7 @@ def build(evidence: Evidence) -> Agent:
         restarts_last_hour=history.restarts_last_hour,
         last_exit_code=history.last_exit_code,
         jvm_error=history.jvm_error,
+        last_output=None if processes.running else history.last_output,
         ended_by=ending.cause if ending else None,
         ended_age_s=ending.age_s if ending else None,
         log=log_summary,
@@ -409,6 +412,7 @@ def _history(evidence: Evidence) -> _History:
         restarts_last_hour=_restarts_last_hour(evidence, log),
         last_exit_code=exit_codes[-1] if exit_codes else None,
         jvm_error=first_line(log["jvm_error"]) or None,
+        last_output="; ".join(map(first_line, log["last_output"])) or None,
         ending=_ending(log),
     )
 

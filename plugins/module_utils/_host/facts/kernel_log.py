@@ -14,6 +14,7 @@ from typing import (
 
 from ..annotated import Annotated
 from ..parsers import kernel_log
+from . import _messages
 from ._context import Evidence, Missing, age_s
 from ._log import is_in_last_hour
 
@@ -35,9 +36,12 @@ class KernelLog(TypedDict):
     """Messages in the kernel buffer that indicate problems."""
 
     events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
+    datapath: Annotated[list[_messages.MessageGroup], "What the datapath and the path of packets logged in the last hour, by message."]
 
 
 _COMMAND = "underlay.kernel_log"
+_ANY_DATAPATH_MESSAGE = "openvswitch"
+_DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, "datapath_over_mtu", "checksum_failure")
 
 COMMANDS = (_COMMAND,)
 GROUPS = ()
@@ -50,7 +54,17 @@ def build(evidence: Evidence) -> KernelLog:
     if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
         raise Missing(f"{_COMMAND}: {error}")
-    return KernelLog(events=[_event(messages, log["now_s"]) for messages in _group(log["events"])])
+    of_datapath = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
+    return KernelLog(
+        events=[_event(messages, log["now_s"]) for messages in _group(log["events"])],
+        datapath=_messages.group(_occurrence(event, log["now_s"]) for event in of_datapath),
+    )
+
+
+def _occurrence(event: kernel_log.Event, now: Optional[float]) -> _messages.Occurrence:
+    age = age_s(event["epoch_s"], now)
+    signature = None if event["signature"] == _ANY_DATAPATH_MESSAGE else event["signature"]
+    return _messages.Occurrence(age and max(0.0, age), None, signature, event["message"])
 
 
 def _group(messages: List[kernel_log.Event]) -> List[List[kernel_log.Event]]:

@@ -22,7 +22,7 @@ from ._context import (
 class Name(TypedDict):
     name: Annotated[str, "The name."]
     own: Annotated[bool, "It is the host's own name."]
-    resolves: Annotated[bool, "The name resolves on this host."]
+    resolves: Annotated[bool | None, "The name resolves on this host; null if the lookup timed out."]
     addresses: Annotated[list[str], "The addresses it resolves to."]
 
 
@@ -44,7 +44,10 @@ def build(evidence: Evidence) -> List[Name]:
         lookups.pop()
     if not lookups:
         raise Missing(f"{_COMMAND}: cut off before the first answer")
-    return [_name(evidence, lookup, own=index == 0) for index, lookup in enumerate(lookups)]
+    names = [_name(evidence, lookup, own=index == 0) for index, lookup in enumerate(lookups)]
+    if output.state == "timeout" and not output.truncated and not names[-1]["resolves"]:
+        names[-1]["resolves"] = None
+    return names
 
 
 def _name(evidence: Evidence, lookup: Section, own: bool) -> Name:

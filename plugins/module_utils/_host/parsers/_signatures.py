@@ -31,7 +31,7 @@ SIGNATURES: Tuple[Signature, ...] = (
     Signature("bgpd_died", ("BGP daemon died, restarting",)),
     Signature("bgpd_died", ("bgpd died, restarting",)),
     Signature("bgp_too_many_routes", ("Max number of peer routes reached",)),
-    Signature("bgp_vty_failed", ("Could not open VTY connection",)),
+    Signature("bgp_vty_failed", ("BGP daemon started but VTY connection failed",)),
     Signature("bgp_vty_failed", ("bgpd started but vty connection failed",)),
     Signature("bgp_status_failed", ("Failed to check bgpd status",)),
     Signature("packet_worker_crashed", ("Packet worker crashed",)),
@@ -43,6 +43,11 @@ SIGNATURES: Tuple[Signature, ...] = (
     Signature("cassandra_unreachable", ("Unable to connect to cassandra key space",)),
     Signature("chain_missing", ("Ignoring non-existing jump chain",)),
     Signature("interface_mtu_unknown", ("Failed to calculate interface MTU",)),
+    Signature("nat_ports_exhausted", ("NoNatBindingException",)),
+    Signature("metadata_rejected", ("Unexpected HTTP response", "403 Forbidden")),
+    Signature("metadata_failed", ("Unexpected HTTP response",)),
+    Signature("metadata_failed", ("/meta-data/", "Exception")),
+    Signature("metadata_failed", ("/meta_data.json", "Exception")),
     Signature("kernel_module_missing", ("Unhandled exception in main method", "NetlinkException: [2] No such file or directory")),
     Signature("zookeeper_unreachable", ("Connection timed out for connection string",)),
     Signature("zookeeper_unreachable", ("Ensure path threw exception", "ConnectionLoss")),
@@ -62,11 +67,31 @@ SIGNATURES: Tuple[Signature, ...] = (
     Signature("state_proxy_unavailable", ("No state proxy server available",)),
     Signature("vtep_error", ("VTEP error",)),
     Signature("vtep_error", ("Error on OVSDB connection status stream",)),
+    Signature("vtep_error", ("MAC tables failed",)),
+    Signature("topology_lock_timeout", ("Acquiring lock timed-out",)),
+    Signature("container_not_scheduled", ("Cannot schedule container",)),
     Signature("neutron_sync_failed", ("Unexpected exception in NeutronDB polling thread",)),
 )
 
-# Healthy agents log these at WARN, so they are not counted.
-BENIGN: Tuple[str, ...] = ("Unexpected reply to flow deletion; probably the late",)
+# Healthy agents log these as warnings or errors, so they are not counted.
+BENIGN: Tuple[str, ...] = (
+    "Unexpected reply to flow deletion; probably the late",
+    # For every new port.
+    "Cassandra is not configured",
+    "Error requesting local flow state",
+    "Error requesting remote flow state",
+    # The agent polls a starting bgpd, and logs another message if it gives up.
+    "Could not open VTY connection",
+    "connection closed by the peer",
+    "Unknown message",
+    # A port was deleted before the agent was done with it.
+    "Port was deleted but not found in HTB",
+    "Update for unknown port",
+    # Guests send these, and cloud-init asks for user data that need not exist.
+    "Dropping DHCP request",
+    "Non-ARP packet with EtherType ARP",
+    "returned a response status of 404",
+)
 
 # The API logs these for requests without a token or with a wrong password, including ours.
 BENIGN_API: Tuple[str, ...] = (
@@ -74,6 +99,10 @@ BENIGN_API: Tuple[str, ...] = (
     "No token was passed in",
     "KeystoneClient: keystone login creds not found",
     "KeystoneClient: Token not found",
+    # A client asked for something that does not exist, exists already, or is invalid.
+    "NotFoundHttpException",
+    "ConflictHttpException",
+    "BadRequestHttpException",
 )
 
 # ZooKeeper 3.3 to 3.9.
@@ -81,6 +110,7 @@ ZOOKEEPER: Tuple[Signature, ...] = (
     Signature("zookeeper_shutdown", ("Unexpected exception causing shutdown",)),
     Signature("zookeeper_shutdown", ("Severe unrecoverable error",)),
     Signature("zookeeper_peer_unreachable", ("Cannot open channel to",)),
+    Signature("zookeeper_connection_broken", ("Connection broken for id",)),
     Signature("zookeeper_frame_too_long", ("Len error",)),
     Signature("zookeeper_too_many_connections", ("Too many connections",)),
     Signature("zookeeper_session_refused", ("Refusing session request for client",)),
@@ -103,6 +133,10 @@ CASSANDRA: Tuple[Signature, ...] = (
     Signature("cassandra_fatal", ("Fatal configuration error",)),
     Signature("cassandra_corrupt_table", ("CorruptSSTableException",)),
     Signature("cassandra_messages_dropped", ("messages were dropped in last",)),
+    Signature("cassandra_slow", (" GC in ",)),
+    Signature("cassandra_slow", ("tombstone_warn_threshold",)),
+    Signature("cassandra_slow", ("Not marking nodes down due to local pause",)),
+    Signature("cassandra_slow", ("Gossip stage has", "pending tasks")),
     Signature("cassandra_node_down", ("is now DOWN",)),
     Signature("cassandra_cluster_name", ("ClusterName mismatch",)),
     Signature("cassandra_seeds_unreachable", ("Unable to gossip with any",)),
@@ -144,6 +178,34 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "will be dropped if server is in r-o mode",
     "Exception reading or writing challenge",
     "Exception handling connection, addr",
+    "due to java.io.IOException: Connection reset by peer",
+    "Close of session 0x",
+    "CancelledKeyException",
+    "Connection request from old client",
+    "ZooKeeperServer not running",  # for each client during an election; the server's mode has its own check
+    # These accompany every closed connection between voters.
+    "Send worker leaving thread",
+    "Interrupting SendWorker",
+    "Interrupted while waiting for message on queue",
+)
+
+# Clients that hang up or negotiate a protocol version, and advice about their queries.
+BENIGN_CASSANDRA: Tuple[str, ...] = (
+    "Connection reset by peer",
+    "Invalid or unsupported protocol version",
+    "exceeding specified threshold",
+    "Unlogged batch covering",
+    "Aggregation query used",
+    "large partition",
+)
+
+# A completed update, and a vtysh (such as ours) or an agent that closed its connection.
+BENIGN_BGPD: Tuple[str, ...] = (
+    "End-of-RIB",
+    "write error on fd",
+    "write error to fd",
+    "read error on vty client",
+    "read failed on vtysh client",
 )
 
 _ALL_SIGNATURES = (*SIGNATURES, *API, *ZOOKEEPER, *CASSANDRA, *BGPD)
@@ -152,6 +214,8 @@ PHRASES: Tuple[str, ...] = (
     *BENIGN,
     *BENIGN_API,
     *BENIGN_ZOOKEEPER,
+    *BENIGN_CASSANDRA,
+    *BENIGN_BGPD,
 )
 
 

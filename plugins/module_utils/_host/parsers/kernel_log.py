@@ -81,6 +81,8 @@ SIGNATURES: Tuple[Tuple[str, str], ...] = (
     ),
     ("clock_unstable", r"Marking clocksource '?(\S{1,16}?)'? as unstable|Clocksource (\S{1,16}) unstable"),
     ("openvswitch_loaded", r"openvswitch: Open vSwitch (?:kernel|switching) datapath"),
+    ("datapath_over_mtu", r"\bopenvswitch: (?:(\S{1,32}): )?dropped over-mtu"),
+    ("checksum_failure", r"(?:(\S{1,32}): )?hw csum failure"),
     ("openvswitch", r"\bopenvswitch: (?:(\S{1,32}): )?"),
     ("apparmor_denied", r'apparmor="DENIED".{0,400}? profile="([^"]{1,256})"'),
     ("selinux_denied", r'avc: {1,2}denied .{0,400}? comm="([^"]{1,32})"'),
@@ -89,7 +91,7 @@ _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
 # A quick filter: every signature contains one of these, and most messages don't.
 _HINTS = (
     "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
-    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
+    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated|csum'
 ).split("|")
 
 _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")

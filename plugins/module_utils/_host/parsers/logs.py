@@ -36,7 +36,7 @@ class Record(TypedDict):
     message: str
     signature: Optional[str]
     benign: bool
-    stack: List[str]  # the first lines of it
+    stack: List[str]  # the first lines of it, and its last "Caused by" if that comes later
     stack_lines: int
 
 
@@ -103,6 +103,7 @@ _FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
 _LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "info"}
 _OLD_TOMCAT_TIME = re.compile(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)")
 _MAX_MESSAGE_LENGTH = 500
+_MAX_STACK_LINE_LENGTH = 300
 _STACK_KEPT = 5
 
 
@@ -116,10 +117,10 @@ class _Catalogue(NamedTuple):
 # By a word in the log's path. The first match wins.
 _CATALOGUES = {
     "zookeeper": _Catalogue(_signatures.ZOOKEEPER, _signatures.BENIGN_ZOOKEEPER),
-    "cassandra": _Catalogue(_signatures.CASSANDRA),
-    "bgpd": _Catalogue(_signatures.BGPD),
-    "quagga": _Catalogue(_signatures.BGPD),
-    "frr": _Catalogue(_signatures.BGPD),
+    "cassandra": _Catalogue(_signatures.CASSANDRA, _signatures.BENIGN_CASSANDRA),
+    "bgpd": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
+    "quagga": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
+    "frr": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
     "midolman": _Catalogue(_signatures.SIGNATURES, _signatures.BENIGN),
 }
 _DEFAULT_CATALOGUE = _Catalogue(
@@ -286,7 +287,9 @@ def _continue_record(record: Record, line: str) -> None:
         return
     record["stack_lines"] += 1
     if len(record["stack"]) < _STACK_KEPT:
-        record["stack"].append(stripped[:200])
+        record["stack"].append(stripped[:_MAX_STACK_LINE_LENGTH])
+    elif stripped.startswith("Caused by: "):
+        record["stack"][_STACK_KEPT:] = [stripped[:_MAX_STACK_LINE_LENGTH]]
 
 
 @lru_cache(maxsize=512)  # a service in trouble repeats itself

@@ -6,7 +6,7 @@
     [wdog] 2026-11-22 22:01:07 Child died with status 29
     [wdog] 2026-11-22 22:05:40 Child is unresponsive
 
-The rest of the log is shell and JVM output, which is skipped.
+The rest of the log is the output of the start script and the JVM. It is the only explanation if the agent ends before it opens its log.
 """
 
 from __future__ import annotations
@@ -41,6 +41,7 @@ class WatchdogLog(TypedDict):
     now_s: Optional[int]
     events: List[Event]
     jvm_error: Optional[str]  # why Java last gave up, unless the agent has ended in another way since
+    last_output: List[str]  # the last different lines of the script or Java, unless the agent ran for a while after them
     ending: Optional[Ending]  # None if the latest child has not ended
 
 
@@ -48,7 +49,7 @@ _DIED = re.compile(r"[Cc]hild .{0,40}?(?:died|exited) with (?:exit )?(?:status|c
 # Excludes a requested shutdown: "Child received SIGTERM and exited gracefully".
 _KILLED = re.compile(r"[Cc]hild .{0,40}?received signal:? ?([0-9]{1,2})\b")
 _UNRESPONSIVE = re.compile(r"[Cc]hild .{0,40}?(?:is unresponsive|not responding)")
-_STARTED = re.compile(r"(?:Spawned|Started) child")
+_STARTED = re.compile(r"(?:[Ss]pawned|Started) child")
 _STOP_REQUESTED = "Signal received"
 _TERMINATED = "received SIGTERM"
 _JVM_ERROR = re.compile(
@@ -56,6 +57,13 @@ _JVM_ERROR = re.compile(
     r"|There is insufficient memory|java\.lang\.\w{1,60}Error\b|Exception in thread .main.|Exception thrown by the agent"
     r"|java: (?:No such file|(?:command )?not found)"
 )
+# Shell traces, stack frames, and what a start prints in any case.
+_ROUTINE_OUTPUT = re.compile(
+    r"\++ |\s|SLF4J|log4j:|Picked up |CompilerOracle|.{0,40} VM warning|WARNING: |\d\d:\d\d:\d\d,\d+ \|-|[\d.: -]{19,24} (?:INFO|DEBUG) "
+)
+_OUTPUT_LINES = 3
+# A child that lives longer has got past whatever was printed at its start.
+_FAILED_START_S = 60
 _MARK = "[wdog] "
 _MAX_LENGTH = 400
 
@@ -84,6 +92,7 @@ def parse(text: str) -> Parsed[WatchdogLog]:
         now_s=clock.epoch_s if clock else None,
         events=history.events,
         jvm_error=history.jvm_error,
+        last_output=history.output,
         ending=_ending(history.messages_since_start, clock),
     )
     understood = bool(clock or history.events)
@@ -99,6 +108,8 @@ class _History:
         self.events: List[Event] = []
         self.jvm_error: Optional[str] = None
         self.messages_since_start: List[str] = []  # the watchdog's messages about its latest child
+        self.output: List[str] = []
+        self._started_s: Optional[float] = None
         self._clock = clock
         self._deaths_since_error = 0
 
@@ -107,11 +118,17 @@ class _History:
         if _JVM_ERROR.search(line, 0, _MAX_LENGTH):
             self.jvm_error = line.strip("# \t")[:200]
             self._deaths_since_error = 0
+        if line.strip() and not _ROUTINE_OUTPUT.match(line):
+            text = line.strip()[:200]
+            earlier = [other for other in self.output if other != text]
+            self.output = [*earlier, text][-_OUTPUT_LINES:]
 
     def add_message(self, text: str) -> None:
         """Read one of the watchdog's own messages."""
         if _STARTED.search(text, 0, _MAX_LENGTH):
             self.messages_since_start.clear()
+            self.output = []
+            self._started_s = _time_s(text.strip(), self._clock)
         message = text.strip()[:_MAX_LENGTH]
         self.messages_since_start.append(message)
         if not _may_be_event(message):
@@ -121,9 +138,14 @@ class _History:
             self.events.append({"event": meaning.event, "time_s": _time_s(message, self._clock), "status": meaning.status})
             if meaning.event == "died":
                 self._deaths_since_error += 1
+                self._forget_old_output(self.events[-1]["time_s"])
         # The error only explains the first death after it.
         if self._deaths_since_error > 1 or "SIGTERM" in message:
             self.jvm_error = None
+
+    def _forget_old_output(self, died_s: Optional[float]) -> None:
+        if died_s is not None and self._started_s is not None and died_s - self._started_s > _FAILED_START_S:
+            self.output = []
 
 
 def _may_be_event(message: str) -> bool:

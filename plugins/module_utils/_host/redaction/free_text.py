@@ -3,12 +3,13 @@
 """Keep only known words of free text, because no pattern can tell a password from any other word. PRIVATE to the collection.
 
 A word is known if the programs use it in their own messages (vocabulary.py), if the host's other output shows it anyway, or if it has the
-form of a number, address, path or class. Comments and lines about logging in keep far fewer words. All others become ***. Lines and
-punctuation stay.
+form of a number, address, path or class, or if it is the name that a fixed message is about. Comments and lines about logging in keep far
+fewer words. All others become ***. Lines and punctuation stay.
 """
 
 from __future__ import annotations
 
+import errno
 import re
 from functools import lru_cache
 from typing import Callable, NamedTuple
@@ -37,7 +38,12 @@ _LONGEST_WORD = 200
 _BASIC = frozenset(map(stem, BASIC.split()))
 _STEMS = _BASIC.union(WORDS.split())
 # Facts and fixes depend on these, so they stay in any line.
-_PHRASES = "|".join(map(re.escape, sorted({*_signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml"}, key=len, reverse=True)))
+_KEPT = {*_signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml", "HaProxy", "HAProxy", "NetworkTopologyStrategy"}
+_PHRASES = "|".join(map(re.escape, sorted(_KEPT, key=len, reverse=True)))
+_KEEPER_ERROR = (
+    r"KeeperErrorCode = (?:No(?:Auth|Node|ChildrenForEphemerals)|AuthFailed|InvalidACL|NodeExists|NotEmpty|Bad(?:Version|Arguments))"
+)
+_ERROR_NAMES = frozenset(name for name in dir(errno) if name.startswith("E"))
 
 # Lines about logging in, and traced shell commands.
 _LOGIN = re.compile(
@@ -55,7 +61,7 @@ _HEAD = re.compile(
     r"|(?:\[wdog\] )?[\d/.-]{10} [\d:.]+|\[ *\d+\.\d+\]"
 )
 _TOKEN = re.compile(
-    rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_PHRASES}|{_errors.REASONS})(?:(?<!\w)|(?!\w))"
+    rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_KEEPER_ERROR}|{_PHRASES}|{_errors.REASONS})(?:(?<!\w)|(?!\w))"
     r"|(?<![\w/])(?P<path>/(?:var|etc|usr|opt|srv|mnt|data\d?|run|tmp|proc|sys|dev|lib|bin|root|home|midonet|midonet-api)(?!\w)[\w./-]*)"
     r"|\x1b\[[\d;]*m|openstack(?=: )"
     r"|(?:UnknownHostException: |No module named '?)[\w.-]+|(?i:session(?:id)?|zxid|sid|id|epoch)(?: is)?[ :=]{1,3}0x[0-9a-f]{1,16}\b"
@@ -73,7 +79,12 @@ _TECHNICAL = re.compile(
     r"...|[0-9a-f]{4}|v?\d{1,5}(?:[.-]\d{1,6})*(?i:[kmg]i?b?|[mnu]?s|sec)?|0x[0-9a-fA-F]{1,10}|lib[\w+-]+\.so[.\d]*"
     r"|(?:[a-z][a-z0-9-]*\.){2,}(?:[a-z]{2,3}|local|internal|example)"
 )
-_IDENTIFIER = re.compile(r"(?:len)?[\d.-]+(?i:[kmg]i?b?|[mnu]?s)?|(?:tap|bgp-)[0-9a-f-]{7,11}|[0-9a-f]{8}(?:-[0-9a-f]{4,12}){4}")
+_IDENTIFIER = re.compile(
+    r"(?:len)?[\d.-]+(?i:[kmg]i?b?|[mnu]?s)?|[0-9a-f]{8}(?:-[0-9a-f]{4,12}){4}|CPU\d{1,4}"
+    # The interfaces that MidoNet and its clients create.
+    r"|(?:tap|mido|vn_i-|(?:bgp|vpn|hpx)-)[0-9a-f-]{7,11}(?:_[a-z]{1,3})?|mbgp\d{1,5}(?:_[a-z]{1,3})?"
+    r"|tn(?:gre|vxlan)-(?:overlay|vtep|recirc|fip64)|midorecirc-(?:dp|host)"
+)
 # Words and numbers as programmers join them. People append digits directly (Welcome1), or join capitalised words (Open.Stack).
 _COMPOUND = re.compile(r"(?![A-Z][a-z]+[._-](?:[A-Z][a-z]+|\d+)$|[a-z]+[._-]\d{3,4}$)_*[A-Za-z]+(?:[._$-]+(?:[A-Za-z]+|v?\d+))*")
 # Capitalised words that don't end like the name of a class or state (LetMeIn).
@@ -86,6 +97,32 @@ _QUERY = re.compile(r"(?<=[\w/]\?)\w+=[^\s\"']+")
 # Digits after letters in a file name, unless it is a number in hexadecimal or ends in a version (tomcat7, lib64).
 _ODD_FILE = re.compile(r"^[0-9a-f]{20,}$|(?<![^\W_])(?![0-9a-f]+(?![^\W_]))[^\W_]*?[A-Za-z](?:\d{3}|\d+[A-Za-z]+\d|\d[A-Z])")
 _BEFORE_ADDRESS = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or service|Temporary failure|unknown error)")
+
+
+class _Slot(NamedTuple):
+    """The place in a program's fixed message where it names an option, a setting or a place: the text before it, and its form."""
+
+    before: str
+    form: str
+
+
+_SETTING = r"[a-z][a-z0-9]*(?:[._][a-z0-9]+)+"
+_LABEL = r"[A-Za-z][\w.-]{0,47}"
+_SLOTS = (
+    # Java. What follows "=" is a value, and another word.
+    _Slot(r"VM option '[+-]?", r"[A-Z]\w+[A-Z]\w*"),
+    _Slot(r"Unrecognized option: -", r"X[a-z]+"),
+    # Cassandra and MidoNet's settings
+    _Slot(r"remove properties \[(?:\w+, )*", _SETTING),
+    _Slot(r"find property '|create property=|setting found for key '|config key: |ConfigException\$\w+: ", _SETTING),
+    _Slot(r"(?:snitch's|previous) (?:data center|rack) \(|data-center name '|Local DC = |strategy option \{", _LABEL),
+    _Slot(r"Saved cluster name |!= configured name |ClusterName mismatch from \S+ (?:[\w -]+!=)?", _LABEL),
+    _Slot(r"Keyspace '?|for keyspace |unconfigured (?:table|columnfamily) ", _LABEL),
+)
+_SLOT_PATTERNS = [(re.compile(f"(?:{slot.before})$"), re.compile(slot.form)) for slot in _SLOTS]
+_LONGEST_LEAD = 300
+# A driver's name and its device's PCI address, at the start of a kernel message.
+_DRIVER = re.compile(r" [a-z][a-z0-9_]{1,15} [0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.\d\b")
 
 # Text that people attach to firewall rules, interfaces and BGP peers (also the last column of FRR's summary).
 _REMARK = re.compile(
@@ -124,6 +161,8 @@ def log(text: str, context: Context = _ALONE) -> str:
     for line in text.split("\n"):
         head = _HEAD.match(line)
         start = head.end() if head else 0
+        if line.startswith("[") and (driver := _DRIVER.match(line, start)):
+            start = driver.end()
         message = _QUERY.sub(HIDDEN, line[start:])
         lines.append(line[:start] + _keep_only(_vocabulary_for(line, start), message, context))
     return "\n".join(lines)
@@ -230,8 +269,16 @@ def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Co
         is_known = _is_basic
     if is_known(word) or _is_key(token) or _BEFORE_ADDRESS.match(text, token.end()):
         return True
+    if _fills_slot(token):
+        return not context.is_secret(word)
     # An ordinary word or a number occurs in other output by chance.
     return not _is_word(word) and context.is_name(word)
+
+
+def _fills_slot(token: re.Match[str]) -> bool:
+    """Whether a word is the name that a fixed message is about."""
+    lead = token.string[max(0, token.start() - _LONGEST_LEAD) : token.start()]
+    return any(form.fullmatch(token["word"]) and before.search(lead) for before, form in _SLOT_PATTERNS)
 
 
 def _is_key(token: re.Match[str]) -> bool:
@@ -259,7 +306,7 @@ def _is_basic(word: str) -> bool:
 @lru_cache(maxsize=8192)
 def _is_word(word: str) -> bool:
     """Whether a word is in the vocabulary, is a technical value, or is a constant or setting made of known words."""
-    if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS:
+    if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS or word in _ERROR_NAMES:
         return True
     return bool(re.fullmatch(r"[A-Z_]+|[a-z_.]+", word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
 

@@ -25,9 +25,9 @@ username using valid validate value via vpn vxlan warning was were when while wi
 WORDS = """
 abbreviat ability abl abnormal abort about abov abrupt absenc absens absent absolut abstract absurd accept acceptabl acceptor access
 accessibl accessor accidental accommodat accompany accord according account accumulat accurat ace acess achiev ack ackepoch acknowledg
-acknowledgement acl acquir across act action actionabl activ activat active activity actor actual adapt add addition additional additiv
-addpath addr address adequat adj adjacent adjust adjustment admin administration administrativ administrative administrator adv advanc
-advers adverse advertis advertisement advis aead aes affect affin afi after again against age agent aggregat aggregateabl aggregation
+acknowledgement acl acquir across act action actionabl activ activat active activity actor actual adapt adapter add addition additional
+additiv addpath addr address adequat adj adjacent adjust adjustment admin administration administrativ administrative administrator adv
+advanc advers adverse advertis advertisement advis aead aes affect affin afi after again against age agent aggregat aggregateabl aggregation
 aggregator aggressiv agre agreement ahead aia ajp alarm alert alg algo algorithm alia alias align alignment aliv all alleviat alloc allocat
 allocation allocator allow allowabl along alphabetical alphanumeric alpn already also alter alternat alternativ alternative although alway
 ambiguou among amount analysi analyz analyzer ancestor anchor ancillary and ani ann annotat annotation announc announcement anonymou
@@ -52,25 +52,25 @@ certstor cfs cgi cglib chain challeng chanc chang channel char character charset
 child childless children chines chmod choic choos chop chos chosen chown chronicl chronyc chroot chunghwa chunk churn cidr cipher cipherspec
 ciphersuit ciphertext circuit circular cisco claim class classdesc classfil classify classless classloader classpath claus clazz clean
 cleaner cleann cleanup clear clearn cli click client clobber clock clon clos closefrom closest closur cloud clsm cluster cmd cmdlin cms cnx
-cnxn coalesc cod codec coefficient coerc cold collat collation collect collection collector collid collision colon color column com combin
-combination combiner comm comma command commenc comment commit commitlog committ common communicat communication communit community comp
-compact compaction compactor compar comparabl comparator comparison compatibility compatibl compil compilation compiler complaint complet
-complete completion complex component compos composit compress compression compressor compromis comput computation concat concatenat
-concatenation concept concurrency concurrent condition conditional conf confd confederation config configfil configur configurabl
+cnxn coalesc cod codec coefficient coerc cold collat collation collect collection collector collid collision colon color column columnfami
+com combin combination combiner comm comma command commenc comment commit commitlog committ common communicat communication communit
+community comp compact compaction compactor compar comparabl comparator comparison compatibility compatibl compil compilation compiler
+complaint complet complete completion complex component compos composit compress compression compressor compromis comput computation concat
+concatenat concatenation concept concurrency concurrent condition conditional conf confd confederation config configfil configur configurabl
 configuration confin confirm confirmation conflict conform conn connect connection connectivity connector connession connexion conntrack
 consequenc consequential consider consist consistency consistent consol consolidat constant constraint construct construction constructor
 consum consumer contact contain container contend content contention context continu continuation contract contrary contributor control
 controll controller controlplan converg convergenc conversion convert converter convertibl conveyor convict conviction cooki cooky
 cooperativ coordinat coordination coordinator copy copyright cor correct correctness correspod correspond corrupt corruption cosin cost
 could couldn count counter cover coverag cpu cputim cql cqlsh crack crash crashlog crc creat creation cred credential crefresh criteria
-criterion critical crl crldp cron cross crypto cryptographic csi csrf csv ctl ctor cumulativ cur curl current cursor curv custom customer
-customiz cversion cvv cwd cycl cyclic daemon daemoniz dai damag damp dampen dangerou dangl das dash dat data databas datacenter datadir
-datapath dataplan dataset datastor datatre datei datestr day dbid dcassandra dcs ddl ddm deactivat deactivation dead deadlock deallocat
-deallocator debouncer debug debugg decap decay deceptiv decid decimal declar declaration decod decommission decompress decompression
-deconfigur decorat decreas decrement decrypt decryption dedicat deep default defer deferr deferral defin definit definition deflat deflater
-defunct degrad degradation degre del deladdr delay delayopen delegat delet deletion delimit delimiter deliver deliverabl delivery dellink
-delta demand denegado denormaliz deny denylist dep depend dependenc dependency dependent deplet depletion deploy deployer deployment
-deprecat depth der deref deregister deriv derivation descend descendant describ description descriptor deserializ deserializabl
+criterion critical crl crldp cron cross crypto cryptographic csi csrf csum csv ctl ctor cumulativ cur curl current cursor curv custom
+customer customiz cversion cvv cwd cycl cyclic daemon daemoniz dai damag damp dampen dangerou dangl das dash dat data databas datacenter
+datadir datapath dataplan dataset datastor datatre datei datestr day dbid dcassandra dcs ddl ddm deactivat deactivation dead deadlock
+deallocat deallocator debouncer debug debugg decap decay deceptiv decid decimal declar declaration decod decommission decompress
+decompression deconfigur decorat decreas decrement decrypt decryption dedicat deep default defer deferr deferral defin definit definition
+deflat deflater defunct degrad degradation degre del deladdr delay delayopen delegat delet deletion delimit delimiter deliver deliverabl
+delivery dellink delta demand denegado denormaliz deny denylist dep depend dependenc dependency dependent deplet depletion deploy deployer
+deployment deprecat depth der deref deregister deriv derivation descend descendant describ description descriptor deserializ deserializabl
 deserialization design designat desir desirabl despit dest destination destroy destruction destructor detach detail detect detection
 detector determin determination deterministic dev devel develop developer development developmental deviat deviation devic dfa dhcp dhe
 diagnosi diagnostic dictionary did didn die diff differ differenc different differentiat digest digester digit dimension dir direct
@@ -80,7 +80,7 @@ disseminat distanc distinct distinguish distinguisher distribut distribution dis
 doc docker docstr document documentation doe doesn doing domain don dont dormant dosattrib dossier dot dotfil dott doubl down downgrad
 downlink download downloadabl downsampl downstream dpctl dpdk dpkg draft drain driven driver drop dropp droppabl dsa dscp dse dst dsun dtd
 dtl dto dual due dump dumpheap dup duplex duplicat dur duration dy dynamic dynamical each ead ear earlier easi ebadf ebgp ebtabl ecdh echo
-ecmp ecommunity edeadlk edg edit eee eeeee effect effectiv effective effectiveness egp egress eigrp either ejb elaps elastic election
+ecmp ecommunity edac edeadlk edg edit eee eeeee effect effectiv effective effectiveness egp egress eigrp either ejb elaps elastic election
 element eligibl els embedd emergency emit emitt empt empty enabl enablecach enc encap encapsulat encapsulation encipherment enclos encod
 encoding encontrada encounter encrypt encryption encyption end endian endpoint enforc engag engin enh enhanc enoent enomem enough enqueu
 ensembl ensur enter entir entity entropy entrust entry enum enumerabl enumerat enumeration env envelop environment envvar enxio eof eor eos
@@ -102,10 +102,10 @@ getent getgrouplist getpid getpwent getsocknam gett getter gettimeofday gettrace
 gmon gnu goaway goe going gon good gossip gossiper got goto gotten grab grabb grac graceful grammar grant granularity graph gratuitou gre
 greater grep group growth grp gssapi gtty guarante guard guardrail guava guic guid gwip gzip had half halt hand handl handler handoff
 handshak hang hangup hanshak happen haproxy hard harden hardlink hardwar harmless has hash hashtabl hasn hav hdr head header heal health
-healthmonitor healthy heap hear heard heartbeat heavi held help helper henc her hex hexadecimal hextet hhhhhh hibernat hid hidden hidepid
-hierarchical hierarchy high higher highest hint his histogram historic history hit hkdf hocon hog hol hold holddown holder holdtim hom
-homogeneou hook hop hopcount host hostnam hostport hot hour how however hpack hrr htb html http huffman hug human hundredth hung hyphen iana
-ibgp icmp idea ideal idempotent identical identification identifier identify identity idl idp idr ids idx iee ietf ifconfig iff ifindex
+healthmonitor healthy heap hear heard heartbeat heat heavi held help helper henc her hex hexadecimal hextet hhhhhh hibernat hid hidden
+hidepid hierarchical hierarchy high higher highest hint his histogram historic history hit hkdf hocon hog hol hold holddown holder holdtim
+hom homogeneou hook hop hopcount host hostnam hostport hot hour how however hpack hrr htb html http huffman hug human hundredth hung hyphen
+iana ibgp icmp idea ideal idempotent identical identification identifier identify identity idl idp idr ids idx iee ietf ifconfig iff ifindex
 ifnam ifunc ignor igp illegal imcp immediat immediate immutabl imp impact impl implement implementation implicit import importer impossibl
 imprecis improper improv inaccessibl inactiv inappropriat inbound inc incidental includ includer inclusion incom incompatibl incomplet
 inconsistency inconsistent incorect incorrect incorrent increas increat increment incremental indefinit indent independent index indexabl
@@ -126,115 +126,116 @@ last lat latch latency later lateral latest latter launch lax layer layout lazy 
 leaf leak learn learner learnt leas least leaston leav ledger left leftover legacy legal len length less lesser let lett letter level
 lexographical liability liabl lib libc libconfd libfrr libjava libkmod library libsysrepo libvirt libyang licens lif lifecycl lifetim lijfd
 lik like lim limit limiter lin linearizability linearizabl linger link linkag linker linklocal linux list listen listener listern literal
-littl liv liveness lldptlv llgr lnh lni lnstat load loader loc local localhost localpref locat location locator lock log logback logfil logg
-logger logical logicalclock login logout lol lonesoul long longer longest longjmp look lookahead lookup loop loopback loos los loss lost lot
-low lower lowercas lowest lpr lsmod lsof lsp lwt lxc mac macaddr machin macip mad magnitud mail main maintain maintenanc major majority mak
-malform mallinfo malloc manag management manager mandatory manifest manipulation manner manual many map mapp mapper mapping mark marker
-markup marshall martian mask master match matcher material materializ math matter mawk max maxbuffer maxdev maximum maxm maxpathlen
-maxpfxexce may mayb mbean mbp mcast mcount mean meaningless meant measur measurement mebibyt mechanism med media medium meet megabit
-megaflow mem member membership memlock memory memtabl mention merchantability merg merkl mesg mesh messag messenger met metadata metatdata
-meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet midonetclient midonetrc midpoint might
-migrat migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign miscellaneou misconfiguration misformatt
-mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model modern modifiabl modification modifier modify
-modinfo modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month montor mor most motd mount mov movement mpath
-mpl mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn multihop multipart multipath multipl multiplex
-multipoint multiprotocol must mutabl mutat mutation mutex mutual myid myself mysql nack nam namespac nanosecond nascent nat nativ naw ncat
-ndzh neccesary neccessary necessary need negat negation negativ negative negato negligenc negotiabl negotiat negotiation nei neigh neighbor
-neighbour neighor neither nelink nest net netcat netconf netdev netlink netmask netn netrc netstat netty network neutral neutron never new
-newaddr newbest newer newest newleader newlin newlink next nexthop nexthopo nfs nft nhg nhgnam nhrp nht nhtyp nic nicht nie niet nio nlri
-nmda nnn nobody nocheck nod nodegraph nodepath nodetool nofil nohup nom nomatch nominal non nonblock nonc nonetheless nonexist nonexistant
-nonexistent nonzero noon nopeer nor normal normaliz northbound not notation notfound noth notic notification notify notproduct nova now
-nowrap nproc nsdb nsenter nsf nsid nstat ntpctl ntpdc ntpq ntpstat nul null nullabl num number numeric numerical nve nyi oam obj object
-obscur observ observabl observer observerinfo obsolescenc obsolet obtain occasion occur occuranc occurr occurrenc ocsp octet odd oder ofctl
-off offer offload offset often oid okay old older oldest omit omitt onc one ongo only onstartup onto oop opaqu opcod opdracht open openat
-openfabric openrc openssl openstacksdk openvswitch oper operat operation operational operator operazion opposit ops optimal optimis optimiz
-optimization option optional optionality optlen orden order ordering ordinal ordinary orf org origin original originat originator orphan
-ospf otc other otherwis ouptut our ourselv out outbound outcom outdat outer outermost outgo outnam output outq outsid outstand ovd ovdsb
-over overall overflow overhead overlap overlapp overlay overload overrid overridden oversiz overwrit overwritten ovs ovsdb own owner
-ownership pack packag packet pad padd pag pager pair par parallel param parameter parameteriz paren parent parenthes parenthesi park pars
-parsabl parseabl parser part partial participant participat participation particualr particular partion partition partitioner pas pass
-passiv passphras password past patch path pathnam pathspac pattern paus paxo payload pbm pbr pbrim pcount peek peer peergroup peerhash pem
-penalty pend per perceiv percent percentag percentil perfdata perform performanc perfrom perhap period periodic perl perm permanent permesso
-permis permiso permissibl permission permit permitt permutation persist persistabl persistenc persistent person personalization pfrc pfx
-pfxlist pgnam pgrep phas physical pick pid pidof piec ping pip pipelin pkc pkix pkt plac plain plaintext plan plann platform playback pleas
-plen pliku plu pluggability pluggabl plugin plural pmsi pnam pnt poing point pointer pointless pojo polecenia policy polish poll poller
-polymorphic polynomial pong pool pop populat port portion portugues pos position positional positiv posix possession possib possibility
-possibl post posting postpon potential power ppid prd pre preallocat preced precis precise precision precomput precondition predat
-predecessor predicat predict pref prefac prefer preferabl preferenc preferr prefetch prefix prefixlen prefixlist preflight preload premaster
-prematur prepar preparation prepend preprocess presenc present preserv press pressur prevent preview previou previous previousmessag prewarm
-prf prim primari primary primitiv principal print printabl printf prio prior priority priv privat privileg prk proactiv prob probab
-probability probabl problem problematic proce procedur proceed process processor procurement produc producer product production profil
-profiler profit prog program programm progress prohibit project promis promiscuou promot prop propagat propagation proper property
-propogation proportion propos proposal proppatch protect protection proto protobuf protocol prototyp provid provider provision proxy prun
-pseudo psk pss pta pthread public publickey publish pull pulldown puppet purg purpos pursuant push pushback put putt python pzxid qos quad
-quagga qualifier qualify quallify quarantin query queryabl question queu quick quicker quiesc quit quorum quot quota rac rack radio rais ram
-ran random rang rar rat rather ratio raw rcmd rcu rcv rcvbuff rcvd reach reachability reachabl reacquir reactivat reactor read readabl
-reader readiness readlink readon ready real realm reason reasonabl reassembler reassign reassociat reauthenticat reauthentication rebias
-rebind reboot rebootstrap rebufferer rebuild rebuilt rec recalculat receipt receiv receiver recent recevy reciev recip recirc reclaim
-recognis recogniz recommend recompil reconciliation reconfig reconfigur reconfiguration reconnect reconnection reconsider record recorder
-recover recoverabl recovery recreat recreation recurs recursion recursiv recursive recv recycl recyclabl recycler red redefin redirect
-redirector redist redistribut redistribution redo reduc reduction redundant reentranc ref refcnt refcount refer referenc referential referr
-refin refinement reflect reflection reflective reflector refresh refus reg regardless regex regexp region register registerrpc registration
-registry regular rehusada reimplement reinsert reinstall reject rejection rejoin rejoinabl relat relation relationship relativ relax relay
-releas relevant reliab reload reloadabl relocat rely remain remainder remap remark remedy remember remot remote remov removabl removal
-removenod renam renegotiat renegotiation renew renewal reopen reorder rep repair repeat repeated repetition replac replacement replay
-replica replicat replication reply report reporter repository represent representabl representation representativ reproduc req request
-requestabl requir requirement requst rerunn resampl rescan reschedul rese resend reserv reservabl reset resett resiz resolution resolv
-resolvabl resolver resourc respond responder respons responsibility rest restart restor restoration restrict restriction restrictiv
-resubmitt result resum resumabl resumption resurrection resync ret retain retention rethrow rethrown retir retransmission retransmit retriev
-retry return reus reusabl revalidation revers revert review revision revocation revok rewrot rfapi rfc rfd rfg rfp rfs rhn rib rid rifiutata
-right ring rip ripng risk rmac rmap rmdir rmi robin rol roll rollback roo room root rotat rotation round rout routeadv routemap router
-routerefresh routerid row rpc rpki rpm rsa rseq rsp rtgwg rtlist rtm rtnetlink rtt ruby rul ruleset run runn runnabl runt runtim ruok
-russian rwtexb saf safe safepoint safi sai said sam sametim sampl sampler san sandbox sanity sarl sasi sasl satisfiabl satisfy sav saw say
-scal scala scalar scan scann scanner scenario schama schedul scheduler schem schema schemanot scop scor screen script scriptdir scrub scrubb
-scsv seal search sec second secondary secret section secur securerandom security sed see seed seek seem seeming seen seg segment
-segmentation select selectabl selection selectionkey selectiv selective selector self semantic semaphor sen send sender sendfil sens
-sensitiv sent separat separater separator seq seqnum sequenc sequential serial serializ serializabl serialization serializer serious serv
-server serverconfig servic servlet servnam session sessioncach sessionid sessionless sestatu set setgroup setlogin setregid setreuid setsid
-sett setter setting settl settracemask setup sever several sha shad shall shar shard shell short shorten shorter shortest shoud should
-shouldn show shown shut shutdown shutt sid sig sigar sigchld sighup sign signal signall signatur signer significant sigqueu sigreturn
-sigterm silenc silent similar similarity simonsen simp simpl simplify simport simulat simulation simultaneous sinc singl singleton sit
-situation six siz sizeof skew skip skipp skt slab slabel slash sleep slic slot slow small smallbin smaller smallint snap snappy snapshot
-snapshott snat snexthop sni snitch snmp snpa soap sock socket socketchannel sockopt sockunion soft softwar solinger solo som somehow someth
-somewher soo soon sorry sort sourc spac span spanish spann spars spawn spe speaker spec special specializ specif specific specification
-specifier specifiy specify speculat speculativ specy spent spf spi spinn splic split splitt spoof spool spread sql squar squeez src srd srgb
-srt srv ssh ssid ssl sso sstabl sstablescrub sstablewriter stabl stack stackmap stacktrac stag stal stalepath stall standalon standard stap
-stapl start startup starvation stat stateful stateless statement static statical statistic statu stay stc stderr stdin stdio stdout stemmer
-step still stm stop stopp stor storag str strategy stream strength strict string stringify strip stripp strong struct structur structural
-stty stub stuck styl styp sub subclass subcod subdirectory subgroup subject submission submit submitt submod submodul subnet subnetwork
-subprim subprocess subscrib subscriber subscript subscription subsecond subset substitut substitution substraction subsystem subtlv subtract
-subtraction subtre subtyp succe succeed success successful successiv such sudo sudoer suffer sufficient suffix suggest suit suitabl summariz
-summarization summary sun super superclass supersed superset supertyp superuser supervisor supp supplier supply support supporter suppos
-suppress suppression sur survey suspect suspend suspiciou svi swap swapp sweep switch switchback symbol symbolic symlink syn sync synchroniz
-synchronization synchronous syncprocessor syntax synthesiz synthetic sysctl syslog syslogd sysrepo system systemctl systemd tabl tac tag
-tagg tail tak taken takiego talk tamper tap target task tcach tcp tcpdump tea technology ted tell telnet temp templat temporari temporary
-ten tenant tenur term terminal terminat termination test text textual tgt tha than that the their them themselv then theory ther therefor
-thereof thes they thi thing think third thos though thousand thre thread threadmaster threshold threw thrift throttl throttler through throw
-throwabl thrown thu thus tick ticket tidier tier till tim time timedatectl timeout timer timestamp timetick timetolearn timeuuid tiny
-tinyint tip titl tkill tld tls tlv tmp tmpdir toc todo toegang together toggl token tokeniz told tolerat tombston tomcat too took tool top
-topic topological topology torn tort total touch tovpn toward tpa trac traceback tracepath tracer tracerout track trackabl tracker traffic
-trail trailer transaction transactional transcod transcript transfer transferr transform transformer transient transit transition transitiv
-translat translation translator transmission transmit transmitt transparent transport trap trapp trash travers traversal tre treat treatment
-tri trigger trip tripl trivial troubl troubleshoot trovato tru trunc truncat truncation trunk trust trustmanager truststor try tsa ttl tty
-tunnel tuntap tupl turn twc twic two txn txnlog txt typ typedef typewriter typical ucast uda udat udf udp udt uid ulimit ultimate umask
-unabl unacceptabl unaffect unalign unallocat unam unanswer unary unauthoriz unavailabl unawar unbalanc unbind unbound uncaught unchang
-unclean uncommit uncommitt uncompress unconditional unconfig unconfigur unconfigurabl uncontend undecid undefin undeliver undeploy under
-underflow underlay underly underneath underscor undersiz understand understood undesirabl undo unenabl unenclos unencrypt unescap unexpect
-unexpected unfeasibl unfilter unfinish unflush unhandl uni unicast unicod unification uniform unimport unindex uninitializ uninstall
-unintend union uniqu unique unit unix unknow unknown unkown unless unlimit unlink unload unlock unlogg unmap unmappabl unmask unmatch
-unmergeabl unnam unnecessary unneed unnegotiat unorder unparseabl unplugg unpredictability unpredictabl unqalify unquot unreachabl unread
-unreadabl unreasonabl unreceiv unrecognis unrecogniz unrecognizabl unrecoverabl unref unregister unregistration unrelat unreliabl unrepair
-unreplicat unreport unrequest unreserv unresolv unresponsiv unsaf unscal unschedul unset unshar unsign unsort unspecify unstabl unsubscrib
-unsuccessful unsupport unsuppress unsur unthrottl until untouch untrack untrust unus unusabl unusual unwill unwind unwrap unwrapp unwritabl
-unzip upcall updat updater upgrad upgradesstabl uplink upload upon upper uppercas upsampl upstart upstream uptim uptodat urgent uri url
-usabl usag use used useful user userinfo usernam userspac using uso usual utc utf util utilisation utility utilization uucp uuid val valid
-validat validation validator validity valu valv var varchar variability variabl variant variation varint variou varnam vary vector vehicul
-vendor verb verbos verification verifier verify versa version verwendung very verzeichni veth via vic victim view viewvrfnam violat
-violation vip virtual visibl visit visitation vital vlan vmid vnaddr vnc vni vnod void volatil volum vorgang vot voter vpl vpn vport vpp vrf
-vrfnam vsctl vta vtep vtpm vty vtysh vulnerabl vxgw vxlan wait wakeup walk walker wall wallclock walltim want war warm warn warning warranty
-was wasn wat watch watchdog watcher watermark way wcb wdog weak web websocket week weigh weight well went wer wget what when wher wherea
-whether which whil whilst whit whitelist whitespac who whol whos why wid widen width wil wildcard will window wir wis wish with withdraw
-withdrawal withdrawn within without wlen won word work workaround worker workflow workload workqueu would wrap wrapp wrapper writ writabl
-writeabl writer writev written wrong wrot wrt wsdl xdh xenix xid xlog xml xof xpath xrun xsl xss xtabl xxx yaml yang year yes yet yield yin
-you young your yum yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
+littl liv liveness lldptlv llgr lnh lni lnstat load loader loc local localhost localpref locat location locator lock lockup log logback
+logfil logg logger logical logicalclock login logout lol lonesoul long longer longest longjmp look lookahead lookup loop loopback loos los
+loss lost lot low lower lowercas lowest lpr lsmod lsof lsp lwt lxc mac macaddr machin macip mad magnitud mail main maintain maintenanc major
+majority mak malform mallinfo malloc manag management manager mandatory manifest manipulation manner manual many map mapp mapper mapping
+mark marker markup marshall martian mask master match matcher material materializ math matter mawk max maxbuffer maxdev maximum maxm
+maxpathlen maxpfx maxpfxexce may mayb mbean mbp mcast mcount mean meaningless meant measur measurement mebibyt mechanism med media medium
+meet megabit megaflow mem member membership memlock memory memtabl mention merchantability merg merkl mesg mesh messag messenger met
+metadata metatdata meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet midonetclient
+midonetrc midpoint might migrat migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign miscellaneou
+misconfiguration misformatt mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model modern modifiabl
+modification modifier modify modinfo modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month montor mor most
+motd mount mov movement mpath mpl mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn multihop multipart
+multipath multipl multiplex multipoint multiprotocol must mutabl mutat mutation mutex mutual myid myself mysql nack nam namespac nanosecond
+nascent nat nativ naw ncat ndzh neccesary neccessary necessary need negat negation negativ negative negato negligenc negotiabl negotiat
+negotiation nei neigh neighbor neighbour neighor neither nelink nest net netcat netconf netdev netlink netmask netn netrc netstat netty
+network neutral neutron never new newaddr newbest newer newest newleader newlin newlink next nexthop nexthopo nfs nft nhg nhgnam nhrp nht
+nhtyp nic nicht nie niet nio nlri nmda nnn nobody nocheck nod nodegraph nodepath nodetool nofil nohup nom nomatch nominal non nonblock nonc
+nonetheless nonexist nonexistant nonexistent nonzero noon nopeer nor normal normaliz northbound not notation notfound noth notic
+notification notify notproduct nova now nowrap nproc nsdb nsenter nsf nsid nstat ntpctl ntpdc ntpq ntpstat nul null nullabl num number
+numeric numerical nve nyi oam obj object obscur observ observabl observer observerinfo obsolescenc obsolet obtain occasion occur occuranc
+occurr occurrenc ocsp octet odd oder ofctl off offer offload offset often oid okay old older oldest omit omitt onc one ongo only onstartup
+onto oop opaqu opcod opdracht open openat openfabric openrc openssl openstacksdk openvswitch oper operat operation operational operator
+operazion opposit ops optimal optimis optimiz optimization option optional optionality optlen orden order ordering ordinal ordinary orf org
+origin original originat originator orphan ospf otc other otherwis ouptut our ourselv out outbound outcom outdat outer outermost outgo
+outnam output outq outsid outstand ovd ovdsb over overall overflow overhead overlap overlapp overlay overload overrid overridden oversiz
+overwrit overwritten ovs ovsdb own owner ownership pack packag packet pad padd pag pager pair panic par parallel param parameter parameteriz
+paren parent parenthes parenthesi park pars parsabl parseabl parser part partial participant participat participation particualr particular
+partion partition partitioner pas pass passiv passphras password past patch path pathnam pathspac pattern paus paxo payload pbm pbr pbrim
+pcount peek peer peergroup peerhash pem penalty pend per perceiv percent percentag percentil perfdata perform performanc perfrom perhap
+period periodic perl perm permanent permesso permis permiso permissibl permission permit permitt permutation persist persistabl persistenc
+persistent person personalization pfrc pfx pfxlist pgnam pgrep phas physical pick pid pidof piec ping pip pipelin pkc pkix pkt plac plain
+plaintext plan plann platform playback pleas plen pliku plu pluggability pluggabl plugin plural pmsi pnam pnt poing point pointer pointless
+pojo polecenia policy polish poll poller polymorphic polynomial pong pool pop populat port portion portugues pos position positional positiv
+posix possession possib possibility possibl post posting postpon potential power ppid prd pre preallocat preced precis precise precision
+precomput precondition predat predecessor predicat predict pref prefac prefer preferabl preferenc preferr prefetch prefix prefixlen
+prefixlist preflight preload premaster prematur prepar preparation prepend preprocess presenc present preserv press pressur prevent preview
+previou previous previousmessag prewarm prf prim primari primary primitiv principal print printabl printf prio prior priority priv privat
+privileg prk proactiv prob probab probability probabl problem problematic proce procedur proceed process processor procurement produc
+producer product production profil profiler profit prog program programm progress prohibit project promis promiscuou promot prop propagat
+propagation proper property propogation proportion propos proposal proppatch protect protection proto protobuf protocol prototyp provid
+provider provision proxy prun pseudo psk pss pta pthread public publickey publish pull pulldown puppet purg purpos pursuant push pushback
+put putt python pzxid qos quad quagga qualifier qualify quallify quarantin query queryabl question queu quick quicker quiesc quit quorum
+quot quota rac rack radio rais ram ran random rang rar rat rather ratio raw rcmd rcu rcv rcvbuff rcvd reach reachability reachabl reacquir
+reactivat reactor read readabl reader readiness readlink readon ready real realm reason reasonabl reassembler reassign reassociat
+reauthenticat reauthentication rebias rebind reboot rebootstrap rebufferer rebuild rebuilt rec recalculat receipt receiv receiver recent
+recevy reciev recip recirc reclaim recognis recogniz recommend recompil reconciliation reconfig reconfigur reconfiguration reconnect
+reconnection reconsider record recorder recover recoverabl recovery recreat recreation recurs recursion recursiv recursive recv recycl
+recyclabl recycler red redefin redirect redirector redist redistribut redistribution redo reduc reduction redundant reentranc ref refcnt
+refcount refer referenc referential referr refin refinement reflect reflection reflective reflector refresh refus reg regardless regex
+regexp region register registerrpc registration registry regular rehusada reimplement reinsert reinstall reject rejection rejoin rejoinabl
+relat relation relationship relativ relax relay releas relevant reliab reload reloadabl relocat rely remain remainder remap remark remedy
+remember remot remote remov removabl removal removenod renam renegotiat renegotiation renew renewal reopen reorder rep repair repeat
+repeated repetition replac replacement replay replica replicat replication reply report reporter repository represent representabl
+representation representativ reproduc req request requestabl requir requirement requst rerunn resampl rescan reschedul rese resend reserv
+reservabl reset resett resiz resolution resolv resolvabl resolver resourc respond responder respons responsibility rest restart restor
+restoration restrict restriction restrictiv resubmitt result resum resumabl resumption resurrection resync ret retain retention rethrow
+rethrown retir retransmission retransmit retriev retry return reus reusabl revalidation revers revert review revision revocation revok
+rewrot rfapi rfc rfd rfg rfp rfs rhn rib rid rifiutata right ring rip ripng risk rmac rmap rmdir rmi robin rol roll rollback roo room root
+rotat rotation round rout routeadv routemap router routerefresh routerid row rpc rpki rpm rsa rseq rsp rtgwg rtlist rtm rtnetlink rtt ruby
+rul ruleset run runn runnabl runt runtim ruok russian rwtexb saf safe safepoint safi sai said sam sametim sampl sampler san sandbox sanity
+sarl sasi sasl satisfiabl satisfy sav saw say scal scala scalar scan scann scanner scenario schama schedul scheduler schem schema schemanot
+scop scor screen script scriptdir scrub scrubb scsv seal search sec second secondary secret section secur securerandom security sed see seed
+seek seem seeming seen seg segment segmentation select selectabl selection selectionkey selectiv selective selector self semantic semaphor
+sen send sender sendfil sens sensitiv sent separat separater separator seq seqnum sequenc sequential serial serializ serializabl
+serialization serializer serious serv server serverconfig servic servlet servnam session sessioncach sessionid sessionless sestatu set
+setgroup setlogin setregid setreuid setsid sett setter setting settl settracemask setup sever several sha shad shall shar shard shell short
+shorten shorter shortest shoud should shouldn show shown shut shutdown shutt sid sig sigar sigchld sighup sign signal signall signatur
+signer significant sigqueu sigreturn sigterm silenc silent similar similarity simonsen simp simpl simplify simport simulat simulation
+simultaneous sinc singl singleton sit situation six siz sizeof skew skip skipp skt slab slabel slash sleep slic slot slow small smallbin
+smaller smallint snap snappy snapshot snapshott snat snexthop sni snitch snmp snpa soap sock socket socketchannel sockopt sockunion soft
+softwar solinger solo som somehow someth somewher soo soon sorry sort sourc spac span spanish spann spars spawn spe speaker spec special
+specializ specif specific specification specifier specifiy specify speculat speculativ specy spent spf spi spinn splic split splitt spoof
+spool spread sql squar squeez src srd srgb srt srv ssh ssid ssl sso sstabl sstablescrub sstablewriter stabl stack stackmap stacktrac stag
+stal stalepath stall standalon standard stap stapl start startup starvation stat stateful stateless statement static statical statistic
+statu stay stc stderr stdin stdio stdout stemmer step still stm stop stopp stor storag str strategy stream strength strict string stringify
+strip stripp strong struct structur structural stty stub stuck styl styp sub subclass subcod subdirectory subgroup subject submission submit
+submitt submod submodul subnet subnetwork subprim subprocess subscrib subscriber subscript subscription subsecond subset substitut
+substitution substraction subsystem subtlv subtract subtraction subtre subtyp succe succeed success successful successiv such sudo sudoer
+suffer sufficient suffix suggest suit suitabl summariz summarization summary sun super superclass supersed superset supertyp superuser
+supervisor supp supplier supply support supporter suppos suppress suppression sur survey suspect suspend suspiciou svi swap swapp sweep
+switch switchback symbol symbolic symlink syn sync synchroniz synchronization synchronous syncprocessor syntax synthesiz synthetic sysctl
+syslog syslogd sysrepo system systemctl systemd tabl tac tag tagg tail tak taken takiego talk tamper tap target task tcach tcp tcpdump tea
+technology ted tell telnet temp temperatur templat temporari temporary ten tenant tenur term terminal terminat termination test text textual
+tgt tha than that the their them themselv then theory ther therefor thereof thes they thi thing think third thos though thousand thre thread
+threadmaster threshold threw thrift throttl throttler through throw throwabl thrown thu thus tick ticket tidier tier till tim time
+timedatectl timeout timer timestamp timetick timetolearn timeuuid tiny tinyint tip titl tkill tld tls tlv tmp tmpdir toc todo toegang
+together toggl token tokeniz told tolerat tombston tomcat too took tool top topic topological topology torn tort total touch tovpn toward
+tpa trac traceback tracepath tracer tracerout track trackabl tracker traffic trail trailer transaction transactional transcod transcript
+transfer transferr transform transformer transient transit transition transitiv translat translation translator transmission transmit
+transmitt transparent transport trap trapp trash travers traversal tre treat treatment tri trigger trip tripl trivial troubl troubleshoot
+trovato tru trunc truncat truncation trunk trust trustmanager truststor try tsa ttl tty tunnel tuntap tupl turn twc twic two txn txnlog txt
+typ typedef typewriter typical ucast uda udat udf udp udt uid ulimit ultimate umask unabl unacceptabl unaffect unalign unallocat unam
+unanswer unary unauthoriz unavailabl unawar unbalanc unbind unbound uncaught unchang unclean uncommit uncommitt uncompress unconditional
+unconfig unconfigur unconfigurabl uncontend undecid undefin undeliver undeploy under underflow underlay underly underneath underscor
+undersiz understand understood undesirabl undo unenabl unenclos unencrypt unescap unexpect unexpected unfeasibl unfilter unfinish unflush
+unhandl uni unicast unicod unification uniform unimport unindex uninitializ uninstall unintend union uniqu unique unit unix unknow unknown
+unkown unless unlimit unlink unload unlock unlogg unmap unmappabl unmask unmatch unmergeabl unnam unnecessary unneed unnegotiat unorder
+unparseabl unplugg unpredictability unpredictabl unqalify unquot unreachabl unread unreadabl unreasonabl unreceiv unrecognis unrecogniz
+unrecognizabl unrecoverabl unref unregister unregistration unrelat unreliabl unrepair unreplicat unreport unrequest unreserv unresolv
+unresponsiv unsaf unscal unschedul unset unshar unsign unsort unspecify unstabl unsubscrib unsuccessful unsupport unsuppress unsur
+unterminat unthrottl until untouch untrack untrust unus unusabl unusual unwill unwind unwrap unwrapp unwritabl unzip upcall updat updater
+upgrad upgradesstabl uplink upload upon upper uppercas upsampl upstart upstream uptim uptodat urgent uri url usabl usag use used useful user
+userinfo usernam userspac using uso usual utc utf util utilisation utility utilization uucp uuid val valid validat validation validator
+validity valu valv var varchar variability variabl variant variation varint variou varnam vary vector vehicul vendor verb verbos
+verification verifier verify versa version verwendung very verzeichni veth via vic victim view viewvrfnam violat violation vip virtual
+visibl visit visitation vital vlan vmid vnaddr vnc vni vnod void volatil volum vorgang vot voter vpl vpn vport vpp vrf vrfnam vsctl vta vtep
+vtpm vty vtysh vulnerabl vxgw vxlan wait wakeup walk walker wall wallclock walltim want war warm warn warning warranty was wasn wat watch
+watchdog watcher watermark way wcb wdog weak web websocket week weigh weight well went wer wget what when wher wherea whether which whil
+whilst whit whitelist whitespac who whol whos why wid widen width wil wildcard will window wir wis wish with withdraw withdrawal withdrawn
+within without wlen won word work workaround worker workflow workload workqueu would wrap wrapp wrapper writ writabl writeabl writer writev
+written wrong wrot wrt wsdl xdh xenix xfs xid xlog xml xof xpath xrun xsl xss xtabl xxx yaml yang year yes yet yield yin you young your yum
+yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
 """

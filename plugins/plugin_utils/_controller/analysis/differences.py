@@ -35,7 +35,8 @@ def with_differences(
         if not suspects:
             continue
         reader = _FeatureReader(record, last_healthy, _subsystems_to_skip(suspects, groups))
-        differences = causes.differences(suspects, *causes.peers(suspects, groups), reader.current, reader.when_healthy)
+        effect = cause.findings[0].check
+        differences = causes.differences(suspects, *causes.peers(suspects, groups), reader.current, reader.when_healthy, effect)
         result[position] = replace(cause, differences=differences)
     return tuple(result)
 

@@ -90,6 +90,8 @@ class Rules:
     one_way: tuple[str, ...] = ()
     conclusive: tuple[str, ...] = ()
     circumstantial: tuple[str, ...] = ()
+    logs: tuple[str, ...] = ()
+    logged_faults: tuple[str, ...] = ()
 
 
 class Edges(Sequence[Edge]):
@@ -178,6 +180,7 @@ def checks_named(edges: Edges) -> set[str]:
         rules.served_by.values(),
         rules.conclusive,
         rules.circumstantial,
+        rules.logs,
     )
 
 
@@ -324,6 +327,8 @@ def _rules(entry: Mapping[str, Any]) -> Rules:
         hosts=entry["hosts"],
         objects=entry["objects"],
         circumstantial=tuple(entry["circumstantial"]),
+        logs=tuple(entry.get("logs", ())),
+        logged_faults=tuple(entry.get("logged_faults", ())),
         one_way=tuple(entry["one_way"]),
         conclusive=tuple(entry.get("conclusive", ())),
         shared_values={check: tuple(names) for check, names in entry["shared_values"].items()},

@@ -63,6 +63,11 @@ rules:
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
     agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors,
   ]
+  # A fault makes services log all sorts of things, so what they keep logging is a cause only if nothing else has failed. Otherwise it is
+  # a warning, or a symptom where an edge says so. One message on several hosts is one cause.
+  logs: [agent.log.errors, api.log.errors, bgp.log.errors, cassandra.log.errors, overlay.datapath.messages, zookeeper.log.errors]
+  # These messages name a fault that no other check finds, and are causes in any case.
+  logged_faults: [nat_ports_exhausted, metadata_rejected, bgp_too_many_routes, vtep_error, neutron_sync_failed]
   # One object that several servers make up: what takes it down is shown as one cause.
   sets:
     zookeeper.quorum:
@@ -1259,6 +1264,11 @@ edges:
       because: There is no zone to be a member of.
 
   overlay.zone.member:
+    - explains: [agent.log.errors]
+      join: all
+      because: Agents log each packet that they cannot tunnel to a host outside their zone.
+      source: seen on a real agent
+      when: [{effect: signature, in: [tunnel_peer_unknown, interface_mtu_unknown]}]
     - explains: [overlay.tunnel.delivery]
       join: pair
       because: No tunnels lead to a host without a zone.
@@ -1437,6 +1447,10 @@ edges:
       source: as with overlay.host.alive
 
   agent.process.midolman:
+    - explains: [agent.log.errors]
+      join: same
+      because: The agent logged this before it ended.
+      source: as with the servers
     - explains: [overlay.flow.output_port]
       join: same
       because: Only the agent removes the flows of a port that is gone.
@@ -1519,6 +1533,10 @@ edges:
           in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]
 
   nsdb.zookeeper.session:
+    - explains: [agent.log.errors]
+      join: same
+      because: Without a session, every read and write of the agent fails.
+      source: seen on a real agent
     - explains: [overlay.datapath.lost]
       join: same
       because: An agent that waits for NSDB handles no packets.
@@ -1676,6 +1694,10 @@ edges:
       when:
         - effect: signature
           in: [zookeeper_peer_unreachable]
+    - explains: [zookeeper.log.errors]
+      join: same
+      because: The server logged this before it exited.
+      source: the log tells of the end that the process list shows
 
   zookeeper.ruok:
     - explains: [zookeeper.mode]
@@ -2065,6 +2087,9 @@ edges:
       source: both ends of a session can be hosts of the inventory
 
   bgp.session:
+    - explains: [bgp.log.errors]
+      join: peer
+      because: The daemon logs each failed attempt to set up the session.
     - explains: [bgp.prefixes, bgp.routes.default]
       join: peer
       because: Without a session nothing is received.

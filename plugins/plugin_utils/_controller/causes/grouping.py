@@ -12,6 +12,8 @@ Only roots with the same check and status are grouped. The steps run in this ord
   value      exactly the hosts with the same configured value fail
   fleet      half of the fleet or more fails alike: something shared, or the check itself, is to be suspected
 
+Findings from logs skip these steps: they are grouped by their message (message).
+
 Finally, roots of any check are grouped if one unevaluated finding could explain them all (suspect).
 
 Rules consider all findings of a check, including those that pass. PRIVATE to the collection.
@@ -126,6 +128,8 @@ def _group_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: L
     if len(roots) == 1:
         return [_single(roots[0], fleet)]
     check = roots[0].check
+    if check in rules.logs:
+        return _group_by_message(roots)
     groups, rest = _group_by_object(roots, fleet, rules)
     if check in client_checks and any(map(_server, rest)):
         connections, rest = _group_connections(rest, fleet, rules, labels)
@@ -144,6 +148,18 @@ def _single(root: Finding, fleet: Fleet) -> FindingGroup:
     if fleet.is_shared(root):
         return FindingGroup((root,))
     return FindingGroup((root,), hosts=fleet.hosts_of(root))
+
+
+def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
+    """One group for the messages that the same hosts log, known messages first."""
+    by_hosts: dict[tuple[str, ...], list[Finding]] = defaultdict(list)
+    for findings in _group_by(roots, attrgetter("subject.name")).values():
+        by_hosts[tuple(sorted(_hosts_of(findings)))] += findings
+    groups = []
+    for hosts, findings in by_hosts.items():
+        findings.sort(key=lambda finding: finding.values.get("signature") == "other")
+        groups.append(FindingGroup(tuple(findings), "message", hosts=hosts))
+    return groups
 
 
 def _group_by_object(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> _Grouped:

@@ -37,17 +37,43 @@ _WORTH_REPORTING = 0.45
 _WORTH_A_LOOK = 0.1  # among the first few peers; below this, more peers would not make it worth telling
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
+_UNRELATED = 0.6  # factor for a subsystem that has little to do with the effect
+_FEWEST_PEERS = 2  # if two hosts differ, either may be the odd one
+_MASKED = "***"
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
 # Host-specific names and numbers.
 _HOST_SPECIFIC = re.compile(
     r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
 )
-# Headings and stack frames, and messages that only repeat an effect.
-_LOG_NOISE = re.compile(r"^###|^\s+at |[Ll]ink is [Uu]p|\[wdog\] (?!.*(?:signal|unresponsive))|KeeperState is|so exiting|\.event\.agent\.")
-_STAMP = re.compile(r"^\[ *[\d.]+\] |\[myid:\d*\] - |\[\S*@\d+\] - ")
+# Messages that are good news, or only repeat an effect.
+_LOG_NOISE = re.compile(r"[Ll]ink is [Uu]p|link becomes ready|KeeperState is|so exiting")
+_KERNEL_LINE = re.compile(r"^\[ *(\d{1,10})\.\d+\] (.+)", re.MULTILINE)
+_UPTIME = re.compile(r"^(\d{1,10})\.\d+ \d+\.\d+$", re.MULTILINE)
+_RECENT_S = 3600
+_RECENT_MESSAGE_S = 600
 _MAC_OR_IP = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?")
 _COUNTERS = re.compile(r"^\[\d+:\d+\] ")
 _NUMBER = re.compile(r"(?<![A-Za-z])\d[\d.,:]*")
+
+# How the paths of facts and commands begin, by the part of a host that they describe.
+_RESOURCES = ("memory", "processors", "filesystems", "underlay.kernel_log", "underlay.resources", "security", "host", "clock")
+_NETWORK = (
+    *("link", "bonds", "addresses", "rout", "firewall", "stack", "conntrack", "kernel", "names"),
+    *("underlay.link", "underlay.ip_", "underlay.kernel", "underlay.resources"),
+)
+_MACHINE = (*_RESOURCES, *_NETWORK)
+_AGENT = ("agent", "datapath", "upcalls")
+# What an effect depends on, by the start of its check's ID. The first match wins.
+_DEPENDS_ON = {
+    "agent.process": (*_RESOURCES, *_AGENT, "kernel", "underlay.kernel"),
+    "api.process": (*_RESOURCES, "api", "agent", "sockets"),
+    "cassandra.process": (*_RESOURCES, "cassandra", "agent", "sockets"),
+    "zookeeper.process": (*_RESOURCES, "zookeeper", "agent", "sockets"),
+    "overlay.datapath": (*_RESOURCES, *_AGENT, "link", "kernel", "underlay.ip_link", "underlay.kernel", "processes"),
+    "overlay.tunnel": (*_MACHINE, *_AGENT, "sockets"),
+    "underlay": _MACHINE,
+    "bgp": (*_MACHINE, "bgp", "agent"),
+}
 
 
 class Place(NamedTuple):
@@ -115,21 +141,23 @@ def differences(
     others: Sequence[str],
     features_of: Callable[[str, Collection[str] | None], Features],
     earlier_features_of: Callable[[str], Features] = lambda _host: {},
+    effect: str = "",
 ) -> tuple[Difference, ...]:
     """The main differences from other hosts and from the last healthy run, rarest first.
 
     features_of          a host's features: at least those of the given subsystems, or for None all, including those of its raw evidence
     earlier_features_of  a host's features in the last healthy run; empty if unknown
+    effect               the ID of the check that failed; the subsystems that it depends on come first
     """
     suspects = [_Suspect(host, features_of(host, None), earlier_features_of(host)) for host in hosts[:_MOST_SUSPECTS]]
     compared = [*alike, *others]
     closest = alike if others else None
     features_by_peer = {host: features_of(host, None) for host in compared[:_FEW]}
     if len(compared) > _FEW:
-        candidates = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_A_LOOK)
+        candidates = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_A_LOOK, effect)
         subsystems = {outlier.place.path.partition(".")[0] for outlier in candidates}
         features_by_peer |= {host: features_of(host, subsystems) for host in compared[_FEW:]}
-    outliers = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_REPORTING)
+    outliers = _outliers(suspects, _Peers(features_by_peer, closest), _WORTH_REPORTING, effect)
     return tuple(islice(_best(outliers), _MOST_LINES))
 
 
@@ -177,7 +205,7 @@ class _Peers:
 
     def score(self, place: Place, own: Features) -> float:
         """How much a host stands out in this place (0 to 1)."""
-        if place.parent not in self.values:
+        if len(self.values.get(place.parent, ())) < _FEWEST_PEERS:
             return 0.0
         score = self._rarity(place, own.get(place))
         if not score:
@@ -194,9 +222,15 @@ class _Peers:
         closest = (self._features_by_host[host] for host in self._closest)
         comparable = [peer for peer in closest if place.parent in peer]
         if comparable:
-            return mean(not _is_same(place, peer, own) for peer in comparable) ** 2
-        # Without a host of the same groups, an extra row may just be part of the role.
-        return 1 if place.name else 0.7
+            return mean(not _is_same(place, peer, own) for peer in comparable) ** 2 * self._role_factor(place, len(comparable))
+        # Without a host of the same groups, a row or the setup of a service may just be part of the role.
+        is_about_machine = place.path.startswith(_MACHINE)
+        return float(is_about_machine and (bool(place.name) or place.is_log))
+
+    @staticmethod
+    def _role_factor(place: Place, closest_peers: int) -> float:
+        """A row that only a single host of the same groups lacks, such as a gateway's interface, is probably a name of its own."""
+        return float(closest_peers >= _FEWEST_PEERS or bool(place.name) or place.is_log or place.path.startswith("firewall"))
 
     def _rarity(self, place: Place, value: Any) -> float:
         """How unusual a value is among the peers (0 to 1). It is lower for properties that few peers have."""
@@ -211,12 +245,13 @@ class _Peers:
             agreeing = len(peer_values)
         if 2 * agreeing > total:
             return 0.0
-        if place.name and _is_measurement(value, peer_values):
+        if place.name and _is_measurement(place, value, peer_values):
             score = _distance(value, peer_values) * len(peer_values) / total
         else:
             counts = Counter(peer_values).values() if place.name else [len(peer_values)]
             majority = max([lacking, *counts])
-            score = math.log((total + 1) / (agreeing + 0.5), 2 * (total + 1)) * majority / total
+            # The more the peers vary among themselves, the less another variant means.
+            score = math.log((total + 1) / (agreeing + 0.5), 2 * (total + 1)) * (majority / total) ** 2
         # Few peers count only a little less than many: a ZooKeeper server has just two.
         weight = _WEIGHTS.get(_kind(place), 1.0) * total / (total + 0.6)
         if value is None:
@@ -227,9 +262,11 @@ class _Peers:
         return score * weight * prevalence
 
 
-def _is_measurement(value: Any, peer_values: Sequence[Any]) -> bool:
-    """Whether it is a number that also varies among the peers."""
-    return is_number(value) and len(set(peer_values)) > 1 and all(map(is_number, peer_values))
+def _is_measurement(place: Place, value: Any, peer_values: Sequence[Any]) -> bool:
+    """Whether it is a number that varies by nature or among the peers, so that only its distance from theirs counts."""
+    if not peer_values or not all(map(is_number, (value, *peer_values))):
+        return False
+    return isinstance(value, float) or len(set(peer_values)) > 1 or _kind(place) == "load"
 
 
 def _distance(value: float, peer_values: Sequence[float]) -> float:
@@ -242,28 +279,48 @@ def _distance(value: float, peer_values: Sequence[float]) -> float:
     return 1 - math.exp(-beyond / (1 + 2 * spread))
 
 
-def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float) -> list[_Outlier]:
+def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float, effect: str) -> list[_Outlier]:
     """The differences that score more than the threshold."""
     outliers = []
     for suspect in suspects:
         for place in dict.fromkeys([*suspect.now, *compared.values, *suspect.earlier]):
-            if not _is_comparable(place, suspect.now):
+            if not _is_comparable(place, suspect.now) or _is_quoted_already(place, effect):
                 continue
             score = compared.score(place, suspect.now)
             score = _adjust_for_history(score, place, suspect, has_peers=place.parent in compared.values)
-            if score > threshold:
+            if not _is_related(place, effect):
+                score *= _UNRELATED
+            if score > threshold and not _is_masked(place, suspect.now, compared):
                 value = suspect.now.get(place)
                 text = _difference_text(place, value, compared.values) + _history_text(place, suspect)
                 outliers.append(_Outlier(score, place, value, Difference(suspect.host, text)))
     return outliers
 
 
+def _is_related(place: Place, effect: str) -> bool:
+    related = next((paths for prefix, paths in _DEPENDS_ON.items() if effect.startswith(prefix)), None)
+    return related is None or place.path.startswith(related)
+
+
+def _is_quoted_already(place: Place, effect: str) -> bool:
+    return place.is_log and effect.endswith((".log.errors", ".datapath.messages"))
+
+
+def _is_masked(place: Place, own: Features, compared: _Peers) -> bool:
+    """Whether the redaction hid a value on any of the hosts, so that a difference may only be one of masking."""
+    if place.is_log:
+        return False
+    if place.is_raw and place not in own:  # it may be among the masked lines of its section
+        return any(_MASKED in other.name for other in own if other.parent == place.parent) or _MASKED in place.name
+    return any(_MASKED in str(text) for text in (place.row, place.name, own.get(place), *compared.values.get(place, ())))
+
+
 def _is_comparable(place: Place, own: Features) -> bool:
-    """Leaves out section headings, facts that are merely unknown, absent log messages, and extra rules that allow traffic."""
+    """Leaves out section headings, facts that are merely unknown, absent or old log messages, and extra rules that allow traffic."""
     if place.parent not in own:
         return False
     if place.is_log:
-        return place in own
+        return bool(own.get(place))
     if place.is_raw:
         return bool(place.name)
     if place in own:
@@ -362,11 +419,30 @@ def features(facts: Mapping[str, Any], evidence: Mapping[str, str], only: Collec
     subsystems = {name: facts[name] for name in facts if only is None or name in only}
     collector.add_values(subsystems, "", "")
     for command_id, output in evidence.items():
-        if command_id.endswith("log"):
-            collector.add_log(command_id, output)
+        if command_id == "underlay.kernel_log":
+            collector.add_log(command_id, _kernel_lines(output))
+        elif command_id.endswith(".log"):
+            collector.add_log(command_id, _service_lines(facts[command_id.partition(".")[0]]))
         elif command_id in READERS and output:
             collector.add_settings(command_id, output)
     return collector.features
+
+
+class _LogLine(NamedTuple):
+    message: str
+    is_recent: bool
+
+
+def _kernel_lines(output: str) -> list[_LogLine]:
+    uptime = _UPTIME.search(output)
+    since_s = int(uptime[1]) - _RECENT_S if uptime else 0
+    return [_LogLine(message, int(logged_s) >= since_s) for logged_s, message in _KERNEL_LINE.findall(output)]
+
+
+def _service_lines(service: Mapping[str, Any] | None) -> list[_LogLine]:
+    """A service's warnings and errors, without the harmless ones."""
+    groups = service["log"]["messages"] if service and service["log"] else []
+    return [_LogLine(group["message"], (group["age_s"] or 0) <= _RECENT_MESSAGE_S) for group in reversed(groups)]
 
 
 class _FeatureCollector:
@@ -414,14 +490,15 @@ class _FeatureCollector:
                 self.features[Place(path, label)] = True
                 self.add_values(values, path, label)
 
-    def add_log(self, command_id: str, output: str) -> None:
+    def add_log(self, command_id: str, lines: Iterable[_LogLine]) -> None:
+        """Old lines get an empty value: they don't stand out, but show that a peer logs the same."""
         path = f"{command_id}:"
         self.features[Place(path)] = True
-        for line in output.splitlines():
-            message = _STAMP.sub("", line[: 2 * _LONGEST])[:_LONGEST]
+        for line in lines:
+            message = line.message[:_LONGEST]
             if message and not _LOG_NOISE.search(message):
                 pattern = _NUMBER.sub("#", self._generalise(message))
-                self.features[Place(path, pattern)] = message
+                self.features[Place(path, pattern)] = message if line.is_recent else ""
 
     def add_settings(self, command_id: str, output: str) -> None:
         path = f"{command_id}:"

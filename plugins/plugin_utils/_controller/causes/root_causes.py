@@ -3,7 +3,7 @@
 """Reduce a run's findings to the few causes that an operator must act on.
 
   1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
-                                 an unusual value (a clue) explains what is left
+                                 an unusual value (a clue) explains what is left; a log message only warns beside another failure
   2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
                                  or that is a gate (edges.yml) which others do not confirm
   3. which roots are one fault   partitions.py, grouping.py
@@ -29,7 +29,7 @@ from ..model import LAYERS, Cause, Certainty, Finding, PossibleCause, Symptom
 from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
-from .edges import Edges
+from .edges import Edges, Rules
 from .fleet import FAILED, Fleet, QuietOf, is_historic
 from .graph import Graph, failed, order
 from .grouping import FindingGroup, Labels, findings_of, group_by_suspects, group_roots, is_widespread, merge, without
@@ -66,7 +66,22 @@ def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None
 
 def find(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None) -> RootCauses:
     """Like name(), but also returns waived and unconfirmed findings. For `quiet`, see Fleet."""
-    return _Analysis(tuple(findings), edges, labels or {}, quiet).root_causes()
+    return _Analysis(_demote_logs(tuple(findings), edges.rules), edges, labels or {}, quiet).root_causes()
+
+
+def _demote_logs(findings: Sequence[Finding], rules: Rules) -> Sequence[Finding]:
+    """Turn repeated log messages into warnings if another check has failed, because they may only be its echo."""
+
+    def is_other_failure(finding: Finding) -> bool:
+        is_eligible = finding.check not in rules.logs and finding.check not in rules.gates
+        return finding.status == "fail" and is_eligible and not finding.waiver and not is_historic(finding)
+
+    def may_be_echo(finding: Finding) -> bool:
+        return finding.status == "fail" and finding.check in rules.logs and finding.values.get("signature") not in rules.logged_faults
+
+    if not any(map(is_other_failure, findings)):
+        return findings
+    return [replace(finding, status="warn") if may_be_echo(finding) else finding for finding in findings]
 
 
 class _Analysis:

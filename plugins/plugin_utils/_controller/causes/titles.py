@@ -45,6 +45,9 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
         case "fleet":
             example = t("title.more", title=message, n=other_messages)
             return t("title.fleet", share=group.shared, hosts=listed(group.hosts), message=example)
+        case "message":
+            other_names = len({finding.subject.name for finding in group.findings}) - 1
+            return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
         case "object":
             if all(mentions(message, host) for host in group.hosts):
                 return message

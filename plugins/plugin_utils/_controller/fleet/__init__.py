@@ -15,13 +15,13 @@ from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
 from ..speed.packed import PackedList
-from . import coverage, last_errors, plan, times
+from . import coverage, last_errors, log_messages, plan, times
 from .agent import agents, bindings, metadata, software
 from .bgp import gateways, host_uplinks, outside, routers, sessions, uplink_ports
 from .entry import About, Entry, Lists, about
 from .hosts import Host, read_host
 from .index import Fleet, index_hosts
-from .nsdb import cassandra, clients, server_logs, zookeeper, zookeeper_config, zookeeper_sessions
+from .nsdb import cassandra, clients, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, vteps, zones
 from .round_two import RoundTwo
 from .topology import neutron, problems, taps, virtual_routers
@@ -66,6 +66,7 @@ class FleetFacts(
     kernel_messages.KernelMessageFacts,
     last_errors.LastErrorFacts,
     links.LinkFacts,
+    log_messages.LogMessageFacts,
     metadata.MetadataFacts,
     netmasks.NetmaskFacts,
     neutron.NeutronFacts,
@@ -74,7 +75,6 @@ class FleetFacts(
     problems.ProblemFacts,
     reachability.ServerPathFacts,
     routers.RouterFacts,
-    server_logs.ServerLogFacts,
     sessions.SessionFacts,
     software.SoftwareFacts,
     taps.TapFacts,
@@ -115,7 +115,7 @@ _INDEPENDENT_BUILDERS = (
     zookeeper_config.build,
     zookeeper_sessions.build,
     cassandra.build,
-    server_logs.build,
+    log_messages.build,
     routers.build,
     sessions.build,
     problems.build,

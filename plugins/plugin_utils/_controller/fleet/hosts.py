@@ -47,7 +47,7 @@ _KEPT_SUBSYSTEMS = frozenset(
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
-_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "ended_by", "ended_age_s")
+_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_packets", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master", "mac")
@@ -109,6 +109,7 @@ class KeptFacts(HostFacts):
     namespace_ports: dict[str, frozenset[int]]  # listening TCP ports by BGP namespace; "" is the host's own
     udp_owners: dict[int, tuple[str, ...]] | None  # programs that hold UDP ports
     kernel_udp_ports: frozenset[int]  # UDP ports that no program holds
+    log_ages: dict[str, int]  # by service, the seconds since it last wrote to any of its logs
     carrier_changes: dict[str, int]  # between the two samples, of the interfaces that had any
     member_failures: dict[str, int]  # likewise, the link failures that bonds counted for their members
     ip_forward: bool | None
@@ -351,6 +352,7 @@ def _summaries(facts: HostFacts) -> dict[str, Any]:
         "namespace_ports": _namespace_ports(facts["sockets"] or ()),
         **_udp_summaries(facts["sockets"]),
         **_stack_summaries(facts["stack"]),
+        "log_ages": _log_ages(facts),
         "processes": [process for process in facts["processes"] or () if process["program"] != "qemu"],
         "addresses": _without_local_ipv6(facts["addresses"]),
     }
@@ -440,6 +442,14 @@ def _udp_summaries(sockets: list[Socket] | None) -> dict[str, Any]:
             ownerless.add(socket["port"])
     # Only root can see who owns a port, so a missing owner means nothing if all are missing.
     return {"udp_owners": owners, "kernel_udp_ports": frozenset(ownerless if owners else ())}
+
+
+def _log_ages(facts: HostFacts) -> dict[str, int]:
+    ages: dict[str, int] = {}
+    for file in facts["files"]["found"] if facts["files"] else ():
+        if file["kind"] == "log" and file["service"] and file["age_s"] is not None:
+            ages[file["service"]] = min(file["age_s"], ages.get(file["service"], file["age_s"]))
+    return ages
 
 
 def _stack_summaries(stack: Stack | None) -> dict[str, Any]:

@@ -1,19 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a service stopped or is failing, from the newest error and exception in its log."""
+"""Why a service stopped or is failing, from the last burst of errors in its log or from its standard error."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import lru_cache
 from typing import Annotated, Literal, NamedTuple, TypedDict
 
-from ....module_utils._host.facts._log import Log, Message
+from ....module_utils._host.facts._log import BURST_S, Log, Message
+from ....module_utils._host.facts._messages import innermost_exception
 from ....module_utils._host.facts.agent import Agent
 from .entry import Lists, about
 from .hosts import Host
 from .index import Fleet
+from .log_meanings import remedy_for
 
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 
@@ -23,7 +24,7 @@ class LastError(TypedDict):
     service: Annotated[Service, "Whose log it is."]
     item: Annotated[str, "Where it was read."]
     age_s: Annotated[float | None, "How long ago, in seconds."]
-    message: Annotated[str, "The error, its exception first."]
+    message: Annotated[str, "The first and the last error of the burst, each after its exception."]
     remedy: Annotated[str | None, "The remedy, if one is known."]
 
 
@@ -37,7 +38,7 @@ class _LoggedError(NamedTuple):
     exception: str = ""
 
 
-_PROGRAMS: dict[Service, tuple[str, ...]] = {
+PROGRAMS: dict[Service, tuple[str, ...]] = {
     "agent": ("agent",),
     "api": ("cluster", "tomcat"),
     "bgp": ("bgpd",),
@@ -48,100 +49,48 @@ _DAY_S = 86400
 _HOUR_S = 3600
 _START_UP_S = 600
 _MOMENT_S = 300
-_EXCEPTION = re.compile(r"(?:Caused by: )?(?:[\w$]+\.)*([A-Z][\w$]*(?:Exception|Error|Throwable)\b.*)")
 _ERROR_LEVELS = ("error", "fatal")
 # Messages with which a service shuts itself down, and the noise that it logs during shutdown.
 _SHUTDOWN = re.compile(r"shutting down|so exiting")
 _SHUTDOWN_NOISE = ("Failed to stop minion", "Failed to shutdown executor")
 _SHUTDOWN_S = 60
-_LONGEST_MESSAGE = 300
-
-# Remedies by error pattern. The first match wins.
-_REFILL = "Check that the other servers have a quorum. Move dataDir/version-2 away, and the server will resync from them"
-_SEGMENT = "Move the broken segment out of the commit log directory, and repair the node once it is up"
-_REMEDIES = (
-    ("No space left on device", "Free space on the disk"),
-    ("Read-only file system", "Repair the file system, which the kernel made read-only after a disk error"),
-    ("Too many open files", "Raise the service's open file limit"),
-    ("unable to create (?:new )?native thread", "Raise the service's process limit (ulimit -u, TasksMax)"),
-    ("Could not reserve enough space|There is insufficient memory", "Free memory on the host, or give the service a smaller heap"),
-    (
-        "Unrecognized (?:VM )?option|UnsupportedClassVersionError|AbstractMethodError|NoSuchMethodError",
-        "Use a Java version that supports the service and its options (java -version)",
-    ),
-    ("OutOfMemoryError", "Give the service a larger heap, or find out what filled it"),
-    ("Address already in use|is in use by another process", "Stop the other program that is using the port (ss -tlnp)"),
-    (
-        "Cannot assign requested address|Unable to bind to address",
-        "The host does not have the configured listen address. Correct the configuration or the DNS entry",
-    ),
-    ("UnknownHostException|Unresolved address", "Make the name resolve, or use the address instead"),
-    (
-        "Permission denied|AccessDenied|Cannot write to (?:data|snap|log) directory",
-        "Give the service's user ownership of its files again: it was probably started as another user",
-    ),
-    # ZooKeeper
-    (
-        r"Backend connection is lost|timed out for connection string|Session 0x\w+ for server",
-        "Make sure ZooKeeper has a quorum and is reachable from this host",
-    ),
-    (
-        "No snapshot found",
-        "Copy the newest snapshot from another server into dataDir/version-2, or empty that directory if the others have a quorum: "
-        "the server will resync. After an upgrade from 3.4, set snapshot.trust.empty=true for the first start",
-    ),
-    ("Unable to load database|CRC check failed|is older than the last zxid|is less than (?:the current|accepted|our) epoch", _REFILL),
-    ("myid file is missing", "Write the server's ID to the myid file in its dataDir"),
-    (
-        "seen zxid",
-        "ZooKeeper's data is older than what its clients have seen, as after a restore: restart all agents and API servers in turn",
-    ),
-    ("out of range", "Raise jute.maxbuffer for both this service and the ZooKeeper servers: a reply exceeds the limit"),
-    # Cassandra
-    (
-        "already exists, cancelling join",
-        "Start the node with -Dcassandra.replace_address=ITS_ADDRESS, or remove its predecessor from the ring first (nodetool removenode)",
-    ),
-    ("Saved cluster name", "Set cluster_name back to the name that the data was written under"),
-    ("Cannot change the number of tokens", "Set num_tokens back to the number that the node joined the ring with"),
-    ("Unable to gossip with any", "Start a seed node and make sure its port 7000 is reachable"),
-    ("CommitLogRe(?:play|ad)Exception", _SEGMENT),
-    ("CorruptSSTableException", "Run sstablescrub on the table, or remove the broken file and repair the node"),
-    ("Unable to lock JVM memory", "Raise the memlock limit for the service's user"),
-)
+_LONGEST_MESSAGE = 400
 
 
 def build(fleet: Fleet) -> Lists:
     errors = [error for host in fleet.hosts for error in _last_errors(host)]
-    return {"last_words": (errors, about(evidence=[f"{service}.log" for service in _PROGRAMS]))}
-
-
-@lru_cache(maxsize=64)
-def remedy_for(message: str) -> str | None:
-    """The remedy for an error, or None if there is no known one."""
-    return next((remedy for pattern, remedy in _REMEDIES if re.search(pattern, message)), None)
+    return {"last_words": (errors, about(evidence=[f"{service}.log" for service in PROGRAMS]))}
 
 
 def _last_errors(host: Host) -> Iterator[LastError]:
     """The last error of each service that had one in the last day."""
-    for service in _PROGRAMS:
+    for service in PROGRAMS:
         errors = _logged_errors(host, service)
         if errors:
             yield _summarise(host, service, f"{service}.log", errors)
-        elif service == "agent":
-            # Java may exit before it opens the log. That output has no timestamp, and is obsolete once the agent stays up.
-            jvm_error = host.agent["jvm_error"]
-            if jvm_error and (host.process_age_s("agent") or 0) <= _HOUR_S:
-                yield _summarise(host, service, "agent.watchdog_log", [_LoggedError(jvm_error)])
+        elif service == "agent" and (output := _standard_error(host)):
+            yield _summarise(host, service, "agent.watchdog_log", [_LoggedError(output)])
+
+
+def _standard_error(host: Host) -> str | None:
+    """Why the agent exited before it opened its log. That output has no timestamp, and is obsolete once the agent stays up."""
+    if (host.process_age_s("agent") or 0) > _HOUR_S:
+        return None
+    if host.agent["ended_by"] in ("signal", "request"):
+        return host.agent["jvm_error"]
+    return host.agent["jvm_error"] or host.agent["last_output"]
 
 
 def _summarise(host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
-    """Join the last exception and the last error, because a service logs the reason just before it shuts down."""
+    """Quote both ends of the last burst: a service logs the reason first, and then that it gives up."""
     last = errors[-1]
-    cause = next((error for error in reversed(errors) if error.exception), last)
-    parts = [part.rstrip(".") for part in (cause.exception, cause.message, last.message) if part]
+    burst = [error for error in errors if (error.age_s or 0) - (last.age_s or 0) <= BURST_S]
+    first = burst[0]
+    last_exception = next((error.exception for error in reversed(burst) if error.exception), "")
+    parts = [part.rstrip(".") for part in (first.exception, first.message, last_exception, last.message) if part]
     message = "; ".join(dict.fromkeys(parts))[:_LONGEST_MESSAGE]
-    return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy_for(message))
+    remedy = remedy_for("; ".join(f"{error.exception}; {error.message}" for error in burst))
+    return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy)
 
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
@@ -149,24 +98,31 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     log = _log_of(host, service)
     if log is None:
         return []
-    uptime_s = host.process_age_s(*_PROGRAMS[service])
-    records = [record for record in log["newest"] if _may_explain_failure(record["age_s"], uptime_s)]
-    errors = [_LoggedError(record["message"], record["age_s"], _root_exception(record)) for record in filter(_is_error, records)]
+    uptime_s = host.process_age_s(*PROGRAMS[service])
+    earlier = [record for record in log["last_burst"] if record not in log["newest"]]
+    records = [record for record in (*earlier, *log["newest"]) if _may_explain_failure(record["age_s"], uptime_s)]
+    errors = [
+        _LoggedError(record["message"], record["age_s"], innermost_exception(record["stack"])) for record in filter(_is_error, records)
+    ]
     shutdown = _find_shutdown(log, uptime_s)
     if shutdown and not _has_later_error(errors, shutdown):
         errors = [shutdown]
     if uptime_s is None:
-        errors = [error for error in errors if not _logged_long_after(error, log)]
+        errors = [error for error in errors if not _logged_long_after(error, log, host.facts["log_ages"].get(service))]
     if service == "agent":
         return [error for error in errors if not _was_survived(error, host.agent)]
     return errors
 
 
-def _logged_long_after(error: _LoggedError, log: Log) -> bool:
-    """Whether a service that is down went on logging for minutes after this error, which then is not why it ended."""
-    if error.age_s is None or log["last_entry_age_s"] is None:
+def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None) -> bool:
+    """Whether a service that is down went on logging for minutes after this error, which then is not why it ended.
+
+    written_age_s  the age of its log files, which also shows the entries that are not collected
+    """
+    signs_of_life = [age_s for age_s in (log["last_entry_age_s"], written_age_s) if age_s is not None]
+    if error.age_s is None or not signs_of_life:
         return False
-    return error.age_s - log["last_entry_age_s"] > _MOMENT_S
+    return error.age_s - min(signs_of_life) > _MOMENT_S
 
 
 def _log_of(host: Host, service: Service) -> Log | None:
@@ -180,7 +136,7 @@ def _is_error(record: Message) -> bool:
     if record["level"] in _ERROR_LEVELS:
         return True
     # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
-    return (record["age_s"] or 0) <= _MOMENT_S and bool(_root_exception(record))
+    return (record["age_s"] or 0) <= _MOMENT_S and bool(innermost_exception(record["stack"]))
 
 
 def _may_explain_failure(age_s: float | None, uptime_s: float | None) -> bool:
@@ -221,12 +177,3 @@ def _was_survived(error: _LoggedError, agent: Agent) -> bool:
     # MidoNet starts its JVM with an option that sends SIGKILL when the heap is exhausted.
     killed_itself = "OutOfMemoryError" in f"{error.message} {error.exception}"
     return agent["ended_by"] in ("signal", "request") and not killed_itself
-
-
-def _root_exception(record: Message) -> str:
-    """The exception at the bottom of a record's stack, without its package; empty without one."""
-    for line in reversed(record["stack"]):
-        match = _EXCEPTION.fullmatch(line)
-        if match:
-            return match.group(1)
-    return ""

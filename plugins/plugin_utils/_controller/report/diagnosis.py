@@ -112,7 +112,7 @@ class Material:
 def diagnosis(material: Material) -> Diagnosis:
     """Build the diagnosis, with the most important results first."""
     index = _index_findings(material.findings, material.counts)
-    _promote_clues(material.causes, index)
+    _adopt_warnings(material.causes, index)
     _drop_waived_symptoms(material, index)
     failed_causes, warned_causes = _causes(material, index)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
@@ -242,11 +242,11 @@ def _index_findings(findings: Iterable[Finding], counts: Mapping[tuple[str, str]
     return index
 
 
-def _promote_clues(causes: Iterable[Cause], index: _FindingIndex) -> None:
-    """Add the clues that explain something: they were info findings and have become warnings."""
-    infos = set(map(identity, index.of("info")))
+def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
+    """Add the roots that the analysis turned into warnings: clues that explain something, and log messages beside another failure."""
+    others = set(map(identity, chain(index.of("info"), index.of("fail"))))
     warnings = index.kept.setdefault("warn", [])
-    warnings += [root for root in _roots_of(causes) if identity(root) in infos]
+    warnings += [root for root in _roots_of(causes) if root.status == "warn" and identity(root) in others]
 
 
 def _drop_waived_symptoms(material: Material, index: _FindingIndex) -> None:

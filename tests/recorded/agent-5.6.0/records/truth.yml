@@ -13,7 +13,7 @@ healthy:
   truth: healthy; the gateway's agent got over errors two minutes earlier
   exit: 0
   says: [Healthy]
-  never: [nftables, agent.config.zk_hosts]
+  never: [nftables, agent.config.zk_hosts, log.errors]
 healthy-2:
   truth: healthy
   exit: 0

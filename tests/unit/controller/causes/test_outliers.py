@@ -74,6 +74,34 @@ def test_further_peers_are_read_only_where_the_first_ones_differ() -> None:
     assert "20" in difference.text
 
 
+def _features(values: dict[outliers.Place, Any]) -> outliers.Features:
+    return {**{outliers.Place(place.path): True for place in values}, **{place.parent: True for place in values}, **values}
+
+
+def _lines(odd: dict[outliers.Place, Any], usual: dict[outliers.Place, Any], peers: int = 6, effect: str = "") -> list[str]:
+    names = [f"peer{number}" for number in range(peers)]
+    found = outliers.differences(["odd"], names, [], lambda host, _only: _features(odd if host == "odd" else usual), effect=effect)
+    return [difference.text for difference in found]
+
+
+def test_the_subsystem_of_the_effect_comes_first() -> None:
+    mtu, heap = outliers.Place("links", "eth1", "mtu"), outliers.Place("agent", "", "config.max_heap")
+    odd, usual = {mtu: 1400, heap: "64M"}, {mtu: 1500, heap: "2G"}
+    assert "mtu" in _lines(odd, usual, effect="underlay.ping.peer")[0]
+    assert "heap" in _lines(odd, usual, effect="agent.process.midolman")[0]
+
+
+def test_what_proves_nothing_is_left_out() -> None:
+    mtu, setting = outliers.Place("links", "eth1", "mtu"), outliers.Place("agent.config:", "midolman.conf", "servers")
+    ratio, line = outliers.Place("processors", "", "delta.softirq_ratio"), outliers.Place("underlay.kernel_log:", "reset")
+    assert _lines({mtu: 1400}, {mtu: 1500}, peers=2)
+    assert _lines({mtu: 1400}, {mtu: 1500}, peers=1) == []
+    assert _lines({setting: "***"}, {setting: "zk1"}) == []
+    assert _lines({ratio: 0.7}, {ratio: 0.6}) == []
+    assert _lines({line: "reset"}, {line.parent: True})
+    assert _lines({line: ""}, {line.parent: True}) == []
+
+
 def test_what_has_changed_since_all_was_well(tmp_path: Path) -> None:
     """Also on the one server of its kind, which nobody can be compared with."""
 

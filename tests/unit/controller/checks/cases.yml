@@ -350,7 +350,27 @@
    replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
 - {check: agent.log.errors, host: c1, item: agent.log, expect: pass, note: survived,
    replace: ["+0900\n", "+0900\n2026.11.22 11:52:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
+- {check: agent.log.errors, host: c1, item: agent.log, expect: fail, says: "keeps logging (5 times in 60 s, last 17 s ago)",
+   regex: ['^### .*midolman.log\n', "\\g<0>2026.11.22 12:12:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:05.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:20.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:35.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n"]}
+- {check: agent.log.errors, host: c1, item: agent.log, expect: warn, note: a few times, says: keeps logging,
+   regex: ['^### .*midolman.log\n', "\\g<0>2026.11.22 12:13:20.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:35.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n"]}
+- {check: agent.log.errors, host: c1, item: agent.log, expect: pass, note: it has stopped,
+   regex: ['^### .*midolman.log\n', "\\g<0>2026.11.22 12:09:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:10:05.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:10:20.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:10:35.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:10:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n"]}
+- {check: agent.log.errors, host: c1, item: agent.log, expect: pass, note: one event,
+   regex: ['^### .*midolman.log\n', "\\g<0>2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n2026.11.22 12:13:50.123 WARN  [packet-worker-0] packet-processor - [cookie:7] Jump chain 7 does not exist\n"]}
 - {check: agent.log.errors, host: c1, item: agent.log, expect: unknown}
+
+- {check: bgp.log.errors, host: g1, item: bgp.log, expect: fail, says: "bgpd keeps logging",
+   append: "2026/11/22 12:12:50 BGP: 203.0.113.1: Malformed AS path, length is 6\n2026/11/22 12:13:05 BGP: 203.0.113.1: Malformed AS path, length is 6\n2026/11/22 12:13:20 BGP: 203.0.113.1: Malformed AS path, length is 6\n2026/11/22 12:13:35 BGP: 203.0.113.1: Malformed AS path, length is 6\n2026/11/22 12:13:50 BGP: 203.0.113.1: Malformed AS path, length is 6\n"}
+- {check: bgp.log.errors, host: g1, item: bgp.log, expect: warn, note: the session has its own check,
+   append: "2026/11/22 12:12:50 BGP: 203.0.113.9 [Error] bgp_read_packet error: Connection reset by peer\n2026/11/22 12:13:05 BGP: 203.0.113.9 [Error] bgp_read_packet error: Connection reset by peer\n2026/11/22 12:13:20 BGP: 203.0.113.9 [Error] bgp_read_packet error: Connection reset by peer\n2026/11/22 12:13:35 BGP: 203.0.113.9 [Error] bgp_read_packet error: Connection reset by peer\n2026/11/22 12:13:50 BGP: 203.0.113.9 [Error] bgp_read_packet error: Connection reset by peer\n"}
+- {check: bgp.log.errors, host: g1, item: bgp.log, expect: unknown}
+
+- {check: overlay.datapath.messages, host: c1, item: underlay.kernel_log, expect: fail, says: deferred action limit reached,
+   append: "[863950.000000] openvswitch: midonet: deferred action limit reached, drop recirc action\n[863960.000000] openvswitch: midonet: deferred action limit reached, drop recirc action\n[863970.000000] openvswitch: midonet: deferred action limit reached, drop recirc action\n[863980.000000] openvswitch: midonet: deferred action limit reached, drop recirc action\n[863990.000000] openvswitch: midonet: deferred action limit reached, drop recirc action\n"}
+- {check: overlay.datapath.messages, host: c1, item: underlay.kernel_log, expect: pass, note: a program probes for features,
+   append: "[863990.000001] openvswitch: netlink: Key type 62 is out of range max 29\n[863990.000002] openvswitch: netlink: Key type 62 is out of range max 29\n[863990.000003] openvswitch: netlink: Key type 62 is out of range max 29\n[863990.000004] openvswitch: netlink: Key type 62 is out of range max 29\n[863990.000005] openvswitch: netlink: Key type 62 is out of range max 29\n"}
+- {check: overlay.datapath.messages, host: c1, item: underlay.kernel_log, expect: unknown}
 
 - {check: nsdb.zookeeper.connect, host: c1, item: nsdb.zookeeper_connect, expect: warn, says: refused, replace: ["10.0.0.16 2181 open", "10.0.0.16 2181 refused"]}
 - {check: nsdb.zookeeper.connect, host: c1, item: nsdb.zookeeper_connect, expect: fail, says: timeout, replace: ["2181 open", "2181 timeout"]}
@@ -493,7 +513,7 @@
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: pass, note: one that the inventory does not name, replace: ['seeds: "10.0.0.19,10.0.0.20"', 'seeds: "10.9.9.9,10.0.0.20"']}
 - {check: cassandra.config.cluster, host: k1, item: cassandra.config, expect: unknown}
 
-- {check: cassandra.log.errors, host: k1, item: cassandra.log, name: error, expect: warn, says: Exception in thread,
+- {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: warn, says: Exception in thread,
    append: "ERROR [CompactionExecutor:4] 2026-11-22 12:13:37,000 CassandraDaemon.java:199 - Exception in thread\n"}
 - {check: cassandra.log.errors, host: k1, item: cassandra.log, expect: warn, says: FSWriteError,
    append: "ERROR [CompactionExecutor:4] 2026-11-22 12:13:37,000 CassandraDaemon.java:199 - FSWriteError in /var/lib/cassandra\n"}

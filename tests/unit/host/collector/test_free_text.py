@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.last_errors import remedy_for
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
 from test_allowlists import COMMANDS
@@ -89,6 +89,57 @@ def test_an_api_response_keeps_its_structure(value: object) -> None:
 
 def test_every_known_message_survives_in_a_sensitive_line() -> None:
     assert [phrase for phrase in _signatures.PHRASES if phrase not in scrubbed(f"login, {phrase}")] == []
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "Unrecognized VM option 'UseGCLogFileRotation'",
+        "Unrecognized option: -Xloggc:/var/log/midolman/gc.log",
+        "KeeperException$NoAuthException: KeeperErrorCode = NoAuth for /midonet/zoom",
+        "Unable to find property 'rpc_min_thredas' on class: org.apache.cassandra.config.Config",
+        "Cannot start node if snitch's data center (tokyo1) differs from previous data center (datacenter1).",
+        "Saved cluster name Test Cluster != configured name zaphod",
+        "Unrecognized strategy option {tokyo1} passed to NetworkTopologyStrategy for keyspace midonetks",
+        "No configuration setting found for key 'agent.datapath.vxlan_recirculate_udp_port'",
+        "Failed to create port tnvxlan-overlay: [98] Address already in use",
+        "Failed to create port bgp-1dfdc3a_m: No such device",
+        "Unexpected flow deletion error EMSGSIZE",
+        "[   12.000000] ixgbe 0000:04:00.0 eth1: Reset adapter",
+    ],
+)
+def test_the_name_that_a_message_is_about_survives(line: str) -> None:
+    assert scrubbed(line) == line
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "Unrecognized VM option '§'",
+        "Unrecognized VM option 'OnError=§'",
+        "Unrecognized option: -§",
+        "Error: Could not find or load main class §",
+        "Unable to find property '§' on class",
+        "Cannot create property=keystore_password for §",
+        "KeeperErrorCode = §",
+        "Keyspace midonet: §",
+    ],
+)
+def test_a_fixed_message_keeps_nothing_but_the_name(form: str) -> None:
+    for secret in ("marmalade", "Winter2024", "cisco123", "M1d0n3t"):
+        assert secret not in scrubbed(form.replace("§", secret))
+
+
+def test_a_name_in_a_fixed_message_is_masked_if_it_is_a_secret_elsewhere() -> None:
+    assert scrubbed("Keyspace 'gandalf' does not exist", other="password = gandalf") == "Keyspace '***' does not exist"
+
+
+def test_the_words_that_the_collector_searches_logs_for_survive() -> None:
+    commands = [text for one in COMMANDS.values() if one.redact.endswith("log") for text in one.commands.values()]
+    patterns = [pattern for text in commands for pattern in re.findall(r"""(?:-e |words=|log_records \d+ )['"](.*?)['"]""", text)]
+    phrases = {phrase for pattern in patterns for phrase in pattern.split("|") if re.fullmatch(r"[\w -]+", phrase)}
+    assert len(phrases) > 30
+    assert sorted(phrase for phrase in phrases if scrubbed(phrase) != phrase) == []
 
 
 def test_other_output_decides_what_is_a_name_and_what_a_secret() -> None:

@@ -368,6 +368,15 @@ def test_log_records(shell, tmp_path):
     assert (outputs["none"].stdout, outputs["none"].stderr.strip()) == ("", f"no log: {tmp_path}/none*.log")
 
 
+def test_an_unknown_warning_comes_back_with_its_innermost_exception(shell, tmp_path):
+    head = ["2026.11.25 09:15:00.100 WARN  [main] x -  never seen before", "java.lang.RuntimeException: outer"]
+    frames = [f"\tat frame{number}" for number in range(9)]
+    causes = ["Caused by: java.io.IOException: middle", "Caused by: java.net.BindException: inner"]
+    (tmp_path / "one.log").write_text("\n".join([*head, *frames, causes[0], *frames, causes[1], *frames, ""]))
+    output = Run([item("log", f"log_records 4000 '' {tmp_path}/one.log")], shell).outputs["log"]
+    assert output.stdout.splitlines()[1:] == [*head, *frames[:4], causes[1]]
+
+
 def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
     now = time.time()
 

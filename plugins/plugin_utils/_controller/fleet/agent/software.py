@@ -22,6 +22,7 @@ class AgentVersion(HostEntry):
     server: Annotated[str, "The host that has it; empty when none is known."]
     same_release: Annotated[bool | None, "Whether the first two numbers are those of most agents."]
     same_version: Annotated[bool | None, "Whether all three are."]
+    upgrading: Annotated[bool, "It and most agents have the release of the API's servers or the one before, as in a rolling upgrade."]
     newer_than_server: Annotated[bool | None, "Whether the agent is newer than the oldest of the API's servers."]
 
 
@@ -54,6 +55,8 @@ class SoftwareFacts(TypedDict):
 
 # 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
 _VERSION = re.compile(r"(?:\d+:)?(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?(?!\d)")
+# A rolling upgrade goes from one release to the next, servers first. The step to 5.0 needs a migration of the data.
+_PREVIOUS_RELEASE = {(2015, 3): (2015, 1), (2015, 6): (2015, 3), (5, 1): (5, 0), (5, 2): (5, 1), (5, 4): (5, 2), (5, 6): (5, 4)}
 _AGENT_PACKAGE = "midolman"
 _API_PACKAGES = ("midonet-cluster", "midonet-api")
 _VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
@@ -129,6 +132,7 @@ def _agent_versions(fleet: Fleet) -> list[AgentVersion]:
             "server": api_host,
             "same_release": None,
             "same_version": None,
+            "upgrading": _is_rolling_upgrade(api_version, version, common),
             "newer_than_server": None,
             "reason": None,
         }
@@ -141,6 +145,13 @@ def _agent_versions(fleet: Fleet) -> list[AgentVersion]:
             entry["newer_than_server"] = version.chronological_key() > api_version.chronological_key()
         entries.append(entry)
     return entries
+
+
+def _is_rolling_upgrade(server: _Version | None, *agents: _Version | None) -> bool:
+    if server is None:
+        return False
+    supported = (server.release, _PREVIOUS_RELEASE.get(server.release))
+    return all(agent is not None and agent.release in supported for agent in agents)
 
 
 def _oldest_api_server(fleet: Fleet) -> tuple[str, _Version | None]:

@@ -34,6 +34,7 @@ _RECENT_S = 3600
 _NO_SECURITY = Security(selinux=None, apparmor=None, denials=[])
 # AppArmor profiles and SELinux types of VMs.
 _VM_LABELS = ("libvirt-", "svirt", "virt_")
+_NETWORK_OBJECT = re.compile(r"\btun|\btap|\bnet\b|netif|net_(?:admin|raw|bind)|(?:tcp|udp|rawip|packet|netlink\w*)_socket|\binet")
 # Those of containers, whose denials don't affect the host's services.
 _CONTAINER_LABELS = re.compile(
     r"docker-default|containers-default|cri-containerd|crio-default|lxc-|lxd-|snap\.|container\w*_t$|spc_t$|svirt_lxc_net_t$"
@@ -87,7 +88,22 @@ def _mode(security: Security, system: System) -> str | None:
 def _is_relevant(denial: Denial, system: System, host: Host) -> bool:
     """Whether a denial is recent, comes from this system, and affects one of the cloud's services."""
     is_recent = denial["age_s"] is not None and denial["age_s"] <= _RECENT_S
-    return is_recent and denial["system"] == system and bool(_affected_programs(denial, host))
+    if not is_recent or denial["system"] != system:
+        return False
+    programs = set(_affected_programs(denial, host))
+    if programs == {"vm"}:
+        # Healthy VMs are denied all sorts of files, such as udev's data of USB devices.
+        return _is_about_network(denial) or _has_detached_tap(host)
+    return bool(programs)
+
+
+def _is_about_network(denial: Denial) -> bool:
+    return any(_NETWORK_OBJECT.search(text or "") for text in (denial["object"], denial["object_class"], denial["action"]))
+
+
+def _has_detached_tap(host: Host) -> bool:
+    """Whether a tap is up without a VM behind it."""
+    return any(tap["admin_up"] and tap["carrier"] is False for tap in host.facts["taps"].values())
 
 
 def _was_enforced(denial: Denial, system_is_enforcing: bool) -> bool:

@@ -54,6 +54,10 @@ BEGIN { oldest = digits(since) }
     # The top of a stack trace.
     more++
     keep(text, 0)
+  } else if (wanted && head ~ /^Caused by: /) {
+    # Of the exceptions further down, only the innermost.
+    if (more++ > 5) n--
+    keep(text, 0)
   }
   before = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""
 }

@@ -1,0 +1,11 @@
+---
+minor_changes:
+  - >-
+    A warning or error that the agent, the API server, ZooKeeper, Cassandra, bgpd or the kernel's datapath keeps logging is reported with its
+    text, innermost exception, rate and hosts, whether it is known or not. It is a fault unless another failure may explain it.
+    New checks ``bgp.log.errors`` and ``overlay.datapath.messages``.
+  - Of a stopped service, the report quotes the first error of its last burst too, and of an agent the last lines of its standard error.
+  - Redaction keeps the Java option, setting, data centre, keyspace, error code or MidoNet interface that a message is about.
+  - >-
+    "Stands out" shows fewer lines: only recent log messages, no masked or host-specific values, no comparison with a single peer, and first
+    what belongs to the failed part of the host.
