@@ -244,6 +244,8 @@ ansible_facts:
             epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
+            daemon_stopped: {description: 'Whether no time daemon is running, and no tool reports that something else
+                sets the clock.', type: bool}
             synced: {description: Whether a time daemon has selected a source other than the host's own clock. It may
                 still follow an inaccurate source., type: bool}
             source: {description: The selected source., type: str}
@@ -557,6 +559,8 @@ ansible_facts:
             pid: {description: PID., type: int}
             parent_pid: {description: The parent's PID; null if not shown., type: int}
             age_s: {description: 'How long it has been running, in seconds.', type: int}
+            state: {description: 'stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null
+                if the record does not show it.', type: str}
         agent:
           description: The MidoNet agent.
           type: dict

@@ -168,6 +168,11 @@ checks:
     subject: {kind: file, name: name}
     none_reason: no agent files are needed here
     where: service == 'agent'
+    # It cannot have started without any of them.
+    skip_when: >-
+      not exists and known(facts.agent.running) and facts.agent.running
+      and not any(one.service == 'agent' and one.kind == 'config' for one in facts.files.found)
+    skip_reason: the agent is running with files that the host does not show, as in a container
     fails_when: not exists and name != 'logback.xml'
     # The agent runs without it, and logs by its built-in settings.
     warns_when: not exists

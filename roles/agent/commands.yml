@@ -29,10 +29,11 @@ commands:
     describes: The agent's configuration, startup and logging files.
     groups: [compute, gateway, api]
     command: |
+      root=$(service_root 'org[.]midonet[.]' /etc/midolman/midolman.conf /etc/midonet/midonet.conf)
       for file in /etc/midolman/midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do
-        [ -e "$file" ] || continue
+        [ -e "$root$file" ] || continue
         section "$file"
-        cat "$file"
+        cat "$root$file"
         echo
       done
     cap: 65536
@@ -87,7 +88,9 @@ commands:
   - id: agent.host_id
     describes: The host's ID in NSDB.
     groups: [compute, gateway]
-    command: cat "$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)"
+    command: |
+      root=$(service_root 'org[.]midonet[.]' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)
+      cat "$(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"
     cap: 4096
     redact: config
     settings: [host_uuid]
@@ -97,7 +100,7 @@ commands:
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      file=/var/log/midolman/upstart-stderr.log
+      file=$(service_root 'org[.]midonet[.]' /var/log/midolman)/var/log/midolman/upstart-stderr.log
       [ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }
       tail -n 200 "$file"
     cap: 65536
@@ -108,7 +111,8 @@ commands:
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      log_records 60000 'event[.]agent[.]' /var/log/midolman/midolman.log /var/log/midolman/midolman.event.log
+      logs=$(service_root 'org[.]midonet[.]' /var/log/midolman)/var/log/midolman
+      log_records 60000 'event[.]agent[.]' "$logs/midolman.log" "$logs/midolman.event.log"
     lane: slow
     timeout: 8
     cap: 131072

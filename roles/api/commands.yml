@@ -33,7 +33,8 @@ commands:
     groups: [api]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      log_records 40000 'event[.]api[.]Nsdb' /var/log/midonet-cluster/midonet-cluster.log /var/log/midonet-cluster/*.event.log \
+      logs=$(service_root '[C]lusterNode' /var/log/midonet-cluster)/var/log/midonet-cluster
+      log_records 40000 'event[.]api[.]Nsdb' "$logs/midonet-cluster.log" "$logs"/*.event.log \
         /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \
         "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"
     timeout: 8

@@ -5,7 +5,8 @@ commands:
     describes: The server's configuration and startup settings.
     groups: [cassandra]
     command: |
-      file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)
+      root=$(service_root '[C]assandraDaemon' /etc/cassandra)
+      file=$(first_file "$root/etc/cassandra/cassandra.yaml" "$root/etc/cassandra/conf/cassandra.yaml")
       cat "$file" || exit 1
       echo
       section environment
@@ -55,7 +56,8 @@ commands:
     groups: [cassandra]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      log_records 40000 'is now DOWN|messages were dropped' "$(first_file /var/log/cassandra/system.log /var/log/cassandra/cassandra.log)"
+      logs=$(service_root '[C]assandraDaemon' /var/log/cassandra)/var/log/cassandra
+      log_records 40000 'is now DOWN|messages were dropped' "$(first_file "$logs/system.log" "$logs/cassandra.log")"
     lane: slow
     timeout: 8
     cap: 98304

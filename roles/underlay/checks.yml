@@ -845,8 +845,11 @@ checks:
     skip_when: facts.host.name in fleet.time_servers
     skip_reason: this host is the time server for the others
     fails_when: not synced and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))
-    warns_when: not synced
+    # Without any daemon, cron or a hypervisor may set the clock.
+    warns_when: not synced or daemon_stopped
     message:
+      - when: daemon_stopped
+        text: no time daemon is running, so the clock drifts unless something else sets it
       - when: len(disagreeing) > 0
         text: "{daemon} cannot synchronise the clock: its sources ({disagreeing}) are {disagree_s} s apart"
       - when: len(disagreeing) > 0
@@ -856,6 +859,8 @@ checks:
       - the clock is not synchronised ({daemon})
       - the clock is not synchronised
     remedy:
+      - when: daemon_stopped
+        text: Start chronyd or ntpd on {host}, and enable it at boot.
       - when: len(disagreeing) > 0
         text: >-
           Compare the time sources of {host} with a clock you trust, then fix or remove the wrong one. With two sources there is no majority: use at
@@ -909,6 +914,27 @@ checks:
     message: the time zone is {timezone} (UTC{utc_offset_s / 3600:+g}), but most hosts use UTC{common_utc_offset_s / 3600:+g}
     remedy: Set {host} to the same time zone as the others (timedatectl set-timezone), so that log timestamps can be compared.
     proof: {module: midonet_facts -a gather_subset=clock, output: underlay.clock, run: date, line: '{timezone}'}
+
+  - id: underlay.process.state
+    label: frozen processes
+    asserts: No service of the cloud is stopped by a signal or blocked in the kernel.
+    layer: underlay
+    subjects: facts.processes
+    subject: {kind: process, name: program}
+    none_reason: no service of the cloud is running here
+    where: program in ['agent', 'cluster', 'tomcat', 'zookeeper', 'cassandra', 'bgpd']
+    skip_when: not known(state)
+    skip_reason: the record does not show the states of processes
+    fails_when: state == 'stopped'
+    # Any process waits for its disk now and then.
+    info_when: state == 'blocked'
+    message:
+      fail: the {program} process (PID {pid}) is stopped (state T), so it answers nothing
+      info: the {program} process (PID {pid}) is blocked in the kernel (state D), usually by a disk or a network file system
+    remedy:
+      fail: Run `kill -CONT {pid}` on {host}. Then find out what stopped it, such as a debugger or Ctrl-Z in a terminal.
+      info: Read `dmesg -T` and /proc/{pid}/stack on {host} to see what it waits for.
+    proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
 
   - id: underlay.resource.disk
     label: full disks

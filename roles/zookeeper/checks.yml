@@ -148,7 +148,7 @@ checks:
     subjects: fleet.ensemble_servers
     subject: {kind: server}
     none_reason: the inventory has no ZooKeeper server
-    fails_when: not same_list or not my_id_listed or my_id_taken
+    fails_when: not same_list or not my_id_listed or my_id_taken or loopback != ''
     warns_when: voters == 2 or voters == 4 or voters == 6
     message:
       fail:
@@ -158,12 +158,17 @@ checks:
           text: the server list in zoo.cfg (IDs {listed}) differs from most other servers (IDs {common_ids})
         - when: not my_id_listed
           text: myid is {my_id}, which is not in the server list (IDs {listed})
+        - when: not my_id_taken
+          text: ZooKeeper's own name in zoo.cfg resolves to {loopback} here, so the other servers cannot reach its election port
         - myid is {my_id}, which another server also uses
       warn: "{voters} voters survive no more failures than {voters - 1}"
     remedy:
-      fail: >-
-        Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
-        reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
+      fail:
+        - when: loopback != ''
+          text: In /etc/hosts on {host}, replace {loopback} with the address that the other servers use for it. Then restart ZooKeeper there.
+        - >-
+          Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
+          reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
       warn: Add or remove one voting server.
     proof: {output: zookeeper.config, line: ^server\.|^\d+$}
 

@@ -7,14 +7,15 @@ commands:
     # With reconfigEnabled ZooKeeper moves the list of servers to a file of its own.
     command: |
       file=$(zookeeper_config)
+      case $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac
       setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }
       cat "$file"
       echo
       servers=$(setting dynamicConfigFile)
-      [ -z "$servers" ] || cat "$servers"
+      [ -z "$servers" ] || cat "$root$servers"
       echo
       section myid
-      cat "$(setting dataDir)/myid"
+      cat "$root$(setting dataDir)/myid"
     cap: 65536
     redact: config
     scrub: [ini_secrets]
@@ -97,7 +98,8 @@ commands:
     groups: [zookeeper]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      log_records 40000 'Refusing session' /var/log/zookeeper/zookeeper*.log /var/log/zookeeper/zookeeper*.out
+      logs=$(service_root '[Q]uorumPeerMain' /var/log/zookeeper)/var/log/zookeeper
+      log_records 40000 'Refusing session' "$logs"/zookeeper*.log "$logs"/zookeeper*.out
     lane: slow
     timeout: 8
     cap: 98304

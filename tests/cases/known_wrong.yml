@@ -2,6 +2,3 @@
 
 field/tunnel-checksums-are-wrong: >-
   the record shows packets being lost, by a counter or a kernel message, and the verdict is healthy
-
-field/zookeeper-own-name-on-loopback: >-
-  why a service does not start stands in the record, in words that are not on our list, and is not told

@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# underlay.resources: Memory, tracked connections, network sysctls and bonds, and swap usage per process.
+# underlay.resources: Memory, tracked connections, network sysctls and bonds, and processes that are swapped out or halted.
 
 grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \
   /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter \
@@ -14,6 +14,8 @@ grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/
 section swapped
 [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2
 grep -s -H '^VmSwap:.*[1-9]' /proc/[0-9]*/status
+section halted
+grep -s -H '^State:.[TD] ' /proc/[0-9]*/status
 for bond in /proc/net/bonding/*; do
   [ -r "$bond" ] || continue
   section "bond ${bond##*/}"

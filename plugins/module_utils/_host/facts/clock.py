@@ -54,6 +54,7 @@ class Clock(TypedDict):
         Daemon | None,
         "The time daemon that answered; null if none did or it could not be identified.",
     ]
+    daemon_stopped: Annotated[bool, "No time daemon is running, and no tool reports that something else sets the clock."]
     synced: Annotated[
         bool | None,
         "A time daemon has selected a source other than the host's own clock. It may still follow an inaccurate source.",
@@ -93,6 +94,7 @@ _ROUNDING_S = 2.0  # both times are whole seconds, and the shell counts in steps
 _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
 _OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
+_TIMESYNCD = "systemd-timesyn"  # the kernel shortens the names of processes
 _SELECTED_TALLIES = "*o"
 _STATE_OF_TALLY: Dict[str, SourceState] = {"*": "selected", "o": "selected", "+": "candidate", "#": "candidate", "x": "falseticker"}
 _STATE_OF_CHRONY_SOURCE: Dict[str, SourceState] = {
@@ -123,6 +125,7 @@ def build(evidence: Evidence) -> Clock:
         timezone=reading["timezone"],
         epoch_s=reading["epoch_s"],
         daemon=status.daemon,
+        daemon_stopped=status.daemon is None and not status.synced and _runs_no_daemon(evidence),
         synced=status.synced,
         source=status.source,
         stratum=status.stratum,
@@ -187,6 +190,13 @@ def _sync_status(evidence: Evidence) -> _SyncStatus:
     raise Missing(f"{_TIME_DAEMON}: no time daemon answered")
 
 
+def _runs_no_daemon(evidence: Evidence) -> bool:
+    """Whether the search for a daemon's process ran to its end, and found none."""
+    sections = sections_by_name(evidence.stdout(_TIME_DAEMON))
+    has_searched = "running" in sections and "timedatectl" in sections
+    return has_searched and not sections["running"].text.strip() and "hidepid" not in evidence.stderr(_TIME_DAEMON)
+
+
 def _is_refusal(parsed: Parsed[Any]) -> bool:
     """Whether a client reports that its daemon is not running."""
     error = parsed.error or ""
@@ -230,10 +240,10 @@ def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_da
     systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), timedatectl.parse)
     if systemd is None or systemd["synchronized"] is None:
         return None
-    if not systemd["synchronized"] and "running" in answers:
+    other_daemons = [name for name in answers["running"].text.split() if name != _TIMESYNCD] if "running" in answers else []
+    if not systemd["synchronized"] and other_daemons:
         # systemd looks at a flag of the kernel, which not every daemon sets.
-        daemon = answers["running"].text.split()[0]
-        raise Missing(f"{_TIME_DAEMON}: {daemon} is running, but its sync status is unknown")
+        raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:
         has_other_client = "chronyc" in answers or "ntpq" in answers

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import re
 from typing import (
+    Dict,
     List,
+    Literal,
     Optional,
     Pattern,
     TypedDict,
@@ -15,7 +17,10 @@ from typing import (
 from ..annotated import Annotated
 from ..parsers._memo import memoised
 from . import _daemons
-from ._context import Evidence, Missing
+from ._context import Evidence, Missing, sections_by_name
+from ._kernel_files import RESOURCES
+
+State = Literal["normal", "stopped", "blocked"]
 
 
 class Process(TypedDict):
@@ -26,9 +31,13 @@ class Process(TypedDict):
     pid: Annotated[int, "PID."]
     parent_pid: Annotated[int | None, "The parent's PID; null if not shown."]
     age_s: Annotated[int | None, "How long it has been running, in seconds."]
+    state: Annotated[
+        State | None,
+        "stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null if the record does not show it.",
+    ]
 
 
-COMMANDS = (_daemons.PROCESSES,)
+COMMANDS = (_daemons.PROCESSES, RESOURCES)
 GROUPS = ()
 
 
@@ -54,6 +63,8 @@ _MAIN_CLASSES = (
     ("zookeeper", _main_class("ZooKeeperServerMain")),
     ("cassandra", _main_class("CassandraDaemon")),
 )
+_STATE_LINE = re.compile(r"^/proc/([0-9]{1,10})/status:State:\s([TD]) ", re.MULTILINE)
+_STATES: Dict[str, State] = {"T": "stopped", "D": "blocked"}
 _JAVA_LAUNCHERS = ("java", "jsvc")
 _INTERPRETER = re.compile(r"python[0-9.]*|sh|bash|dash|env")
 
@@ -63,12 +74,23 @@ def build(evidence: Evidence) -> List[Process]:
     listing = _daemons.read_processes(evidence)
     if listing is None:
         raise Missing(evidence.describe_gaps())
+    halted = _halted(evidence)
     processes = []
     for process in listing:
         program = identify_program(process["command"])
         if program:
-            processes.append(Process(program=program, pid=process["pid"], parent_pid=process["parent_pid"], age_s=process["age_s"]))
+            pid = process["pid"]
+            state = None if halted is None else halted.get(pid, "normal")
+            processes.append(Process(program=program, pid=pid, parent_pid=process["parent_pid"], age_s=process["age_s"], state=state))
     return processes
+
+
+def _halted(evidence: Evidence) -> Optional[Dict[int, State]]:
+    """The state of each process that cannot run, by PID; None if they were not listed."""
+    section = sections_by_name(evidence.stdout(RESOURCES)).get("halted")
+    if section is None:
+        return None
+    return {int(pid): _STATES[letter] for pid, letter in _STATE_LINE.findall(section.text)}
 
 
 @memoised

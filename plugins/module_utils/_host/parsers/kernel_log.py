@@ -91,7 +91,8 @@ _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
 # A quick filter: every signature contains one of these, and most messages don't.
 _HINTS = (
     "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
-    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated|csum'
+    '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
+    "|csum"
 ).split("|")
 
 _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")

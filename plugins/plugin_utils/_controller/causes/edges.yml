@@ -61,7 +61,7 @@ rules:
     underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
     underlay.route.unusual, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
-    agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors,
+    agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors, underlay.process.state,
   ]
   # A fault makes services log all sorts of things, so what they keep logging is a cause only if nothing else has failed. Otherwise it is
   # a warning, or a symptom where an edge says so. One message on several hosts is one cause.
@@ -497,6 +497,39 @@ edges:
   underlay.resource.load:
     - through: *stalls
       because: A service stalls while it waits for a CPU.
+
+  underlay.process.state:
+    - explains: [nsdb.zookeeper.session, nsdb.events.expired, overlay.host.alive, overlay.datapath.lost, agent.process.uptime,
+                 agent.bindings.port_active, overlay.datapath.bound_ports, bgp.session, bgp.session.stable]
+      join: same
+      because: &frozen A process that does not get to run answers nothing.
+      source: *any_stall
+      when: [{cause: program, in: [agent]}]
+    - explains: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports, nsdb.zookeeper.connect]
+      join: server
+      because: *frozen
+      source: *any_stall
+      when: [{cause: program, in: [zookeeper]}]
+    - explains: [cassandra.native_port, nsdb.cassandra.connect]
+      join: server
+      because: *frozen
+      source: *any_stall
+      when: &frozen_cassandra [{cause: program, in: [cassandra]}]
+    - explains: [cassandra.ring]
+      join: all
+      because: *frozen
+      source: *any_stall
+      when: *frozen_cassandra
+    - explains: [api.http, nsdb.zookeeper.session]
+      join: same
+      because: *frozen
+      source: *any_stall
+      when: [{cause: program, in: [cluster, tomcat]}]
+    - explains: [bgp.process, bgp.session, bgp.session.stable]
+      join: same
+      because: *frozen
+      source: *any_stall
+      when: [{cause: program, in: [bgpd]}]
 
   underlay.resource.iowait:
     - through: *stalls

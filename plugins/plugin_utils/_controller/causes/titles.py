@@ -45,15 +45,20 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
         case "fleet":
             example = t("title.more", title=message, n=other_messages)
             return t("title.fleet", share=group.shared, hosts=listed(group.hosts), message=example)
-        case "message":
-            other_names = len({finding.subject.name for finding in group.findings}) - 1
-            return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
-        case "object":
-            if all(mentions(message, host) for host in group.hosts):
-                return message
-            return f"{_hosts_and_shared(group)}: {message}"
+        case "object" | "message":
+            return _title_of_object(group, message)
         case _:
             return t("title.more", title=f"{_hosts_and_shared(group)}: {message}", n=other_messages)
+
+
+def _title_of_object(group: FindingGroup, message: str) -> str:
+    """The title of an object, or of log messages, that several hosts have in common."""
+    if group.rule == "message":
+        other_names = len({finding.subject.name for finding in group.findings}) - 1
+        return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
+    if all(mentions(message, host) for host in group.hosts):
+        return message
+    return f"{_hosts_and_shared(group)}: {message}"
 
 
 def _title_of_host(group: FindingGroup, other_messages: int) -> str:

@@ -17,7 +17,7 @@ from ..model import duration
 from .entry import Facts, HostEntry, Lists, about
 from .hosts import Host
 from .index import Fleet
-from .last_errors import PROGRAMS
+from .last_errors import PROGRAMS, Service
 from .log_meanings import MEANINGS, UNREPORTED, Meaning, remedy_for
 
 
@@ -189,7 +189,7 @@ def _account(writer: str, group: MessageGroup, meaning: Meaning, repeats: bool) 
 def _is_reported(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> bool:
     if group["signature"] in UNREPORTED or _is_resolved(fleet, host, group):
         return False
-    uptime_s = host.process_age_s(*PROGRAMS.get(service, ()))
+    uptime_s = host.process_age_s(*PROGRAMS.get(cast(Service, service), ()))
     is_from_earlier_process = uptime_s is not None and uptime_s < (group["age_s"] or 0)
     return not is_from_earlier_process
 

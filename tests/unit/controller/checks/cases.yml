@@ -645,6 +645,14 @@
 - {check: underlay.access.apparmor, host: c1, item: underlay.kernel_log, expect: unknown, note: the log cannot be read}
 - {check: underlay.access.apparmor, host: c1, item: underlay.security, expect: unknown}
 
+- {check: underlay.process.state, host: c1, item: underlay.resources, expect: fail, says: "(PID 77) is stopped (state T)",
+   append: "### halted\n/proc/77/status:State:\tT (stopped)\n", and: [&agent_77 {host: c1, item: agent.processes, text: "77 1 10:00 java org.midonet.midolman.Midolman\n"}]}
+- {check: underlay.process.state, host: c1, item: underlay.resources, expect: info, says: state D,
+   append: "### halted\n/proc/77/status:State:\tD (disk sleep)\n", and: [*agent_77]}
+- {check: underlay.process.state, host: c1, item: underlay.resources, expect: pass, note: another process,
+   append: "### halted\n/proc/78/status:State:\tT (stopped)\n", and: [*agent_77]}
+- {check: underlay.process.state, host: c1, item: agent.processes, expect: unknown}
+
 - {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: fail, says: 50 flows, replace: ['max_flow_count"=20000', 'max_flow_count"=50']}
 - {check: overlay.datapath.flows, host: c1, item: agent.settings, expect: warn, replace: ['max_flow_count"=20000', 'max_flow_count"=60']}
 - {check: overlay.datapath.flows, host: c1, item: overlay.datapath, expect: unknown}

@@ -14,16 +14,18 @@ listening() {
 }
 
 #:: zookeeper_config
-# zookeeper_config: the file that the running server was started with, else the first of the usual ones.
+# zookeeper_config: the file that the running server was started with, else the first of the usual ones, else that of a server in a container.
 zookeeper_config() {
   c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)
+  c_name=''
   for c_file in $c_text; do
     c_text=$(tr '\000' '\n' <"$c_file" | sed -n '/QuorumPeerMain$/{n;p;}')
+    [ ! -f "${c_file%cmdline}root$c_text" ] || c_name=${c_file%cmdline}root$c_text
     [ -f "$c_text" ] && [ -r "$c_text" ] || continue
     printf '%s\n' "$c_text"
     return 0
   done
-  first_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg
+  first_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg ${c_name:+"$c_name"}
 }
 
 #:: zookeeper_port

@@ -8,6 +8,7 @@ from collections import Counter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
+from .. import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
@@ -26,6 +27,7 @@ class EnsembleServer(HostEntry):
         bool | None,
         "Whether another server has the same number and this one is not the server that the configuration gives it to.",
     ]
+    loopback: Annotated[str, "The loopback address that its own server line resolves to on this host; empty if it does not."]
 
 
 class ZookeeperConfigFacts(TypedDict):
@@ -50,7 +52,7 @@ def build(fleet: Fleet) -> Lists:
     common = _common_server_list(fleet, servers)
     id_counts = Counter(host.zookeeper_config["my_id"] for host in servers)
     entries = [_ensemble_server(fleet, host, common, id_counts) for host in servers]
-    return {"ensemble_servers": (entries, about("known", "", ("zookeeper.config",)))}
+    return {"ensemble_servers": (entries, about("known", "", ("zookeeper.config", "underlay.names")))}
 
 
 def zookeeper_hosts(fleet: Fleet) -> list[Host]:
@@ -110,6 +112,7 @@ def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_co
         "voters": None,
         "same_list": _is_same_list(fleet, lines, common),
         "common_ids": _ids(common),
+        "loopback": _own_loopback_address(host),
         "reason": None,
     }
     if my_id is not None:
@@ -127,6 +130,23 @@ def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_co
     else:
         entry["my_id_listed"] = any(line.id == str(my_id) for line in lines)
     return entry
+
+
+def _own_loopback_address(host: Host) -> str:
+    """The loopback address on which the server takes votes, because its own name resolves to it. Empty if it does not."""
+    own_lines = [server for server in configured_servers(host) if server["id"] == host.zookeeper_config["my_id"]]
+    if not own_lines or _listens_for_others(host):
+        return ""
+    for lookup in host.facts["names"] or ():
+        is_own_line = lookup["name"].partition(".")[0] == own_lines[0]["host"].partition(".")[0]
+        if is_own_line and lookup["addresses"] and ip.is_loopback(lookup["addresses"][0]):
+            return lookup["addresses"][0]
+    return ""
+
+
+def _listens_for_others(host: Host) -> bool:
+    """Whether the name does no harm: the server is alone, or is part of the ensemble anyway, as with quorumListenOnAllIPs."""
+    return len(configured_servers(host)) < 2 or host.zookeeper["mode"] in ("leader", "follower", "observer")
 
 
 def _ids(lines: _ServerList | None) -> list[str] | None:

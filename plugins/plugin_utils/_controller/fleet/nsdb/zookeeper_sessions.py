@@ -12,7 +12,7 @@ from .. import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
-from ..last_errors import remedy_for
+from ..log_meanings import remedy_for
 from ..round_two import NO_SECOND_ROUND
 from .zookeeper import NO_SERVER
 from .zookeeper_config import configured_servers, zookeeper_hosts
