@@ -812,8 +812,8 @@ checks:
     guide: [G11]
     subjects: facts.clock
     subject: {kind: host}
-    skip_when: (known(daemon) and not known(sources)) or facts.host.name in fleet.time_servers
-    skip_reason: the time daemon lists no sources, or this host is the time server for the others
+    skip_when: daemon_stopped or (known(daemon) and not known(sources)) or facts.host.name in fleet.time_servers
+    skip_reason: no time daemon is running or lists its sources, or this host is the time server for the others
     fails_when: >-
       count(one.answered > 0 and (not known(one.stratum) or one.stratum < 16) for one in sources) < 1
       and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))

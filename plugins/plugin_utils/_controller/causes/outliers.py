@@ -37,7 +37,8 @@ _WORTH_REPORTING = 0.45
 _WORTH_A_LOOK = 0.1  # among the first few peers; below this, more peers would not make it worth telling
 _CHANGED = 0.9  # for a setting that was different in the last healthy run
 _SAME_SUBSYSTEM = 0.6  # factor for each further line about one subsystem
-_UNRELATED = 0.6  # factor for a subsystem that has little to do with the effect
+_UNRELATED = 0.5  # factor for a subsystem that has little to do with the effect
+_AGREEMENT = 0.8  # the share of the peers that must have one value before another one is odd
 _FEWEST_PEERS = 2  # if two hosts differ, either may be the odd one
 _MASKED = "***"
 _WEIGHTS = {"state": 0.7, "kernel log": 0.95, "log": 0.65, "load": 0.45, "seen": 0.4}  # all others: 1
@@ -62,17 +63,19 @@ _NETWORK = (
     *("underlay.link", "underlay.ip_", "underlay.kernel", "underlay.resources"),
 )
 _MACHINE = (*_RESOURCES, *_NETWORK)
-_AGENT = ("agent", "datapath", "upcalls")
+_DATAPATH = ("datapath", "upcalls", "agent.log", "agent.settings")
+_AGENT = ("agent", *_DATAPATH)
 # What an effect depends on, by the start of its check's ID. The first match wins.
 _DEPENDS_ON = {
-    "agent.process": (*_RESOURCES, *_AGENT, "kernel", "underlay.kernel"),
+    # An agent also exits when its network cards let it lose ZooKeeper.
+    "agent.process": (*_RESOURCES, *_AGENT, "kernel", "underlay.kernel", "link_settings", "bonds"),
     "api.process": (*_RESOURCES, "api", "agent", "sockets"),
     "cassandra.process": (*_RESOURCES, "cassandra", "agent", "sockets"),
     "zookeeper.process": (*_RESOURCES, "zookeeper", "agent", "sockets"),
-    "overlay.datapath": (*_RESOURCES, *_AGENT, "link", "kernel", "underlay.ip_link", "underlay.kernel", "processes"),
-    "overlay.tunnel": (*_MACHINE, *_AGENT, "sockets"),
+    "overlay.datapath": (*_RESOURCES, *_DATAPATH, "link", "kernel", "underlay.ip_link", "underlay.kernel", "processes"),
+    "overlay.tunnel": (*_MACHINE, *_DATAPATH, "sockets"),
     "underlay": _MACHINE,
-    "bgp": (*_MACHINE, "bgp", "agent"),
+    "bgp": (*_MACHINE, "bgp", "agent.log"),
 }
 
 
@@ -247,11 +250,12 @@ class _Peers:
             return 0.0
         if place.name and _is_measurement(place, value, peer_values):
             score = _distance(value, peer_values) * len(peer_values) / total
+        elif place.name and _varies_harmlessly(peer_values):
+            return 0.0
         else:
             counts = Counter(peer_values).values() if place.name else [len(peer_values)]
             majority = max([lacking, *counts])
-            # The more the peers vary among themselves, the less another variant means.
-            score = math.log((total + 1) / (agreeing + 0.5), 2 * (total + 1)) * (majority / total) ** 2
+            score = math.log((total + 1) / (agreeing + 0.5), 2 * (total + 1)) * majority / total
         # Few peers count only a little less than many: a ZooKeeper server has just two.
         weight = _WEIGHTS.get(_kind(place), 1.0) * total / (total + 0.6)
         if value is None:
@@ -260,6 +264,11 @@ class _Peers:
             return score * weight
         prevalence = min(1, 2 * total / len(self.values[Place(place.path)]))
         return score * weight * prevalence
+
+
+def _varies_harmlessly(peer_values: Sequence[Any]) -> bool:
+    """Whether the peers work with different values, so that one more means nothing."""
+    return max(Counter(peer_values).values(), default=0) < _AGREEMENT * len(peer_values)
 
 
 def _is_measurement(place: Place, value: Any, peer_values: Sequence[Any]) -> bool:

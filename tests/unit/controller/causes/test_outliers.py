@@ -98,6 +98,8 @@ def test_what_proves_nothing_is_left_out() -> None:
     assert _lines({mtu: 1400}, {mtu: 1500}, peers=1) == []
     assert _lines({setting: "***"}, {setting: "zk1"}) == []
     assert _lines({ratio: 0.7}, {ratio: 0.6}) == []
+    by_host = {"odd": 1, "a": 2, "b": 2, "c": 3}
+    assert outliers.differences(["odd"], list("abc"), [], lambda host, _only: _features({mtu: str(by_host[host])})) == ()
     assert _lines({line: "reset"}, {line.parent: True})
     assert _lines({line: ""}, {line.parent: True}) == []
 

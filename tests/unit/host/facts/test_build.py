@@ -91,6 +91,7 @@ def test_a_complete_host() -> None:
         "timezone": "JST",
         "epoch_s": 1437613933,
         "daemon": "ntpd",
+        "daemon_stopped": False,
         "synced": True,
         "source": "203.0.113.20",
         "stratum": 3,
