@@ -516,6 +516,23 @@ ansible_facts:
                 last_epoch_s: {description: 'Time of the last occurrence, in seconds since 1970-01-01 UTC.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                 message: {description: The latest message., type: str}
+            datapath:
+              description: What the datapath and the path of packets logged in the last hour, by message.
+              type: list
+              elements: dict
+              contains: &id004
+                name: {description: 'The signature of a known message; otherwise its first words, with # for numbers and
+                    IDs.', type: str}
+                signature: {description: ID of a known message; null for other messages., type: str}
+                level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+                message: {description: 'The last occurrence, limited to 300 characters.', type: str}
+                exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
+                count: {description: Number of occurrences in the ten minutes up to the last one., type: int}
+                span_s: {description: 'Time between the first and the last of those, in seconds.', type: float}
+                interval_s: {description: 'Median time between them, in seconds. Occurrences within one second count as
+                    one.', type: float}
+                age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
+                  type: float}
         names:
           description: Lookups of the host's own name, then of the server names in its configuration.
           type: list
@@ -523,7 +540,7 @@ ansible_facts:
           contains:
             name: {description: The name., type: str}
             own: {description: Whether it is the host's own name., type: bool}
-            resolves: {description: Whether the name resolves on this host., type: bool}
+            resolves: {description: Whether the name resolves on this host; null if the lookup timed out., type: bool}
             addresses: {description: The addresses it resolves to., type: list, elements: str}
         files:
           description: Configuration and log files of MidoNet and its dependencies.
@@ -599,12 +616,14 @@ ansible_facts:
                 a request to stop. Null if it has not ended.', type: str}
             ended_age_s: {description: 'Time since it ended, in seconds.', type: float}
             jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
+            last_output: {description: The last lines on stderr of a start that failed; null while an agent is running.,
+              type: str}
             session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
                 if the log does not cover that hour., type: bool}
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
-              contains: &id003
+              contains: &id005
                 files: {description: The logs that were read; empty when the record does not show their names., type: list,
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
@@ -640,7 +659,7 @@ ansible_facts:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
                   elements: dict
-                  contains:
+                  contains: &id003
                     file: {description: The log file that contains it., type: str}
                     age_s: {description: 'Age of the entry, in seconds.', type: float}
                     level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
@@ -648,7 +667,18 @@ ansible_facts:
                     logger: {description: Name of the logger., type: str}
                     message: {description: 'The message, limited to 160 characters.', type: str}
                     signature: {description: ID of a known message; null for other messages., type: str}
-                    stack: {description: The first lines of its stack trace., type: list, elements: str}
+                    stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list,
+                      elements: str}
+                last_burst:
+                  description: The first five different errors in the minute up to the last error, oldest first.
+                  type: list
+                  elements: dict
+                  contains: *id003
+                messages:
+                  description: Warnings, errors and known messages of the last hour, grouped by message.
+                  type: list
+                  elements: dict
+                  contains: *id004
             packages:
               description: Installed MidoNet packages; null when they were not read.
               type: list
@@ -825,7 +855,7 @@ ansible_facts:
             log:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
-              contains: *id003
+              contains: *id005
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}

@@ -199,8 +199,9 @@ SCRIPT: str = (
     "c_1='if command -v dpkg-query >/dev/null 2>&1\nthen dpkg-query -W -f '\\''${Package} ${Version} ${db:Status-Abbrev}\\n'\\'' '\\''midol"
     "man*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nelse rpm -qa --qf '\\''%{NAME} %{VERSION}-%{RELEASE} installed\\n'\\'' '"
     "\\''midolman*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nfi'\n"
-    "c_2='for file in /etc/midolman/midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do\n  "
-    '[ -e "$file" ] || continue\n  section "$file"\n  cat "$file"\n  echo\ndone\'\n'
+    "c_2='root=$(service_root '\\''org[.]midonet[.]'\\'' /etc/midolman/midolman.conf /etc/midonet/midonet.conf)\nfor file in /etc/midolman/"
+    'midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do\n  [ -e "$root$file" ] || continue'
+    '\n  section "$file"\n  cat "$root$file"\n  echo\ndone\'\n'
     "c_3='command -v mn-conf >/dev/null 2>&1 || exit 127\nwhich=default\nfor file in /etc/midonet_host_id.properties /etc/midolman/host_uui"
     'd.properties; do\n  [ ! -s "$file" ] || which=local\ndone\nsection "$which"\nif [ "$which" = local ]\nthen mn-conf dump -h local\nelse'
     " mn-conf dump -t default\nfi | grep -v _description'\n"
@@ -216,11 +217,13 @@ SCRIPT: str = (
     'NF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n/var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midon'
     'etrc \\\n/var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do\n[ ! -e "$file" ] || set -- "$@" "$file"\ndone\n[ $# -eq 0 ] || sta'
     't -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
-    'c_5=\'cat "$(first_file /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)"\'\n'
-    'c_6=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nfile=/var/log/midolman/upstart-stderr.log\n[ -f "$file" ] || { echo "cannot open '
-    '$file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\'\n'
-    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 60000 '\\''event[.]agent[.]'\\'' /var/log/midolman/midolman.log /var/log/mid"
-    "olman/midolman.event.log'\n"
+    'c_5=\'root=$(service_root \'\\\'\'org[.]midonet[.]\'\\\'\' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\ncat "$'
+    '(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"\'\n'
+    "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfile=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman/upsta"
+    'rt-stderr.log\n[ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\''
+    '\n'
+    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman\nlog_"
+    'records 60000 \'\\\'\'event[.]agent[.]\'\\\'\' "$logs/midolman.log" "$logs/midolman.event.log"\'\n'
     "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\n[ ! -f /var/log/midolman/midolman.metrics.log ] ||\n  tail -c 400000 /var/log/midolman/m"
     "idolman.metrics.log | grep -E '\\''htbDrops|packetsOnHold|packetQueue'\\'' | tail -n 60'\n"
     "c_9_legacy='ask_api 8080'\n"
@@ -229,9 +232,10 @@ SCRIPT: str = (
     "c_10='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
     '/logback.xml "$HOME/.midonetrc"; do\n  [ -e "$file" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' '
     '"$file"\n  echo\ndone\'\n'
-    "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''event[.]api[.]Nsdb'\\'' /var/log/midonet-cluster/midonet-cluster"
-    '.log /var/log/midonet-cluster/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomca'
-    't*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
+    "c_11='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]lusterNode'\\'' /var/log/midonet-cluster)/var/log/midonet-c"
+    'luster\nlog_records 40000 \'\\\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/mi'
+    'donet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>'
+    '/dev/null | head -n 1)"\'\n'
     'c_12=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
     'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
     '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
@@ -246,15 +250,16 @@ SCRIPT: str = (
     'c_19=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\nawk \'\\\'\'NR <= 1000 '
     "|| /^Displayed|^Total/ {\nprint\nnext\n}\n/ 32768 / {\nif (/^ /) print before\nprint\n}\n{ before = $0 }\n'\\''\ndone'\n"
     'c_20=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
-    'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nlog_records 30000 \'\\\'\'NOTIFICATION|OPEN receipt failed|[Ee]rror|MD5|MAXPFX|[Cc'
-    ']onnect failed|not properly setup|No AFI\'\\\'\' "$@"\'\n'
-    'c_21=\'file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\ncat "$file" || exit 1\necho\nsection envir'
-    'onment\n[ ! -r "${file%/*}/cassandra-env.sh" ] || cat "${file%/*}/cassandra-env.sh"\'\n'
+    'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nwords=\'\\\'\'NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]\'\\\''
+    '\'\nlog_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"\'\n'
+    'c_21=\'root=$(service_root \'\\\'\'[C]assandraDaemon\'\\\'\' /etc/cassandra)\nfile=$(first_file "$root/etc/cassandra/cassandra.yaml" "'
+    '$root/etc/cassandra/conf/cassandra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] ||'
+    ' cat "${file%/*}/cassandra-env.sh"\'\n'
     "c_22='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
     "c_23='nodetool status'\n"
     'c_24=\'for word in info tpstats describecluster; do\n  section "$word"\n  nodetool "$word"\ndone\'\n'
-    'c_25=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nlog_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_fil'
-    'e /var/log/cassandra/system.log /var/log/cassandra/cassandra.log)"\'\n'
+    "c_25='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
+    'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
     "c_26='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
     "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_27_legacy='show_datapath --show-dp --dump-dp'\n"
@@ -344,9 +349,10 @@ SCRIPT: str = (
     "c_45='date '\\''+%s %z %Z'\\'''\n"
     "c_46='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
-    '&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\ncat /proc/[0-9]*/comm 2>/dev/'
-    'null | grep -x -E \'\\\'\'chronyd|ntpd|openntpd|phc2sys\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timeda'
-    "tectl >/dev/null 2>&1 && timedatectl status; }'\n"
+    "&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\n[ -r /proc/1/stat ] || echo '"
+    "\\''processes of other users are hidden (hidepid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|"
+    'phc2sys|systemd-timesyn\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedat'
+    "ectl status; }'\n"
     "c_47='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
@@ -366,8 +372,8 @@ SCRIPT: str = (
     'et/ipv4/ip_no_pmtu_disc \\\n/proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ipfrag_high_thresh /proc/sys/net/ipv4/tcp_tw_rec'
     'ycle \\\n/proc/sys/net/core/netdev_max_backlog /proc/sys/net/core/somaxconn /proc/sys/net/core/rmem_max \\\n/sys/class/net/metadata/ad'
     "dr_assign_type\nsection swapped\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '"
-    '\\\'\'^VmSwap:.*[1-9]\'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
-    'nd##*/}"\ncat "$bond"\ndone\'\n'
+    "\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H '\\''^State:.[TD] '\\'' /proc/[0-9]*/status\nfor bond in /pro"
+    'c/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##*/}"\ncat "$bond"\ndone\'\n'
     "c_51='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
@@ -387,20 +393,20 @@ SCRIPT: str = (
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
     "c_55='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
     "net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_56='file=$(zookeeper_config)\n"
+    "c_56='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
-    'cConfigFile)\n[ -z "$servers" ] || cat "$servers"\necho\nsection myid\ncat "$(setting dataDir)/myid"\'\n'
+    'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
     "c_57='printf ruok | say $(zookeeper_at)'\n"
     "c_58='printf srvr | say $(zookeeper_at)'\n"
     "c_59='printf mntr | say $(zookeeper_at)'\n"
     "c_60='printf isro | say $(zookeeper_at)'\n"
     "c_61='printf cons | say $(zookeeper_at)'\n"
     "c_62='printf conf | say $(zookeeper_at)'\n"
-    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlog_records 40000 '\\''Refusing session'\\'' /var/log/zookeeper/zookeeper*.log /var/log"
-    '/zookeeper/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/s'
-    'bin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE T'
-    'ERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_scor'
-    "e_adj; } 2>/dev/null\nnl='\n'\n"
+    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
+    'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
+    '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
+    'ENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nun'
+    "set ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null\nnl='\n'\n"
     'c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n'
     'c_mark() {\nprintf \'\\n==%s %s\\n\' "$nonce" "$*"\n}\n'
     'c_work() {\nexec 3>&-\n(\n'
@@ -512,6 +518,10 @@ SCRIPT: str = (
     'ntinue\nprintf %s "$1" | (cd / && exec "$c_name" -E -S -)\nreturn\ndone\necho \'Python is not installed\' >&2\nreturn 69\n}\n'
     'together() {\n'
     'c_one=$1\nshift\ncase $# in\n0) eval "$c_one" </dev/null ;;\n*) together "$@" | { eval "$c_one" </dev/null; cat; } ;;\nesac\n}\n'
+    'service_root() {\n'
+    'c_name=$1\nshift\nfor c_file in "$@"; do\n[ ! -e "$c_file" ] || return 0\ndone\n'
+    'c_text=$(grep -sl "$c_name" /proc/[0-9]*/cmdline)\nfor c_one in $c_text; do\nfor c_file in "$@"; do\n[ -e "${c_one%cmdline}root$c_file'
+    '" ] || continue\necho "${c_one%cmdline}root"\nreturn 0\ndone\ndone\n}\n'
     'is_loaded() {\n[ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"\n}'
     '\n'
     'keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n'
@@ -528,12 +538,13 @@ SCRIPT: str = (
     'before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] '
     '[0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n}\nwanted = head ~ /(^|[ :\\[])('
     'ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nif (wanted && oldest != "" && time(text) != "" && digits(time'
-    '(text)) < oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n}\nbefore '
-    '= head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) first = whole ? torn : n'
-    '\ni = n\nwhile (i > first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif'
-    ' (left) from = i <= n ? time(line[i]) : "?"\nelse if (!cut) from = since\nelse if (from == "") from = "?"\nelse if (oldest != "" && di'
-    'gits(from) < oldest) from = since\nprintf "### %s%s\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n'
-    '\'\ndone\n[ -n "$c_text" ] || echo "no log: $*" >&2\n}\n'
+    '(text)) < oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if '
+    '(wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nkeep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : '
+    '""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) first = whole ? torn : n\ni = n\nwhile (i > first && (kept += length(line[i'
+    ']) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left) from = i <= n ? time(line[i]) : "?"\nelse i'
+    'f (!cut) from = since\nelse if (from == "") from = "?"\nelse if (oldest != "" && digits(from) < oldest) from = since\nprintf "### %s%s'
+    '\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\ndone\n[ -n "$c_text" ] || echo "no log: $*" >&2'
+    '\n}\n'
     'c_memory() {\n'
     'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
     'vailable:)\n'
@@ -629,9 +640,11 @@ SCRIPT: str = (
     't)\n}\nEND {\nfor (i = 1; i < wanted && found[i] == ""; i++) ;\nif (found[i] == "") i = 1\nprint (found[i] == "" ? "127.0.0.1" : found'
     "[i]), port[i]\n}\n'\n}\n"
     'zookeeper_config() {\n'
-    "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\nfor c_file in $c_text; do\n"
-    'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprin'
-    'tf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg\n}\n'
+    "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\n"
+    "c_name=''\nfor c_file in $c_text; do\n"
+    'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ ! -f "${c_file%cmdline}root$c_text" ] || c_name=${c_'
+    'file%cmdline}root$c_text\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprintf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /et'
+    'c/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg ${c_name:+"$c_name"}\n}\n'
     'zookeeper_port() {\nfor c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do\n[ -f "$c_fi'
     'le" ] && [ -r "$c_file" ] || continue\nsed -n \'\ns/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\ns/^[[:s'
     'pace:]]*server\\.[0-9][^;]*;\\(.*:\\)\\{0,1\\}\\([0-9][0-9]*\\)[[:space:]]*$/\\2/p\' "$c_file" | tail -n 1 | grep . && return\nbreak\n'
