@@ -36,7 +36,7 @@ FIGURES = {
 }
 
 
-def _builds(commit: str, directory: Path) -> dict[str, Path]:
+def builds(commit: str, directory: Path) -> dict[str, Path]:
     """Paths of collections by the name of the build."""
     target = directory / "other" / COLLECTION
     target.mkdir(parents=True)
@@ -47,7 +47,7 @@ def _builds(commit: str, directory: Path) -> dict[str, Path]:
     return {commit: directory / "other", "this tree": ROOT / ".build"}
 
 
-def _record(directory: Path, hosts: int, given: argparse.Namespace) -> Path:
+def generated_record(directory: Path, hosts: int, given: argparse.Namespace) -> Path:
     path = directory / f"{hosts} hosts"
     command = [sys.executable, str(ROOT / "testbed/simulator/generate.py"), "--hosts", str(hosts), "--out", str(path)]
     command += ["--generation", given.generation, "--seed", str(given.seed)]
@@ -68,7 +68,7 @@ def _bytes(record: Path) -> int:
     return sum(path.stat().st_size for path in record.rglob("*") if path.is_file())
 
 
-def _measure(collections: Path, record: Path, directory: Path, live: bool) -> dict[str, float]:
+def measure(collections: Path, record: Path, directory: Path, live: bool) -> dict[str, float]:
     with tempfile.TemporaryDirectory(dir=directory) as copy:
         _raw_copy(record, Path(copy))
         before = _bytes(Path(copy))
@@ -166,15 +166,15 @@ def main() -> int:
         parser.error("name a commit")
     with tempfile.TemporaryDirectory(prefix="versus-") as name:
         directory = Path(name)
-        builds = _builds(given.commit, directory)
+        paths = builds(given.commit, directory)
         sizes = given.hosts or ([] if given.record else [300])
-        for record in [*given.record, *(_record(directory, hosts, given) for hosts in sizes)]:
+        for record in [*given.record, *(generated_record(directory, hosts, given) for hosts in sizes)]:
             turns = [
-                {build: _measure(path, record, directory, given.live) for build, path in builds.items()} for _unused in range(given.repeat)
+                {build: measure(path, record, directory, given.live) for build, path in paths.items()} for _unused in range(given.repeat)
             ]
-            print(f"{record.name:<22}" + "".join(f"{build:>12}" for build in builds) + f"{'ratio':>8}")
+            print(f"{record.name:<22}" + "".join(f"{build:>12}" for build in paths) + f"{'ratio':>8}")
             for figure, words in FIGURES.items():
-                old, new = (min(turn[build][figure] for turn in turns) for build in builds)
+                old, new = (min(turn[build][figure] for turn in turns) for build in paths)
                 print(f"  {words:<20}{old:>12.1f}{new:>12.1f}" + (f"{old / new:>8.1f}" if new else ""), flush=True)
     return 0
 

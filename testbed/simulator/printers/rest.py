@@ -19,7 +19,7 @@ _ZONES = _EDGES = 64
 _BRIDGES = 500
 _HOSTS = 1000
 _REQUESTS = 1500
-_UNSET_FLAG = re.compile(r'"[A-Za-z]*":false,')
+_UNSET_FLAG = re.compile(r'"[A-Za-z]*":(?:false|\[\]),')
 _HOSTS_WITH_TAPS = 500
 _LINK = re.compile(r'"https?://[^"]*"')
 _PASSWORD = re.compile(r'("password":)"[^"]*"')

@@ -155,7 +155,6 @@ def _why_failed(status: Optional[int], body: Parsed[T]) -> str:
 def _with_parent(objects: List[T], path_groups: Mapping[str, Optional[str]]) -> List[T]:
     """The objects with the IDs from their path as fields."""
     parent = {field: uuid for field, uuid in path_groups.items() if uuid}
-    if not parent:
-        return objects
-    records = cast("list[dict[str, object]]", objects)
-    return cast("list[T]", [{**record, **parent} for record in records])
+    for record in cast("list[dict[str, object]]", objects):
+        record.update(parent)
+    return objects

@@ -30,9 +30,12 @@ class _Element(NamedTuple):
 
 def read(text: str, convert: Callable[[Record], Optional[T]]) -> Parsed[List[T]]:
     """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
+    if text.strip() == "[]":
+        return Parsed(OK, [])
     with contextlib.suppress(ValueError):
         streamed: List[Any] = list(map(convert, _json.each_object(text)))
-        if len(streamed) > 1 and None not in streamed:  # a single object may be an error
+        may_be_error = len(streamed) == 1 and '"message"' in text
+        if None not in streamed and not may_be_error:
             return Parsed(OK, streamed)
     content = _json.read(text)
     elements = _elements(content)

@@ -153,8 +153,8 @@ def _client_error(text: str) -> Optional[str]:
 
 
 def _rules_of_group(columns: Dict[str, Any], _identity: str) -> List[Rule]:
-    rules = columns.get("security_group_rules") or []
-    return parse_rules(json.dumps(rules)).data
+    rules = _json.get_objects(columns, "security_group_rules")
+    return [_rule(rule, rule["id"]) for rule in rules if _json.get_str(rule, "id")]
 
 
 def _rule(columns: Dict[str, Any], identity: str) -> Rule:

@@ -13,12 +13,12 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, TypedDict
+from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, cast
 
 from ..annotated import Annotated
 from . import _rest
 from ._json import get_bool, get_int, get_lower, get_object, get_objects, get_str, get_strings
-from ._parsed import Parsed
+from ._parsed import Parsed, blank
 
 
 class Chain(TypedDict):
@@ -91,14 +91,6 @@ _INVERSIONS = {
     "invTraversedDevice": "traversed_device",
     "condInvert": "all",
 }
-_KNOWN_FIELDS = frozenset(_INVERSIONS).union(
-    """
-    id chainId position type uri properties meterName action flowAction natTargets jumpChainId jumpChainName fragmentPolicy
-    dlType dlSrc dlSrcMask dlDst dlDstMask vlan noVlan nwProto nwTos nwSrcAddress nwSrcLength nwDstAddress nwDstLength tpSrc tpDst
-    ipAddrGroupSrc ipAddrGroupDst icmpDataSrcIpAddress icmpDataSrcIpLength icmpDataDstIpAddress icmpDataDstIpLength
-    inPorts outPorts portGroup inPortGroup outPortGroup traversedDevice matchNwDstRewritten matchForwardFlow matchReturnFlow
-    """.split()
-)
 
 
 def parse(text: str) -> Parsed[List[Chain]]:
@@ -123,45 +115,31 @@ def _rule(record: _rest.Record) -> Optional[Rule]:
     kind = get_str(record, "type")
     if kind is None or not ("chainId" in record or "position" in record):
         return None
+    rule = {**_UNSET, "type": kind.lower()}
+    # A large cloud has a hundred thousand rules, and each sets only a few fields.
+    for name in record.keys() & _READERS.keys():
+        field, read = _READERS[name]
+        rule[field] = read(record, name)
     targets = get_objects(record, "natTargets")
-    return Rule(
-        id=get_str(record, "id"),
-        chain=get_str(record, "chainId"),
-        position=get_int(record, "position"),
-        type=kind.lower(),
-        ether_type=_unsigned(get_int(record, "dlType"), 16),
-        source_mac=_masked_mac(record, "dlSrc"),
-        destination_mac=_masked_mac(record, "dlDst"),
-        vlan=_rest.positive(record, "vlan"),
-        untagged=get_bool(record, "noVlan"),
-        protocol=_unsigned(get_int(record, "nwProto"), 8),
-        tos=_unsigned(get_int(record, "nwTos"), 8),
-        fragments=get_lower(record, "fragmentPolicy"),
-        source=_rest.prefix(record, "nwSrcAddress", "nwSrcLength"),
-        destination=_rest.prefix(record, "nwDstAddress", "nwDstLength"),
-        source_ports=_port_range(record, "tpSrc"),
-        destination_ports=_port_range(record, "tpDst"),
-        source_group=get_str(record, "ipAddrGroupSrc"),
-        destination_group=get_str(record, "ipAddrGroupDst"),
-        quoted_source=_rest.prefix(record, "icmpDataSrcIpAddress", "icmpDataSrcIpLength"),
-        quoted_destination=_rest.prefix(record, "icmpDataDstIpAddress", "icmpDataDstIpLength"),
-        in_ports=get_strings(record, "inPorts"),
-        out_ports=get_strings(record, "outPorts"),
-        port_group=get_str(record, "portGroup"),
-        in_port_group=get_str(record, "inPortGroup"),
-        out_port_group=get_str(record, "outPortGroup"),
-        traversed_device=get_str(record, "traversedDevice"),
-        destination_rewritten=get_bool(record, "matchNwDstRewritten"),
-        forward_flow=get_bool(record, "matchForwardFlow"),
-        return_flow=get_bool(record, "matchReturnFlow"),
-        inverted=sorted(_INVERSIONS[key] for key in _INVERSIONS.keys() & record.keys() if record[key] is True),
-        jump_chain=get_str(record, "jumpChainId"),
-        targets=[_target_addresses(target) for target in targets],
-        target_ports=[_target_ports(target) for target in targets],
-        # The first version of the media type leaves flowAction empty.
-        action=get_lower(record, "flowAction") or get_lower(record, "action"),
-        other=sorted(name for name in record.keys() - _KNOWN_FIELDS if record[name]),
-    )
+    rule["targets"] = [_target_addresses(target) for target in targets]
+    rule["target_ports"] = [_target_ports(target) for target in targets]
+    # The first version of the media type leaves flowAction empty.
+    rule["action"] = get_lower(record, "flowAction") or get_lower(record, "action")
+    rule["inverted"] = sorted(_INVERSIONS[name] for name in record.keys() & _INVERSIONS.keys() if record[name] is True)
+    rule["other"] = sorted(name for name in record.keys() - _KNOWN_FIELDS if record[name])
+    return cast(Rule, rule)
+
+
+def _ether_type(record: _rest.Record, name: str) -> Optional[int]:
+    return _unsigned(get_int(record, name), 16)
+
+
+def _byte(record: _rest.Record, name: str) -> Optional[int]:
+    return _unsigned(get_int(record, name), 8)
+
+
+def _network(record: _rest.Record, name: str) -> Optional[str]:
+    return _rest.prefix(record, name, name.replace("Address", "Length"))
 
 
 def _unsigned(number: Optional[int], bits: int) -> Optional[int]:
@@ -188,3 +166,45 @@ def _target_addresses(target: Dict[str, Any]) -> str:
 
 def _target_ports(target: Dict[str, Any]) -> List[int]:
     return [get_int(target, "portFrom") or 0, get_int(target, "portTo") or 0]
+
+
+# By the API's name: our field, and how to read it.
+_READERS: Dict[str, Tuple[str, Callable[[_rest.Record, str], Any]]] = {
+    "id": ("id", get_str),
+    "chainId": ("chain", get_str),
+    "position": ("position", get_int),
+    "dlType": ("ether_type", _ether_type),
+    "dlSrc": ("source_mac", _masked_mac),
+    "dlDst": ("destination_mac", _masked_mac),
+    "vlan": ("vlan", _rest.positive),
+    "noVlan": ("untagged", get_bool),
+    "nwProto": ("protocol", _byte),
+    "nwTos": ("tos", _byte),
+    "fragmentPolicy": ("fragments", get_lower),
+    "nwSrcAddress": ("source", _network),
+    "nwDstAddress": ("destination", _network),
+    "tpSrc": ("source_ports", _port_range),
+    "tpDst": ("destination_ports", _port_range),
+    "ipAddrGroupSrc": ("source_group", get_str),
+    "ipAddrGroupDst": ("destination_group", get_str),
+    "icmpDataSrcIpAddress": ("quoted_source", _network),
+    "icmpDataDstIpAddress": ("quoted_destination", _network),
+    "inPorts": ("in_ports", get_strings),
+    "outPorts": ("out_ports", get_strings),
+    "portGroup": ("port_group", get_str),
+    "inPortGroup": ("in_port_group", get_str),
+    "outPortGroup": ("out_port_group", get_str),
+    "traversedDevice": ("traversed_device", get_str),
+    "matchNwDstRewritten": ("destination_rewritten", get_bool),
+    "matchForwardFlow": ("forward_flow", get_bool),
+    "matchReturnFlow": ("return_flow", get_bool),
+    "jumpChainId": ("jump_chain", get_str),
+}
+_KNOWN_FIELDS = frozenset(_READERS).union(
+    _INVERSIONS,
+    """
+    type uri properties meterName action flowAction natTargets jumpChainName
+    dlSrcMask dlDstMask nwSrcLength nwDstLength icmpDataSrcIpLength icmpDataDstIpLength
+    """.split(),
+)
+_UNSET: Dict[str, Any] = {**blank(Rule), "in_ports": [], "out_ports": []}

@@ -135,6 +135,14 @@ def _service(value: Any) -> tuple[int, int | None] | None:
     return _IP_PROTOCOLS[protocol], int(port) if port else None
 
 
+def service(text: str) -> tuple[int, int | None]:
+    """A module's option in the form of midonet_service. Raises UserError."""
+    try:
+        return _service(text) or (_IP_PROTOCOLS["icmp"], None)
+    except _InvalidValue as error:
+        raise UserError(f"service must be {error}, not {text!r}") from None
+
+
 def _is_port(text: str) -> bool:
     return text.isdigit() and 0 < int(text) < 65536
 

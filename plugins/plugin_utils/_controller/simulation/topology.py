@@ -108,6 +108,10 @@ class VirtualTopology:
         """Whether the list at this path of the API was read in full."""
         return path in self._complete
 
+    @property
+    def lists_read(self) -> int:
+        return len(self._complete)
+
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
             raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)

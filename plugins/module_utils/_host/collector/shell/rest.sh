@@ -198,7 +198,7 @@ rest_rules() {
   while rest_within /chains/ID/rules "$c_chains" collection.Rule-v2 >/dev/null; do
     c_rules=$rest_answers
     # Most of a rule is fields that are not set.
-    printf '%s\n' "$c_rules" | rest_lean | sed 's/"[A-Za-z]*":false,//g'
+    printf '%s\n' "$c_rules" | rest_lean | sed 's/"[A-Za-z]*":false,//g; s/"[A-Za-z]*":\[\],//g'
     rest_within /ip_addr_groups/ID/ip_addrs "$(c_references 'ipAddrGroup[SD][a-z]*')" collection.IpAddrGroupAddr-v1
     rest_within /port_groups/ID/ports "$(c_references '[a-zP]*ortGroup')" collection.PortGroupPort-v1
     c_chains=$(c_references jumpChainId)

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from ...simulation import Fate, Packet, Reason, simulate
 from ...simulation.dhcp import settings_for
-from ...simulation.packet import ARP, ARP_REQUEST, BROADCAST_MAC, ECHO_REQUEST, ICMP, METADATA_ADDRESS, contains, network
+from ...simulation.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, METADATA_ADDRESS, contains, network
 from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Subnet
 from .. import drops, names
 from ..ends import is_ipv4
@@ -153,11 +153,9 @@ def _is_shared(cloud: Cloud, bridge: str, address: str) -> bool:
 def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
     """Neutron's rules never drop a VM's own ARP, and its anti-spoofing never drops the VM's own address."""
     topology = cloud.topology
-    router_port = next(iter(topology.router_ports_on(str(port["device"]))), None)
-    if router_port is None:
-        return
-    arp = Packet(mac, BROADCAST_MAC, address, str(router_port["address"]), ARP_REQUEST, ether_type=ARP)
-    ping = Packet(mac, str(router_port["mac"]), address, str(router_port["address"]), ICMP, ECHO_REQUEST)
+    # Addressed to the VM itself, the probes end right behind the inbound filters.
+    arp = Packet(mac, mac, address, address, ARP_REQUEST, ether_type=ARP)
+    ping = Packet(mac, mac, address, address, ICMP, ECHO_REQUEST)
     for probe in (arp, ping):
         ending = simulate(topology, port["id"], probe)[-1].endings[0]
         if ending.fate is not Fate.DROPPED or ending.reason is not Reason.RULE or ending.rule is None:
