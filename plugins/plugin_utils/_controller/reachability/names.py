@@ -109,11 +109,13 @@ def _without_host_bits(prefix: str) -> str:
 def conditions(topology: VirtualTopology, rule: Rule) -> str:
     """What a rule matches, such as "tcp, port 80, from 0.0.0.0/0"."""
     words = []
-    for field, value in set_fields(rule).items():
-        if field == "ether_type" and len(set_fields(rule)) > 1:
-            continue
+    fields = set_fields(rule)
+    if fields.get("ether_type") == IPV4 and len(fields) > 1:
+        del fields["ether_type"]
+    for field, value in fields.items():
         negation = "not " if field in rule["inverted"] else ""
-        words.append(negation + _condition(topology, field, value))
+        is_opcode = field == "protocol" and rule["ether_type"] == ARP
+        words.append(negation + (f"opcode {value}" if is_opcode else _condition(topology, field, value)))
     text = ", ".join(words) or "everything"
     return f"all but {text}" if "all" in rule["inverted"] else text
 

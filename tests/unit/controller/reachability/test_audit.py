@@ -22,7 +22,7 @@ def found(topology) -> list[tuple[Kind, str, list[str]]]:
     return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
 
 
-@pytest.mark.parametrize("variant", ["healthy", "snat-disabled", "blackhole-route", "routes-by-hand", "chains-by-hand", "uplink-inactive"])
+@pytest.mark.parametrize("variant", ["healthy", "snat-disabled", "blackhole-route", "routes-by-hand", "uplink-inactive"])
 def test_a_tenants_choice_is_at_most_a_note(variant):
     assert found(recorded_cloud.topology(variant)) == []
 
@@ -35,6 +35,7 @@ def test_a_tenants_choice_is_at_most_a_note(variant):
         ("router-interface-missing", Kind.NOT_MADE, "203.0.113.22 of port db1 leads nowhere", ["db1"]),
         ("floating-ip-without-dnat", Kind.NOT_MADE, "203.0.113.21 of port web1 has no DNAT rule", ["web1"]),
         ("remote-group-stale", Kind.NOT_MADE, "lacks 10.0.1.11", ["web1"]),
+        ("chains-by-hand", Kind.NOT_MADE, "chain by-hand on network alpha-web drops ARP, opcode 1, to 10.0.1.12/32", ["web2"]),
         ("chain-deleted", Kind.MISSING_CHAIN, "security group web has lost a chain", ALPHA_WEB),
         ("dhcp-disabled", Kind.DISABLED, "DHCP is disabled on subnet alpha-web", ALPHA_WEB),
         ("router-down", Kind.DISABLED, "router r-alpha is administratively down", BEHIND_ALPHA),
