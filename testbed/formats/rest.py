@@ -1,8 +1,8 @@
 """The REST API of both generations: media types, objects and errors as the real one gives them, made from plain things.
 
 Things are lists of dictionaries by kind, in the API's own field names: hosts, interfaces, bindings, tunnel_zones, members, routers, ports,
-routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, traces; bgp_peers and bgp_networks (5.x); bgps and ad_routes
-(up to 2015.06). A thing that the API shows below another one has that one's identity, whether the API shows it or not.
+routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, ip_addr_groups, ip_addrs, traces; bgp_peers and bgp_networks (5.x);
+bgps and ad_routes (up to 2015.06). A thing that the API shows below another one has that one's identity, whether the API shows it or not.
 """
 
 import json
@@ -17,8 +17,9 @@ KINDS = {
     "routers": "Router", "ports": "Port", "routes": "Route", "bridges": "Bridge", "subnets": "DhcpSubnet", "dhcp_hosts": "DhcpHost",
     "mac_ports": "MacPort", "ip_macs": "IP4Mac", "chains": "Chain", "rules": "Rule", "traces": "TraceRequest",
     "bgp_peers": "BgpPeer", "bgp_networks": "BgpNetwork", "bgps": "Bgp", "ad_routes": "AdRoute", "vteps": "VTEP",
+    "ip_addr_groups": "IpAddrGroup", "ip_addrs": "IpAddrGroupAddr",
 }  # fmt: skip
-ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces", "vteps")
+ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces", "vteps", "ip_addr_groups")
 # Objects that the API gives by their identity, but in no list of their own.
 SINGLE = ("bgps",)
 BELOW = {
@@ -28,6 +29,7 @@ BELOW = {
     ("routers", "bgp_networks"): ("bgp_networks", "routerId"), ("ports", "bgps"): ("bgps", "portId"),
     ("bgps", "ad_routes"): ("ad_routes", "bgpId"), ("bridges", "ports"): ("ports", "deviceId"), ("bridges", "dhcp"): ("subnets", "bridgeId"),
     ("bridges", "mac_table"): ("mac_ports", "bridgeId"), ("bridges", "arp_table"): ("ip_macs", "bridgeId"), ("chains", "rules"): ("rules", "chainId"),
+    ("ip_addr_groups", "ip_addrs"): ("ip_addrs", "ipAddrGroupId"),
 }  # fmt: skip
 
 # Versions of media types that are served, the one for */* first; 1 where nothing stands.

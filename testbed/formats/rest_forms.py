@@ -47,6 +47,10 @@ _ROUTE = """
 id routerId nextHopPort attributes dstNetworkAddr dstNetworkLength srcNetworkAddr srcNetworkLength=0 nextHopGateway learned type weight
 router uri@routes/{id}
 """
+_GROUP_LINKS = "addrs@ip_addr_groups/{id}/ip_addrs uri@ip_addr_groups/{id}"
+_GROUP_ADDRESS = """
+version=4 addr ipAddrGroupId ipAddrGroup@ip_addr_groups/{ipAddrGroupId} uri@ip_addr_groups/{ipAddrGroupId}/versions/4/ip_addrs/{addr}
+"""
 _TUNNEL_ZONE = "id name type uri@tunnel_zones/{id} hosts@tunnel_zones/{id}/hosts"
 _OF_SUBNET = "bridges/{bridgeId}/dhcp/{subnetPrefix}_{subnetLength}"
 
@@ -115,6 +119,8 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
     "DhcpHost": f"macAddr ipAddr name extraDhcpOpts=[]#2 uri@{_OF_SUBNET}/hosts/{{macAddr-}}",
     "MacPort": "macAddr portId vlanId#2 bridgeId uri@bridges/{bridgeId}/mac_table/{macAddr-}_{portId}",
     "IP4Mac": "ip macAddr mac uri@bridges/{bridgeId}/arp_table/{ip}_{mac-}",
+    "IpAddrGroup": f"id name {_GROUP_LINKS}",
+    "IpAddrGroupAddr": _GROUP_ADDRESS,
     "Chain": "id tenantId name uri@chains/{id} rules@chains/{id}/rules",
     "Rule": f"""
 type {_CONDITION_OLD} id chainId type action meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}
@@ -177,6 +183,8 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
     "DhcpHost": f"macAddr ipAddr name extraDhcpOpts=[] uri@{_OF_SUBNET}/hosts/{{macAddr}}",
     "MacPort": "macAddr portId vlanId uri@bridges/{bridgeId}/mac_table/{macAddr-}_{portId}",
     "IP4Mac": "ip mac uri@bridges/{bridgeId}/arp_table/{ip}_{mac-}",
+    "IpAddrGroup": f"id name ipAddrPorts=[] inboundChainId outboundChainId ruleIds=[] {_GROUP_LINKS}",
+    "IpAddrGroupAddr": _GROUP_ADDRESS,
     "Chain": "id tenantId name rules@chains/{id}/rules uri@chains/{id}",
     "Rule": f"""
 type {_CONDITION} id chainId type meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}

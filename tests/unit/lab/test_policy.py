@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 from lab.fleet import load
-from standin import datapath, policy, things
+from standin import datapath, policy
+from standin.tenant import Tenant
 
 RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "midonet-5.6.0" / "neutron-copy.txt"
 
@@ -35,7 +36,7 @@ def test_egress_is_filtered_on_the_host_of_the_vm_and_ingress_on_every_host() ->
     fleet = load("default")
     topology = fleet.topology()
     vm = topology["vm_ports"][-1]
-    vm.update(policy.group(vm, ["in:tcp/22"]))
+    vm.update(policy.group(["in:tcp/22"]))
     own, other = (policy.chains(topology, fleet.hosts[name].host_id) for name in ("compute4", "gw1"))
     assert own["sender"]
     assert not other["sender"]
@@ -46,13 +47,30 @@ def test_groups_are_served_with_the_fields_of_the_real_api() -> None:
     real = next(json.loads(line) for line in RECORDED.read_text().splitlines() if "security_group_rules" in line)[0]
     topology = load("default").topology()
     vm = topology["vm_ports"][0]
-    vm.update(policy.group(vm, ["in:tcp/22"]), floating="none")
-    copy = things._neutron(topology)
+    vm.update(policy.group(["in:tcp/22"]), floating="none")
+    copy = Tenant(topology).neutron()
     [group] = copy["security_groups"]
     assert set(group) == set(real)
     assert set(group["security_group_rules"][0]) == set(real["security_group_rules"][0])
     assert copy["ports"][0]["security_groups"] == [group["id"]]
     assert vm["port"] not in [one["port_id"] for one in copy["floating_ips"]]
+
+
+def test_a_lost_rule_is_neither_served_nor_enforced_and_a_stale_one_only_enforced() -> None:
+    fleet = load("default")
+    topology, host = fleet.topology(), fleet.hosts["gw1"].host_id
+    vm = topology["vm_ports"][0]
+
+    def has_ssh() -> tuple[bool, bool, bool]:
+        made = Tenant(topology).things()
+        return "'port_range_min': 22" in str(made["neutron"]), "'start': 22" in str(made["rules"]), ">= 22" in policy.script(topology, host)
+
+    vm.update(policy.group(["in:tcp/22"]))
+    assert has_ssh() == (True, True, True)
+    vm.update(policy.lose(vm, "in:tcp/22"))
+    assert has_ssh() == (True, False, False)
+    vm.update(policy.stale(["in:tcp/22"]))
+    assert has_ssh() == (True, False, True)
 
 
 def test_tracked_traffic_has_flows_by_connection_and_none_for_pings() -> None:

@@ -144,11 +144,11 @@ def test_the_command_line_reads_what_the_api_serves(generation: str) -> None:
     assert [line.split()[3] for line in asked("list host")] == ["gw1", "gw2", "compute1", "compute2", "compute3", "compute4"]
     (zone,) = asked("list tunnel-zone")
     assert len(asked(f"tunnel-zone {zone.split()[1]} list member")) == 6
-    (router,) = asked("list router")
-    assert len(asked(f"router {router.split()[1]} list port")) == 2
+    router, _tenant_router = asked("list router")
+    assert len(asked(f"router {router.split()[1]} list port")) == 3
     gateway = fleet.hosts["gw1"]
     assert asked(f"host {gateway.host_id} list binding") == [f"host {gateway.host_id} interface eth2 port {gateway.port_id('uplink')}"]
-    assert len(asked("list port")) == 6
+    assert len(asked("list port")) == 12
     assert fetch("nonsense") is None
 
 

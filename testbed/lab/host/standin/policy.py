@@ -39,9 +39,27 @@ def derived_id(port, name):
     return str(uuid.uuid5(uuid.UUID(port), name))
 
 
-def group(vm, words):
+def group(words):
     """The fields that give a VM's port a security group with these rules."""
-    return {"rules": [parse(word) for word in words], "chain": derived_id(vm["port"], "chain")}
+    return {"rules": [parse(word) for word in words], "lost": [], "stale": None}
+
+
+def lose(vm, word):
+    """The fields after MidoNet has lost a rule that Neutron still has. Raises ValueError."""
+    if parse(word) not in vm.get("rules", ()):
+        raise ValueError(f"the group of {vm['address']} has no rule {word}")
+    return {"lost": [*vm["lost"], vm["rules"].index(parse(word))]}
+
+
+def stale(words):
+    """The fields that make agents enforce these rules, whatever the API shows."""
+    return {"stale": [parse(word) for word in words]}
+
+
+def _enforced(vm):
+    if vm["stale"] is not None:
+        return vm["stale"]
+    return [rule for number, rule in enumerate(vm["rules"]) if number not in vm["lost"]]
 
 
 def _match(rule):
@@ -57,7 +75,7 @@ def _match(rule):
 
 def _filter(vm, direction, which):
     """One direction of a VM's group. `which` selects the VM's packets."""
-    allowed = [f"{which} {_match(rule)} return" for rule in vm["rules"] if rule["direction"] == direction]
+    allowed = [f"{which} {_match(rule)} return" for rule in _enforced(vm) if rule["direction"] == direction]
     return [*allowed, *(f"{which} {opening} {REFUSE}" for opening in OPENING)]
 
 

@@ -2,7 +2,8 @@
 
 import ipaddress
 
-from standin import policy
+from standin import translation
+from standin.tenant import GATEWAY, Tenant
 
 
 def of(nsdb):
@@ -12,7 +13,10 @@ def of(nsdb):
     router, uplinks, network = topology["router"]["id"], topology["uplinks"], ipaddress.ip_network(topology["uplink_prefix"])
     subnet = {"bridgeId": topology["network_id"], "subnetPrefix": "10.0.0.0", "subnetLength": 16}
     links = {host["id"]: nsdb.interfaces(host["id"]) for host in topology["hosts"]}
+    tenant = Tenant(topology)
+    made = tenant.things()
     things = {
+        **made,
         "hosts": [
             {
                 "id": host["id"], "name": host["name"], "alive": nsdb.alive(host["id"]),
@@ -28,15 +32,12 @@ def of(nsdb):
         ],
         "tunnel_zones": [topology["zone"]],
         "members": [{"tunnelZoneId": topology["zone"]["id"], "hostId": row["host_id"], "ipAddress": row["address"]} for row in topology["members"]],
-        "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}],
-        "bridges": [{"id": topology["network_id"], "name": "network", "adminStateUp": topology.get("network_state") != "down"}],
-        "ports": _ports(topology, nsdb, network),
-        "subnets": [{**subnet, "defaultGateway": "10.0.0.1", "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
+        "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}, *made["routers"]],
+        "ports": [*_ports(topology, nsdb, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
+        "subnets": [{**subnet, "defaultGateway": GATEWAY, "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
         "mac_ports": [{"bridgeId": topology["network_id"], "macAddr": row["mac"], "portId": row["port"]} for row in _learned(topology, nsdb)],
-        "routes": _routes(topology, nsdb, network),
-        "chains": [{"id": row["chain"], "name": "OS_PORT"} for row in topology["vm_ports"] if row.get("chain")],
-        "neutron": topology.get("neutron") or _neutron(topology),
+        "routes": [*_routes(topology, nsdb, network), *made["routes"]],
     }  # fmt: skip
     if old:
         peers = [(uplink, peer) for uplink in uplinks for peer in topology["upstream"]]
@@ -67,58 +68,12 @@ def _learned(topology, nsdb):
     return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") != "down"]
 
 
-def _neutron(topology):
-    """MidoNet's copy of Neutron's objects in a fleet without Neutron."""
-    network, vms = topology["network_id"], topology["vm_ports"]
-    shared = policy.behind_source_nat(topology)
-    return {
-        "networks": [{"id": network, "name": "network", "admin_state_up": topology.get("network_state") != "down"}],
-        "ports": [
-            *(_neutron_port(vm, network) for vm in vms),
-            *([_router_gateway(topology["router"]["id"])] if shared else []),
-        ],
-        "floating_ips": [
-            {"id": _paired(network, vm["port"]), "floating_ip_address": vm["address"].replace("10.0.0.", "198.51.100."), "port_id": vm["port"]}
-            for vm in vms
-            if vm["address"].startswith("10.0.0.") and vm["address"] not in shared
-        ],
-        "security_groups": [_group(vm) for vm in vms if "rules" in vm],
-    }
-
-
-def _neutron_port(vm, network):
-    return {
-        "id": vm["port"], "network_id": network, "admin_state_up": vm.get("state") != "down", "mac_address": vm["mac"],
-        "fixed_ips": [{"ip_address": vm["address"]}], "security_groups": [_group(vm)["id"]] if "rules" in vm else [],
-        "port_security_enabled": "rules" in vm, "allowed_address_pairs": [],
-    }  # fmt: skip
-
-
-def _router_gateway(router):
-    """The port that holds the router's address for source NAT."""
-    return {
-        "id": policy.derived_id(router, "gateway"), "network_id": policy.derived_id(router, "external"), "admin_state_up": True,
-        "mac_address": "fa:16:3e:ff:ff:fe", "fixed_ips": [{"ip_address": policy.SHARED_ADDRESS}], "device_id": router,
-        "device_owner": "network:router_gateway", "security_groups": [], "port_security_enabled": False, "allowed_address_pairs": [],
-    }  # fmt: skip
-
-
-def _group(vm):
-    group = policy.derived_id(vm["port"], "group")
-    rules = [
-        {"id": policy.derived_id(group, str(number)), **rule, "ethertype": "ipv4", "security_group_id": group, "remote_group_id": None,
-         "tenant_id": "admin"}
-        for number, rule in enumerate(vm["rules"])
-    ]  # fmt: skip
-    return {"id": group, "name": f"group-{vm['address']}", "description": "", "tenant_id": "admin", "security_group_rules": rules}
-
-
 def _paired(one, other):
     """An identity that follows from two."""
     return f"{one[:18]}{other[18:]}"
 
 
-def _ports(topology, nsdb, network):
+def _ports(topology, nsdb, network, filtered):
     """The router's uplinks, then the ports of machines: one that is or was bound exists, also if it came after the fleet was built."""
     bound = {row["port"]: row for row in topology["bindings"]}
     others = [row["port"] for row in [*topology["vm_ports"], *topology["bindings"], *topology.get("left_behind", ())]]
@@ -138,7 +93,9 @@ def _ports(topology, nsdb, network):
         else:
             row |= {"type": "Bridge", "deviceId": topology["network_id"], "vifId": port}
             vm = next((one for one in topology["vm_ports"] if one["port"] == port), {})
-            row |= {"adminStateUp": vm.get("state") != "down", "inboundFilterId": vm.get("chain")}
+            row |= {"adminStateUp": vm.get("state") != "down"}
+            if port in filtered:
+                row |= {f"{side}FilterId": translation.chain_id(f"OS_PORT_{port}_{side.upper()}") for side in ("inbound", "outbound")}
         ports.append(row)
     return ports
 
