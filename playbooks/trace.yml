@@ -1,10 +1,11 @@
 ---
-# Why can't A reach B? Follows the traffic between two virtual machines hop by hop, in both directions, and shows where it is lost.
-# Keep traffic running between them meanwhile, or add -e midonet_probe=true.
+# Why can't A reach B? Simulates the packet's way through the virtual topology, which needs no traffic. Then follows real traffic hop by
+# hop, in both directions, and shows where it is lost. For that, keep traffic running meanwhile, or add -e midonet_probe=true.
 #
 #   ansible-playbook midonet.diagnostics.trace -i INVENTORY -e midonet_from=10.0.0.41 -e midonet_to=10.0.0.44
 #
-# Name VMs as for locate; "external" is any outside address. With midonet_record, no host is contacted.
+# Name VMs as for locate; "external" is any outside address; the far end may also be "dhcp" or "metadata".
+# With midonet_record, no host is contacted.
 
 - name: Find the VMs and query their hosts
   ansible.builtin.import_playbook: _find.yml

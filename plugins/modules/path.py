@@ -20,11 +20,13 @@ options:
     required: true
   state:
     description:
-      - V(reuse) copies VM addresses from a record less than three minutes old, if there is one.
-      - V(find) looks the VMs up, records which hosts to query next, and plans the opt-in tools.
+      - V(search) says which API hosts must be asked what, if the API's lists do not suffice to find the VMs. It copies VM addresses
+        from a record less than three minutes old, if there is one.
+      - V(way) says which routes, rules and tables the simulation needs.
+      - V(find) says which it still lacks, records which hosts to query next, and plans the opt-in tools.
       - V(show) prints where one VM is, or each hop between two, and draws them in C(trace.html).
     type: str
-    choices: [reuse, find, show]
+    choices: [search, way, find, show]
     default: find
 seealso:
   - module: midonet.diagnostics.collect
@@ -51,8 +53,13 @@ machine:
   description: A VM's port, addresses, host, network and routers.
   returned: when midonet_vm is given and O(state=show)
   type: dict
+simulations:
+  description: Whether the virtual topology lets the VM reach DHCP, the metadata service and the outside.
+  returned: when midonet_vm is given and O(state=show)
+  type: list
+  elements: dict
 path:
-  description: The result in one sentence, the fix, and every hop in both directions.
+  description: The result in one sentence, the fix, the simulated steps, and every hop in both directions.
   returned: when midonet_from and midonet_to are given and O(state=show)
   type: dict
 outcome:

@@ -40,11 +40,12 @@ try probe-lost 'none comes out at compute4' spine1 "iptables -I $drop" 'iptables
 more=
 pings $to
 try never-left '10.0.0.41 sends nothing|but none to' compute1 'vm iptables -I OUTPUT -j DROP' 'vm iptables -F'
-try port-down 'port of 10.0.0.44 on compute4 is administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
+try port-down 'port 10.0.0.44 of network network is administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
 try port-unbound 'not bound' compute4 "$(nsdb drop bindings 'interface=$tap')" "$restore"
-try network-down 'compute1 drops.*network.*down' compute1 "$(nsdb network down)" "$restore"
+try network-down 'network network is administratively down' compute1 "$(nsdb network down)" "$restore"
+to=dhcp try dhcp 'gives 10.0.0.41 its address by DHCP'
 try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"
-try way-back 'Only the return path.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
+try way-back 'topology delivers icmp.*Only the return path.*none comes out at compute1' spine1 "iptables -I $drop -s 172.16.2.44" 'iptables -F FORWARD'
 try two-faults 'none comes out at compute4.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}; $deaf=1" "iptables -F INPUT; $deaf=0"
 try no-answer 'does not answer' compute4 "$deaf=1" "$deaf=0"
 # After half a minute without a packet, the VM is no longer in the MAC table.
@@ -79,7 +80,7 @@ try capture-not-sent 'compute1.*6677' compute1 "iptables -I ${drop/FORWARD/OUTPU
 try capture-two-faults '% of the packets.*second fault.*none comes out at compute1' spine1 \
   "iptables -I $drop -s 172.16.2.44; iptables -I $drop -d 172.16.2.44 -m statistic --mode nth --every 3 --packet 0" 'iptables -F FORWARD'
 try capture-firewall 'not delivered.*6677' compute4 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
-refused='compute1 drops.*security group' web=$(nsdb groups $to in:tcp/80 out:any)
+refused='no rule in the security groups of port 10.0.0.44' web=$(nsdb groups $to in:tcp/80 out:any)
 more=midonet_service=icmp try group-icmp "$refused" compute1 "$web" "$open"
 more=midonet_capture=true try group-icmp-capture "$refused" compute1 "$web" "$open"
 more=
@@ -91,7 +92,11 @@ on compute4 'vm /usr/sbin/sshd -o PidFile=/run/vm-sshd.pid'
 knocks $to 22
 more=midonet_service=tcp/22
 try group-tcp-allowed "$works" compute1 "$(nsdb groups $to in:tcp/22)" "$open"
-try group-tcp "$refused" compute1 "$web" "$open"
+try group-tcp "$refused.*the drop flow is there" compute1 "$web" "$open"
+ssh="/opt/lab/nsdb groups $to in:tcp/22"
+try rule-lost 'in Neutron.*the drop flow is there' compute1 "$ssh; $(nsdb lose $to in:tcp/22)" "$open"
+try agent-drops 'lets tcp/22 through, so the agent does something else' compute1 "$ssh; $(nsdb stale $to in:tcp/80)" "$open"
+try agent-forwards 'does something else.*forwards these packets' compute1 "/opt/lab/nsdb groups $to; $(nsdb stale $to in:tcp/22)" "$open"
 on compute4 'kill $(cat /run/vm-sshd.pid)'
 on compute1 "$hush; $restore"
 
@@ -106,12 +111,12 @@ try out-lost 'none comes out at gw1' gw1 "iptables -I ${drop/FORWARD/INPUT}" 'ip
 more=midonet_capture=true try out-upstream 'No packet from the outside.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
 on compute1 "bridge fdb del fa:16:3e:00:00:1f dev tnvxlan-overlay"
 # Only 5.x lists the routes of the edge router.
-on api1 '[ $GENERATION = legacy ]' || try out-no-route 'compute1 drops.*no route' rtr1 '/opt/lab/service frr stop; sleep 15' '/opt/lab/service frr start; sleep 20'
+on api1 '[ $GENERATION = legacy ]' || try out-no-route 'has no route' rtr1 '/opt/lab/service frr stop; sleep 15' '/opt/lab/service frr start; sleep 20'
 on compute1 '/opt/lab/service outside start'
 try out-uplink 'uplink eth2 of gw1' gw1 'ip link set eth2 down' 'ip link set eth2 up; sleep 15'
 from=192.0.2.1 to=198.51.100.41
 on compute1 'pkill -x ping'
 on rtr1 "setsid -f ping -q -i 0.3 -I $from $to"
 try in-not-announced 'no gateway announces' rtr1 '/opt/lab/service frr stop' '/opt/lab/service frr start; sleep 20'
-try in "$works"
+try in "^Packets from .* the replies leave the cloud"
 exit $wrong

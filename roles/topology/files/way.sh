@@ -23,4 +23,6 @@ rest_rules "${way_chains#none}"
 rest_within /routers/ID/routes "${way_other_routers#none}" collection.Route-v1
 rest_within /bridges/ID/arp_table "${way_other_bridges#none}" collection.IP4Mac-v1
 rest_rules "${way_other_chains#none}"
+# For the check of the MTU that DHCP announces.
+rest_within /bridges/ID/dhcp "${way_end_bridges#none}" collection.DhcpSubnet-v2
 exit 0

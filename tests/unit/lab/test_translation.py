@@ -25,9 +25,8 @@ _IDENTITY = ("id", "chainId", "position", "uri", "jumpChainId", "jumpChainName")
 
 def comparable(chain: list[dict[str, Any]], names: dict[str, str]) -> list[dict[str, Any]]:
     """The rules with the names of the chains that they jump to, and without their own IDs."""
-    return [
-        {"jump": names.get(rule.get("jumpChainId", "")), **{field: rule[field] for field in rule if field not in _IDENTITY}} for rule in chain
-    ]
+    jumps = [names.get(rule.get("jumpChainId", "")) for rule in chain]
+    return [{**rule, **dict.fromkeys(_IDENTITY), "jump": jump} for rule, jump in zip(chain, jumps, strict=True)]
 
 
 def served(chains: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:

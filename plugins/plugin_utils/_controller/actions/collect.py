@@ -50,10 +50,13 @@ _BYTES_PER_MS = 1000
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
+# locate and trace read only what is on the way, also where the host of a VM runs the API.
+_WHOLE_TOPOLOGY = dict.fromkeys(("topology.subnets", "topology.rules"))
 # By playbook, the commands that it changes or (None) leaves out. On a host that is cut off, each would run into its timeout.
 _ADAPTED: dict[str, dict[str, dict[str, Any] | None]] = {
-    "locate": {"underlay.names": None, "agent.settings": None},
+    "locate": {**_WHOLE_TOPOLOGY, "underlay.names": None, "agent.settings": None},
     "trace": {
+        **_WHOLE_TOPOLOGY,
         "underlay.names": None,
         "underlay.ping_servers": None,
         "agent.settings": {"timeout_s": 4},

@@ -193,7 +193,7 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_after", _path, "", "The later record to compare."),
         Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
-        Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), or external."),
+        Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),
         Option("midonet_service", _service, None, "The protocol or port that trace follows, such as tcp/22; all when empty."),
         Option("midonet_probe", _switch, False, "Let trace send test packets between the two VMs, and between their hosts."),
         Option("midonet_capture", _switch, False, "Let trace run tcpdump along the path."),

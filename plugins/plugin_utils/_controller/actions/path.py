@@ -9,6 +9,7 @@ import secrets
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,7 @@ from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
+from ..simulation import VirtualTopology
 from ..texts import t
 from . import common, display
 from . import options as public
@@ -31,7 +33,8 @@ from .errors import UserError
 _OPTIONS = ("midonet_vm", "midonet_from", "midonet_to", "midonet_service", "midonet_color", "midonet_fail_on", "midonet_accept_incomplete")
 # The opt-in tools, each with the playbooks that run it.
 _TOOLS = {"probe": ("trace",), "capture": ("trace",), "mm_trace": ("trace",), "debug_minutes": ("locate", "trace")}
-# Mapping addresses to ports takes hundreds of requests, and the result rarely changes. Bindings and rules are always read again.
+_LIST_COMMANDS = ("api.http", "topology.rest", "topology.neutron_copy", "topology.neutron")
+# Without Neutron, mapping addresses to ports takes hundreds of requests. It rarely changes; bindings and rules are always read again.
 _ADDRESS_COMMANDS = ("topology.subnets", "topology.machines")
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _NEUTRON_SYNC_CHECK = "topology.sync"
@@ -42,7 +45,7 @@ _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomple
 
 
 class ActionModule(FleetAction):
-    """Three steps: reuse before the API is asked, find after it, and show after the hosts of the VMs were asked."""
+    """Four steps: search, way and find after the API's lists were read, and show after the hosts of the VMs were asked."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(task_vars, self.template, (*_OPTIONS, *(public.PREFIX + name for name in _TOOLS)))
@@ -50,17 +53,23 @@ class ActionModule(FleetAction):
         kind = "locate" if options["vm"] else "trace"
         names = vm_names(kind, options)
         state = arguments.get("state", "find")
-        if state == "reuse":
-            return _pass_on(record, reused=self._reuse(record, names))
-        topology = _topology(record)
+        if state == "search":
+            return self._search(record, names)
+        api_host, topology = _topology(record)
         ends = _find_ends(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
+        if state == "way":
+            way = paths.way_params(VirtualTopology(topology), ends, _service(options))
+            return _pass_on(record, way=way, way_hosts=[api_host] if way else [])
         if state == "find":
-            sites = [_sites_in_inventory(topology, end, addresses) for end in ends]
-            return self._plan(record, ends, sites, options)
+            way = paths.further_params(VirtualTopology(topology), ends, _service(options), _requests_for_way(record, api_host))
+            # Traffic is only followed between taps and uplinks.
+            followed = list(filter(paths.has_site, ends))
+            sites = [_sites_in_inventory(topology, end, addresses) for end in followed]
+            return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, sites, options))
         hosts = [paths.inventory_name(end, topology, addresses) for end in ends]
         if kind == "locate":
-            return self._locate(record, ends[0], hosts[0], options)
+            return self._locate(record, topology, ends[0], hosts[0], options)
         return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
 
     def _plan(
@@ -71,27 +80,36 @@ class ActionModule(FleetAction):
         if options["probe"] and len(ends) == 2:
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
-        return _pass_on(record, hosts=hosts, tools=self._plan_tools(sites, options))
+        return {"hosts": hosts, "tools": self._plan_tools(sites, options)}
 
-    def _reuse(self, record: Record, names: Sequence[str]) -> list[str]:
-        """Copy VM addresses from a recent record that has these VMs. Returns the commands that can then be skipped."""
+    def _search(self, record: Record, names: Sequence[str]) -> dict[str, Any]:
+        """Choose the API hosts and the commands that are still needed to find the VMs. So far only one API host was asked."""
+        try:
+            api_host, topology = _topology(record)
+        except UserError:
+            others = [host for host in _api_hosts(record) if not _was_asked(record, host)]
+            return _pass_on(record, hosts=others, commands=[*_LIST_COMMANDS, *_ADDRESS_COMMANDS])
+        is_done = not paths.needs_search(topology, names) or self._reuse(record, api_host, names)
+        return _pass_on(record, hosts=[] if is_done else [api_host], commands=list(_ADDRESS_COMMANDS))
+
+    def _reuse(self, record: Record, api_host: str, names: Sequence[str]) -> bool:
+        """Copy VM addresses from a recent record that has these VMs. Returns whether there was one."""
         newest_first = sorted(record.path.parent.iterdir(), reverse=True)
         for path in newest_first[:_RECORDS_SEARCHED]:
             with contextlib.suppress(OSError, RecordError, UserError, paths.NotFound):
-                earlier = _open_if_reusable(path, record)
+                earlier = _open_if_reusable(path, record, api_host)
                 if earlier is None:
                     continue
-                topology = _topology(earlier)
+                _host, topology = _topology(earlier)
                 ends = [paths.find(topology, name) for name in names]
                 if any(_needs_fresh_lookup(end) for end in ends):
-                    return []
-                for host in _api_hosts(earlier):
-                    outputs = [output for output in earlier.outputs(host).values() if output.item in _ADDRESS_COMMANDS]
-                    record.write_answer(host, earlier.host(host).groups, 1, "complete", "", outputs)
+                    return False
+                outputs = [output for output in earlier.outputs(api_host).values() if output.item in _ADDRESS_COMMANDS]
+                record.write_answer(api_host, earlier.host(api_host).groups, 1, "complete", "", outputs)
                 record.update_manifest({"reused": path.name})
                 self.note(f"VM addresses are reused from {display.short_path(path)}")
-                return list(_ADDRESS_COMMANDS)
-        return []
+                return True
+        return False
 
     def _plan_tools(self, sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
@@ -110,7 +128,7 @@ class ActionModule(FleetAction):
     def _announce(self, host: str, action: str) -> None:
         self.say(plain(t("tool.would" if self._task.check_mode else "tool.will", host=host, action=action)))
 
-    def _locate(self, record: Record, end: paths.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
+    def _locate(self, record: Record, topology: Topology, end: paths.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
         host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
@@ -119,19 +137,21 @@ class ActionModule(FleetAction):
         if host_answered:
             tool_results[str(host)] = paths.tools.read(record.outputs(str(host)), [end], {})
         notes = _notes(tool_results, diagnosis)
-        self.say("\n" + machine_screen(end, findings, host_answered, notes, display.width(), display.coloured(options["color"])))
+        simulations = list(map(paths.worded_simulation, paths.basic_answers(VirtualTopology(topology), end)))
+        screen = machine_screen(end, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
+        self.say("\n" + screen)
 
-        failures = [finding["message"] for finding in findings if finding["status"] == "fail"]
-        warnings = [finding["message"] for finding in findings if finding["status"] == "warn"]
+        failures = _messages(findings, "fail") + [simulation["summary"] for simulation in simulations if simulation["is_fault"]]
+        warnings = _messages(findings, "warn")
         if failures or end["troubles"] or (warnings and options["fail_on"] == "warn"):
             outcome = "faults"
-        elif host_answered or end["outside"]:
+        elif host_answered or end["kind"] != "vm":
             outcome = "healthy"
         else:
             outcome = "incomplete"
         problems = [*failures, *end["troubles"], *warnings]
         summary = problems[0] if problems else t("locate.summary", vm=end["asked"], host=end["host"])
-        return _result(record, diagnosis, outcome, summary, options, machine=end)
+        return _result(record, diagnosis, outcome, summary, options, machine=end, simulations=simulations)
 
     def _trace(
         self, record: Record, topology: Topology, ends_with_hosts: Sequence[tuple[paths.End, str | None]], options: Mapping[str, Any]
@@ -156,9 +176,6 @@ class ActionModule(FleetAction):
             verdict = paths.with_tunnel_rule(verdict, sites, firewall_findings, host_rule)
         path = paths.worded(verdict)
         notes = _notes(tool_results, diagnosis)
-        if service.protocol:
-            _allowed, explanation = paths.security.verdict(topology, source, destination, service)
-            notes.append((t("groups.title"), explanation))
 
         self.say("\n" + path_screen(ends, path, causes, notes, display.width(), display.coloured(options["color"])))
         try:
@@ -199,12 +216,23 @@ def _find_ends(topology: Topology, names: Sequence[str]) -> list[paths.End]:
         ends = [paths.find(topology, name) for name in names]
     except paths.NotFound as error:
         raise UserError(str(error)) from None
-    if len(ends) == 2:
-        source, destination = ends
-        if source["port"] == destination["port"]:
-            problem = "both outside the cloud" if source["outside"] else "the same VM"
-            raise UserError(f"{' and '.join(names)} are {problem}")
+    source, destination = ends[0], ends[-1]
+    if source["kind"] in ("dhcp", "metadata"):
+        raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
+    if len(ends) == 1:
+        return ends
+    if source["role"]:
+        raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
+    if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
+        raise UserError(f"only a VM can reach {names[1]}")
+    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]):
+        problem = "both outside the cloud" if source["outside"] else "the same VM"
+        raise UserError(f"{' and '.join(names)} are {problem}")
     return ends
+
+
+def _messages(findings: Iterable[Mapping[str, Any]], status: str) -> list[str]:
+    return [finding["message"] for finding in findings if finding["status"] == status]
 
 
 def _sites_in_inventory(topology: Topology, end: paths.End, addresses: Mapping[str, str | None]) -> list[paths.Site]:
@@ -213,8 +241,8 @@ def _sites_in_inventory(topology: Topology, end: paths.End, addresses: Mapping[s
     return [replace(site, host=paths.inventory_name(site.end, topology, addresses) or "") for site in sites]
 
 
-def _open_if_reusable(path: Path, current: Record) -> Record | None:
-    """The record at `path`, if it is a recent locate or trace that looked up the addresses itself, on the same API hosts."""
+def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | None:
+    """The record at `path`, if it is a recent locate or trace that looked up the addresses itself, on the same API host."""
     if path == current.path:
         return None
     age_s = time.time() - (path / "hosts").stat().st_mtime
@@ -223,12 +251,14 @@ def _open_if_reusable(path: Path, current: Record) -> Record | None:
     earlier = Record.open(path)
     if "path" not in earlier.manifest or earlier.manifest.get("reused"):
         return None
-    return earlier if _api_hosts(earlier) == _api_hosts(current) else None
+    if _api_hosts(earlier).get(api_host, "") != _api_hosts(current)[api_host]:
+        return None
+    return earlier if ("topology.machines", 1) in earlier.outputs(api_host) else None
 
 
 def _needs_fresh_lookup(end: paths.End) -> bool:
     """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
-    return bool(end["troubles"]) or not (end["outside"] or end["mac"])
+    return bool(end["troubles"]) or (end["kind"] == "vm" and not end["mac"])
 
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
@@ -253,13 +283,23 @@ def _api_hosts(record: Record) -> dict[str, str | None]:
     return {host: record.host(host).address for host in record.hosts() if "api" in record.host(host).groups}
 
 
-def _topology(record: Record) -> Topology:
-    """The virtual topology from the first API host that returned one. Raises UserError if none did."""
+def _requests_for_way(record: Record, api_host: str) -> int:
+    """How many requests the first reading of the way has made, with its login."""
+    output = record.outputs(api_host).get(("topology.way", 1))
+    return sum(line.startswith("### ") for line in output.stdout.splitlines()) if output else 0
+
+
+def _was_asked(record: Record, host: str) -> bool:
+    return "host.json" in record.files.names("hosts", record.directory(host))
+
+
+def _topology(record: Record) -> tuple[str, Topology]:
+    """The first API host that returned the virtual topology, and that topology. Raises UserError if none did."""
     reasons = []
-    for host in _api_hosts(record):
+    for host in filter(partial(_was_asked, record), _api_hosts(record)):
         facts = facts_of(record, host)
         if facts["topology"] and facts["topology"]["all_ports"] is not None:
-            return facts["topology"]
+            return host, facts["topology"]
         reasons.append(f"{host}: {facts['about']['topology']['reason']}")
     why = "; ".join(reasons[:3]) or "no API host is in the inventory and within --limit"
     raise UserError(f"the API returned no virtual ports ({why})")
@@ -270,7 +310,7 @@ def _narrow_run(record: Record, ends: Sequence[paths.End], sites: Sequence[paths
     hosts_to_ask = {site.host for site in sites if site.host}
     if any(end["outside"] for end in ends):
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_ask | set(_api_hosts(record))
+    kept = hosts_to_ask | {host for host in _api_hosts(record) if _was_asked(record, host)}
     planned = record.manifest.get("hosts", {})
     left_out_before = int(record.manifest.get("left_out") or 0)
     record.update_manifest(

@@ -5,26 +5,28 @@
 A trace is observations, then a verdict, then text:
 
 ends, sites     what a person calls a VM → its port, host and addresses → its tap, with the facts of that host
+expected        what the virtual topology should do with their traffic, from the package reachability
 direction       what flows, counters and captures show of one direction; frozen
 hops            one function for each hop, Direction → Step (the hops seen, and a Loss at a Place); taps and tunnels hold some of them
 counted         the verdict from the flows and counters of both directions; edge chooses among the uplinks
 captured        the verdict from single packets, where there are captures
-follow          chooses between the two; causes and firewall add what the diagnosis knows
+follow          chooses between the two; comparison holds that against the topology; causes and firewall add the diagnosis
 verdict         the conclusion, whose sentences are phrases until `worded` turns them into English
 tools           the opt-in tools: what to run where, and what they saw; tracer reads the agent's own account
 """
 
 from __future__ import annotations
 
-from . import security, tools
+from . import tools
 from .causes import explained
-from .ends import End, NotFound, find, inventory_name, names_by_id
+from .ends import End, NotFound, find, has_site, inventory_name, names_by_id, needs_search
+from .expected import basic_answers, further_params, way_params
 from .firewall import with_tunnel_rule
 from .follow import follow
 from .places import AGENT_CHECKS, Place
 from .services import Service
 from .sites import Site, sites
-from .verdict import Path, Verdict, without_probes, worded
+from .verdict import Path, Verdict, without_probes, worded, worded_simulation
 
 __all__ = [
     "AGENT_CHECKS",
@@ -35,15 +37,20 @@ __all__ = [
     "Service",
     "Site",
     "Verdict",
+    "basic_answers",
     "explained",
     "find",
     "follow",
+    "further_params",
+    "has_site",
     "inventory_name",
     "names_by_id",
-    "security",
+    "needs_search",
     "sites",
     "tools",
+    "way_params",
     "with_tunnel_rule",
     "without_probes",
     "worded",
+    "worded_simulation",
 ]

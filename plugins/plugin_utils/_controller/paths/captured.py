@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from . import drops
 from .answers import device_drops, unanswered
 from .conclusions import works
 from .direction import Direction
@@ -95,7 +94,7 @@ def _there_and_back(there: Sequence[Trail], back: Sequence[Trail]) -> Verdict:
     own = [packet for packet in sent if not packet.is_probe]
     if not own and forward.direction.service.port and all(packet.flags & RST for packet in home):
         return broken(forward, Loss(Place.REFUSED), hops)
-    doubts = [*_few_lost(there), *_few_lost(back), *_one_way(there, back), *_untested(forward.direction, own)]
+    doubts = [*_few_lost(there), *_few_lost(back), *_one_way(there, back), *_only_replies(forward.direction, own)]
     return works(forward, backward, doubts, "works" if own else "works_probes_only")
 
 
@@ -152,10 +151,7 @@ def _one_way(there: Sequence[Trail], back: Sequence[Trail]) -> Iterator[Text]:
             yield phrase("trace_answer.maybe_one_way", traffic=str(service))
 
 
-def _untested(forward: Direction, own: Sequence[Packet]) -> Iterator[Text]:
-    """Sentences about what the sender's own packets did not put to the test."""
+def _only_replies(forward: Direction, own: Sequence[Packet]) -> Iterator[Text]:
+    """A sentence if the sender's own packets are all replies."""
     if {packet.icmp_type for packet in own} == {ECHO_REPLY}:
         yield phrase("trace_answer.only_replies", a=forward.sender.name, b=forward.receiver.name)
-    starts_something = any(packet.asks and not packet.data for packet in own)
-    if not starts_something:
-        yield from drops.refusal(forward)

@@ -50,7 +50,7 @@ def _can_explain(finding: Mapping[str, Any], verdict: Verdict, taps: set[str | N
     if check.startswith("underlay.firewall") and not _stops_this_tunnel(subject, verdict):
         return False
     is_another_vm = subject["name"].startswith("tap") and subject["name"] not in taps
-    on_path = {"", *(hop.host for hop in verdict.hops)}
+    on_path = {"", *verdict.hosts, *(hop.host for hop in verdict.hops)}
     is_another_peer = subject["kind"] in ("pair", "route") and not on_path >= {subject["host"], subject["peer"]}
     return not (is_another_vm or is_another_peer)
 

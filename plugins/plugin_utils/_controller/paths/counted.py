@@ -151,7 +151,7 @@ def _dropped_connections(there: Walk) -> Verdict | None:
     if least_packets_in(dropped) < 2:
         return None
     direction = replace(direction, service=Service(TCP, dropped[0]["to_port"]))
-    loss = drops.why_dropped(direction, [direction.service])
+    loss = drops.why_dropped(direction)
     walk = Walk(direction, there.hops[:TAP_HOPS]).then(missed(direction, direction.sender, phrase("hop.new_connections"), FLOWS, loss))
     return broken(walk, loss).within("only_new")
 
@@ -339,10 +339,9 @@ def _unbroken(trip: _RoundTrip) -> Verdict:
     names = {"a": forward.sender.name, "b": forward.receiver.name}
     doubts = [*trip.there.doubts, *(phrase(f"trace_answer.{key}", **names) for key in _icmp_doubts(forward, trip.backward))]
     only_probes = _sends_only_probes(forward)
-    ports_are_matched = any(flow["from_port"] for flow in trip.backward.sent)
-    if forward.service.port and not (only_probes or ports_are_matched):
+    match_any_port = {flow["from_port"] for flow in trip.backward.sent} == {None}
+    if forward.service.port and match_any_port and not only_probes:
         doubts.append(phrase("trace_answer.any_port", traffic=str(forward.service)))
-    doubts += drops.refusal(forward)
     if forward.context.probed:
         return works(trip.there, back, doubts, "works_probes_only" if only_probes else "works_probed")
     return works(trip.there, back, doubts, "works" if trip.backward.is_delivered else "works_busy")

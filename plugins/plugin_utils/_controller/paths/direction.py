@@ -7,14 +7,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import chain
+from operator import itemgetter
 from typing import Any, Literal
 
 from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Port, Topology
-from ....module_utils._host.parsers.rest_bridges import Subnet
+from ..reachability import Decision
+from ..reachability.ends import is_uplink
+from .expected import Simulation, Simulator, Traffic
 from .flows import FEW, LARGE, SOME, Flows, any_shared, forwarding, in_use, packets_in, protocols_in
-from .networks import held_by, holds
+from .networks import Subnet, held_by, holds, subnets_of
 from .packets import Packet
 from .services import ANY, ICMP, Service, Way
 from .sites import Site
@@ -33,7 +35,8 @@ class Context:
     """What all directions of a trace share."""
 
     topology: Topology
-    owners: Mapping[str, str]  # tunnel address → host
+    simulator: Simulator
+    hosts: Mapping[str | None, str]  # by UUID, the inventory name where that is known
     tools: Mapping[str, Results]  # by inventory name
     link_rule: LinkRule | None
 
@@ -52,20 +55,33 @@ class Context:
     def ports(self) -> Iterable[Port]:
         return self.topology["all_ports"] or ()
 
-    @property
-    def subnets(self) -> Iterable[Subnet]:
-        return self.topology["subnets"] or ()
+    @cached_property
+    def subnets(self) -> list[Subnet]:
+        return subnets_of(self.topology)
 
     @cached_property
     def is_inside(self) -> Callable[[str], bool]:
         """A test whether an address is one of the cloud's own."""
-        return held_by([*_LOCAL_NETWORKS, *(subnet["network"] for subnet in self.subnets)])
+        return held_by([*_LOCAL_NETWORKS, *(subnet.network for subnet in self.subnets)])
 
     @cached_property
     def gateway_addresses(self) -> set[str | None]:
         """The tunnel addresses of the hosts with an uplink."""
-        gateways = {port["host_id"] for port in self.ports if port["kind"] == "router"}
-        return {member["address"] for member in self.topology["members"] or () if member["host_id"] in gateways}
+        gateways = {port["host_id"] for port in filter(is_uplink, self.ports)}
+        return {address for address, host in self._members.items() if host in gateways}
+
+    @cached_property
+    def _members(self) -> dict[str | None, str | None]:
+        return {member["address"]: member["host_id"] for member in self.topology["members"] or ()}
+
+    def owner_of(self, tunnel_address: str) -> str:
+        """The name of the host that has it, else the address."""
+        return self.hosts.get(self._members.get(tunnel_address, ""), tunnel_address)
+
+    def gateways_of(self, router: str) -> tuple[str, ...]:
+        """The names of the hosts that have a router's uplinks."""
+        uplinks = (port for port in filter(is_uplink, self.ports) if port["device"] == router)
+        return tuple(dict.fromkeys(self.hosts.get(port["host_id"], str(port["host_id"])) for port in uplinks))
 
 
 @dataclass(frozen=True, eq=False)
@@ -101,7 +117,7 @@ class Direction:
         addresses = [*self.sender.end["addresses"][:1], *self.receiver.end["addresses"][:1]]
         if not self.is_bridged or len(addresses) != 2:
             return False
-        return any(holds(subnet["network"], addresses[0]) and holds(subnet["network"], addresses[1]) for subnet in self.context.subnets)
+        return any(holds(subnet.network, addresses[0]) and holds(subnet.network, addresses[1]) for subnet in self.context.subnets)
 
     def means(self, addresses: list[str], site: Site) -> bool:
         """Whether the addresses of a flow mean an end. A flow for any address does, and so does each when a VM's own are not known."""
@@ -182,17 +198,46 @@ class Direction:
         return self.other_mac("to_mac", self.receiver) if self.is_on_link else ""
 
     @property
-    def dropped_addresses(self) -> list[str]:
-        """The addresses that the outside end has in the dropped packets."""
-        if self.lost:
-            return sorted({packet.source if self.sender.outside else packet.destination for packet in self.lost})
-        side: Literal["sources", "destinations"] = "sources" if self.sender.outside else "destinations"
-        return sorted(set(chain.from_iterable(flow[side] for flow in self.used if not flow["out_ports"])))
-
-    @property
     def traced(self) -> Results:
         """The tools' results that hold the agent's own account of these packets. Only the forward path has a tracer."""
         return self.context.tools_at(self.sender) if self.way == "there" else Results()
+
+    # What the topology should do with the packets
+
+    @property
+    def simulation(self) -> Simulation:
+        """Of the request and its reply, whichever of them this direction is."""
+        return self.context.simulator.simulate(self._traffic)
+
+    @cached_property
+    def _traffic(self) -> Traffic:
+        """The packets that were seen, else those that were asked for."""
+        if self.lost:
+            return self._traffic_between(self.service, [self.lost[0].source], [self.lost[0].destination])
+        flows = filter(self._may_be_of_a_request, self.sent) if self.sent else self.entering
+        busiest = max(flows, key=itemgetter("more"), default=None)
+        if busiest is None:
+            return Traffic(self.service)
+        return self._traffic_between(self.service.within(busiest, self.way), busiest["sources"], busiest["destinations"])
+
+    def _may_be_of_a_request(self, flow: PathFlow) -> bool:
+        """The sender may also answer the receiver's own connections, which come from a higher port than they go to."""
+        return bool(self.service.port) or (flow["to_port"] or 0) <= (flow["from_port"] or 0)
+
+    def _traffic_between(self, service: Service, sources: list[str], destinations: list[str]) -> Traffic:
+        """A flow has an address and its translation. The outside can only reach a VM by the address that the simulation chooses."""
+        if self.sender.outside:
+            return Traffic(service, outside=next(iter(sources), ""))
+        if self.receiver.outside:
+            return Traffic(service, outside=next(iter(destinations), ""))
+        floating = [address for address in destinations if address in self.receiver.end["floating"]]
+        return Traffic(service, dialled=next(iter(floating or destinations), "") if self.way == "there" else "")
+
+    def gateways_behind(self, decision: Decision | None) -> tuple[str, ...]:
+        """If an edge router stops traffic with the outside, the gateways on which its routes and uplinks depend."""
+        if decision is None or not (self.sender.outside or self.receiver.outside):
+            return ()
+        return self.context.gateways_of(decision.subject.id)
 
     # Pings that leave no flow
 

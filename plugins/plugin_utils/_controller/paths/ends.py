@@ -7,16 +7,22 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
-from typing import Any, TypedDict
+from typing import Any, Literal, TypedDict
 
 from ....module_utils._host.facts.topology import Host, Lease, NeutronObjects, NeutronPort, Port, Topology
 from ....module_utils._host.parsers._parsed import blank
+from ..reachability import names as words
+from ..simulation import VirtualTopology
 from ..texts import t
 from . import vm_macs
-from .networks import holds
+from .networks import holds, subnets_of
 
 # Any address outside.
 EXTERNAL = "external"
+
+# An address is one of the cloud's that no VM has: a router's, a load balancer's, or one behind an extra route.
+Kind = Literal["vm", "outside", "address", "dhcp", "metadata"]
+_KEYWORDS: dict[str, Kind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
 
 _CANDIDATES = 4  # that are listed for an ambiguous name
 _NO_NEUTRON = blank(NeutronObjects)
@@ -27,7 +33,9 @@ class End(TypedDict):
     """One end of a path. Of an address outside of the cloud everything but asked and addresses is empty."""
 
     asked: str  # as the person wrote it
-    outside: bool  # no VM of this cloud
+    kind: Kind
+    role: str  # what an end of the kind "address" is, such as "an address of router r1"
+    outside: bool  # beyond the uplinks
     port: str  # UUID of the virtual port
     names: list[str]  # of the port in Neutron, of the VM in DHCP
     mac: str | None
@@ -56,22 +64,61 @@ class NotFound(Exception):
 def find(topology: Topology, asked: str) -> End:
     """The VM, or the address outside, that is called so.
 
-    asked  an address, a floating address, a MAC address, the UUID of a port, a tap, a name; "external" for any address outside
+    asked  an address, a floating address, a MAC address, the UUID of a port, a tap, a name; "external" for any address outside;
+           "dhcp" and "metadata" for these services
 
     Raises NotFound.
     """
     text = asked.strip().lower()
-    if text == EXTERNAL:
-        return _outside(asked, [])
+    if text in _KEYWORDS:
+        return _without_port(asked, _KEYWORDS[text], [])
     machines = _Machines(topology).all()
     found = [machine for machine in machines if text in _names_of(machine)]
     if len(found) == 1:
         return {**found[0], "asked": asked, "security_group_names": _group_names(topology, found[0])}
     if found:
         raise NotFound(t("locate.ambiguous", vm=asked, n=len(found), ports="; ".join(map(_candidate, found[:_CANDIDATES]))))
+    if role := _role_of_address(topology, text):
+        return {**_without_port(asked, "address", [text]), "role": role}
     for reason in _near_misses(topology, asked, text):
         raise NotFound(reason)
-    return _outside(asked, [_outside_address(topology, asked, knows_vms=bool(machines))])
+    return _without_port(asked, "outside", [_outside_address(topology, asked, knows_vms=bool(machines))])
+
+
+def has_site(end: End) -> bool:
+    """Whether its packets can be seen on a tap or an uplink."""
+    return end["kind"] in ("vm", "outside")
+
+
+def needs_search(topology: Topology, names: Iterable[str]) -> bool:
+    """Whether the DHCP entries and MAC tables of all networks must be read to find these ends. Neutron's objects make that needless."""
+    if _neutron_knows_all(topology):
+        return False
+    try:
+        ends = [find(topology, name) for name in names]
+    except NotFound:
+        return True
+    # An address that Neutron does not know may be that of a VM which was made without it.
+    return any(end["addresses"] if end["outside"] else end["kind"] == "vm" and not end["mac"] for end in ends)
+
+
+def _neutron_knows_all(topology: Topology) -> bool:
+    twins = {port["id"] for port in _neutron(topology)["ports"] or ()}
+    bound = {port["vif"] or port["id"] for port in topology["all_ports"] or () if port["kind"] == "bridge" and port["host_id"]}
+    return bool(twins) and bound <= twins
+
+
+def _role_of_address(topology: Topology, address: str) -> str:
+    """What an address of the cloud is that no port of a bridge has; empty for any other."""
+    virtual = VirtualTopology(topology)
+    for port in virtual.ports.values():
+        if port["address"] == address and not port["container"]:
+            return t("locate.role_address", device=words.device(virtual, str(port["device"])))
+    for router in virtual.neutron["routers"] or ():
+        for route in router["routes"]:
+            if route["destination"] != "0.0.0.0/0" and holds(route["destination"], address):
+                return t("locate.role_routed", device=words.device(virtual, router["id"]), gateway=route["gateway"])
+    return ""
 
 
 def _candidate(machine: End) -> str:
@@ -93,10 +140,18 @@ def _near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
             yield t("locate.not_attached", vm=asked)
     for port in neutron["ports"] or ():
         if text in _lower([port["id"], port["mac"], port["name"], *(port["addresses"] or ())]):
-            yield t("locate.only_neutron", vm=asked, port=port["id"])
+            key = "locate.only_neutron" if _should_exist(topology, port) else "locate.no_vm"
+            yield t(key, vm=asked, port=port["id"], owner=port["kind"])
     for lease in topology["leases"] or ():
         if text in _lower([lease["address"], lease["mac"], lease["name"]]):
             yield t("locate.only_lease", vm=asked, mac=lease["mac"])
+
+
+def _should_exist(topology: Topology, port: NeutronPort) -> bool:
+    """Whether MidoNet makes a port with the ID of this one of Neutron's. It makes none for a floating IP, or on an uplink network."""
+    if port["kind"] == "network:floatingip":
+        return False
+    return port["kind"] != "network:router_interface" or port["network"] in _names(topology["bridges"])
 
 
 def _outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
@@ -105,10 +160,14 @@ def _outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
         address = str(ipaddress.ip_address(asked.strip()))
     except ValueError:
         raise NotFound(t("locate.no_port", vm=asked) + _doubt(topology)) from None
-    inside = next((subnet["network"] for subnet in topology["subnets"] or () if holds(subnet["network"], address)), None)
-    if inside or not knows_vms or topology["leases"] is None:
+    inside = next((subnet.network for subnet in subnets_of(topology) if holds(subnet.network, address)), None)
+    if inside or not knows_vms or not _knows_addresses(topology):
         raise NotFound(t("locate.no_address", vm=asked, network=inside) + _doubt(topology))
     return address
+
+
+def _knows_addresses(topology: Topology) -> bool:
+    return topology["leases"] is not None or bool(_neutron(topology)["ports"])
 
 
 def names_by_id(topology: Topology) -> dict[str, str]:
@@ -123,8 +182,7 @@ def names_by_id(topology: Topology) -> dict[str, str]:
             names[port["id"]] = t("owner.network", name=networks[port["device"]])
     for machine in machines.all():
         known = _known([*machine["addresses"], *machine["names"], machine["interface"]])
-        # The port of a network that leads to a router has a Neutron port too, but no VM.
-        if known and not machines.ports[machine["port"]]["peer"]:
+        if known and machine["kind"] == "vm":
             names[machine["port"]] = t("owner.vm", name=known[0])
     return names
 
@@ -163,10 +221,12 @@ def _short(name: str | None) -> str:
     return (name or "").partition(".")[0].lower()
 
 
-def _outside(asked: str, addresses: list[str]) -> End:
+def _without_port(asked: str, kind: Kind, addresses: list[str]) -> End:
     return End(
         asked=asked,
-        outside=True,
+        kind=kind,
+        role="",
+        outside=kind == "outside",
         port="",
         names=[],
         mac=None,
@@ -193,21 +253,27 @@ class _Machines:
     """Joins what the listings say about each VM."""
 
     def __init__(self, topology: Topology) -> None:
-        self.ports = {port["id"]: port for port in topology["all_ports"] or ()}
+        self._virtual = VirtualTopology(topology)
+        self.ports = self._virtual.ports
         self._macs = vm_macs.by_port(topology)
         self._leases = _leases(topology)
         self._twins = {port["id"]: port for port in _neutron(topology)["ports"] or ()}
         self._floating = _floating_addresses(topology)
         self._hosts: dict[str | None, Host] = {host["id"]: host for host in topology["hosts"] or ()}
         self._networks = {bridge["id"]: bridge["name"] for bridge in topology["bridges"] or ()}
-        self._routers = _routers(topology, self.ports)
+        self._routers = _routers(self._virtual)
 
     def all(self) -> list[End]:
         return [self._machine(port) for port in self.ports.values() if self._has_machine(port)]
 
     def _has_machine(self, port: Port) -> bool:
         """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
-        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._macs))
+        return port["kind"] == "bridge" and any((port["host_id"], port["vif"], port["id"] in self._twins, port["id"] in self._macs))
+
+    def _role(self, port: Port) -> str:
+        """Empty for the port of a VM. That of a router or a load balancer is linked to it."""
+        peer = self._virtual.peer(port)
+        return t("locate.role_address", device=words.device(self._virtual, str(peer["device"]))) if peer else ""
 
     def _machine(self, port: Port) -> End:
         neutron_id = port["vif"] or port["id"]
@@ -217,8 +283,11 @@ class _Machines:
         leases = self._leases.get((network, mac), [])
         leased = _known(lease["address"] for lease in leases)
         host = self._hosts.get(port["host_id"])
+        role = self._role(port)
         return End(
             asked="",
+            kind="address" if role else "vm",
+            role=role,
             outside=False,
             port=port["id"],
             names=_known([twin["name"], *(lease["name"] for lease in leases)]),
@@ -233,12 +302,12 @@ class _Machines:
             network_name=self._networks.get(network),
             routers=sorted(self._routers.get(network, ())),
             admin_up=port["admin_up"],
-            active=port["active"],
+            active=None if role else port["active"],
             status=twin["status"],
             security_groups=twin["security_groups"],
             security_group_names=[],
             filtered=bool(port.get("in_filter") or port.get("out_filter")),
-            troubles=[*_troubles(port, host), *_disagreements(port, twin, mac, leased)],
+            troubles=_troubles(port, host) + _disagreements(port, twin, mac, leased),
         )
 
 
@@ -266,6 +335,8 @@ def _floating_addresses(topology: Topology) -> dict[str, list[str]]:
 def _troubles(port: Port, host: Host | None) -> list[str]:
     """Why a VM has no network, by MidoNet's own word."""
     found = [t("locate.port_down")] if port["admin_up"] is False else []
+    if port["peer"]:
+        return found
     if not port["host_id"]:
         found.append(t("locate.unbound"))
     elif host is not None and host["alive"] is False:
@@ -283,22 +354,22 @@ def _disagreements(port: Port, twin: NeutronPort, mac: str | None, given: list[s
     missing = [address for address in twin["addresses"] or () if ":" not in address and address not in given]
     if given and missing:
         found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(given)))
-    if twin["status"] == "active" and not port["host_id"]:
+    if twin["status"] == "active" and not (port["host_id"] or port["peer"]):
         found.append(t("locate.active_in_neutron"))
     elif twin["status"] == "down" and port["active"]:
         found.append(t("locate.down_in_neutron"))
     return found
 
 
-def _routers(topology: Topology, ports: Mapping[str, Port]) -> dict[str | None, set[str]]:
-    """By network, the names of the routers that it is linked to."""
-    names = _names(topology["routers"])
+def _routers(topology: VirtualTopology) -> dict[str | None, set[str]]:
+    """By network, the names of the routers that it is linked to. MidoNet makes a load balancer as a router, but it is none."""
     routers: dict[str | None, set[str]] = {}
-    for port in ports.values():
-        peer = ports.get(str(port["peer"]))
+    for port in topology.ports.values():
+        peer = topology.peer(port)
         if peer and (port["kind"], peer["kind"]) == ("bridge", "router"):
-            router = str(peer["device"])
-            routers.setdefault(port["device"], set()).add(names.get(router, router))
+            device = words.device(topology, str(peer["device"]))
+            if device.kind == "router":
+                routers.setdefault(port["device"], set()).add(device.name)
     return routers
 
 
@@ -318,7 +389,7 @@ def _doubt(topology: Topology) -> str:
     """What was not asked, so that the answer may be elsewhere."""
     is_missing = {
         "no_ports": topology["all_ports"] is None,
-        "no_leases": topology["leases"] is None,
+        "no_leases": not _knows_addresses(topology),
         "no_neutron": _neutron(topology) is _NO_NEUTRON,
     }
     missing = [t(f"locate.{key}") for key in is_missing if is_missing[key]]

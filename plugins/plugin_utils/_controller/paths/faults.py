@@ -9,9 +9,9 @@ from dataclasses import dataclass, replace
 
 from . import edge
 from .direction import Direction
-from .flows import SMALL, largest_in
+from .flows import SMALL, forwarding, largest_in
 from .phrases import Text, phrase
-from .places import MTU_CHECKS, MUTE, Loss, Place
+from .places import MTU_CHECKS, MUTE, ROUTING_CHECKS, Loss, Place
 from .sites import Site
 from .tools import can_probe
 from .verdict import Verdict
@@ -54,10 +54,10 @@ def broken(walk: Walk, loss: Loss, hops: Hops | None = None, reached: bool = Fal
     reached  the forward path works, even if not all of its hops were seen
     """
     direction = walk.direction
-    loss = replace(loss, place=edge.refined(loss, direction.context, direction.receiver))
+    loss = replace(loss, place=edge.refined(loss, direction.receiver))
     fault = _Fault(walk, loss, hops or walk.hops)
     values = _values(fault)
-    sentences = (phrase(f"trace_answer.{loss.place.key}", **values), *_hints(fault), *walk.doubts)
+    sentences = (phrase(f"trace_answer.{loss.place.key}", **values), *_comparison(fault), *_hints(fault), *walk.doubts)
     return Verdict(
         outcome="broken",
         answer=(*_lead(fault, reached), *sentences),
@@ -67,6 +67,7 @@ def broken(walk: Walk, loss: Loss, hops: Hops | None = None, reached: bool = Fal
         fault=sentences,
         fix=loss.fix or phrase(f"trace_fix.{_fix_key(fault)}", **values),
         checks=_checks(fault),
+        simulation=loss.simulation,
     )
 
 
@@ -108,7 +109,9 @@ def _option(fault: _Fault) -> str:
 
 
 def _fix_key(fault: _Fault) -> str:
-    direction = fault.direction
+    direction, simulation = fault.direction, fault.loss.simulation
+    if fault.place is Place.DROPPED and simulation and simulation.reaches:
+        return "drops_anyway"
     if fault.place is Place.LOST_BETWEEN and fault.loss.large:
         return "maybe_too_large"
     if fault.place is Place.HIDDEN and direction.sender.outside and fault.why_unchecked == phrase("unseen.no_flow"):
@@ -122,12 +125,19 @@ def _hosts(fault: _Fault) -> tuple[str, ...]:
     a, b = fault.sites
     if fault.place.is_between_hosts:
         return tuple(dict.fromkeys([a.where, b.where]))
+    if gateways := _edge_gateways(fault):
+        return gateways
     if fault.place is Place.WRONG_MAC:
         return (a.where,)
     # Routes are learnt on the gateway, wherever packets end for want of them.
-    if fault.place in (Place.REFUSED, Place.NO_ROUTE, Place.NO_PREFIXES):
+    if fault.place in (Place.REFUSED, Place.NO_PREFIXES):
         return (b.where,)
     return (fault.hops[-1].host,)
+
+
+def _edge_gateways(fault: _Fault) -> tuple[str, ...]:
+    simulation = fault.loss.simulation
+    return fault.direction.gateways_behind(simulation.decision) if simulation else ()
 
 
 def _lead(fault: _Fault, reached: bool) -> Iterator[Text]:
@@ -142,6 +152,19 @@ def _lead(fault: _Fault, reached: bool) -> Iterator[Text]:
             yield phrase("trace_answer.way_back")
     if fault.loss.at_receiver and not direction.is_local and fault.walk.was_seen(receiver, FLOWS):
         yield phrase("trace_answer.reaches", a=sender.name, b=receiver.where)
+
+
+def _comparison(fault: _Fault) -> Iterator[Text]:
+    """A sentence about whether the agent that drops the packets does what the virtual topology says."""
+    simulation, direction = fault.loss.simulation, fault.direction
+    if simulation is None or fault.place is not Place.DROPPED:
+        return
+    if simulation.reaches:
+        yield phrase("trace_answer.drops_anyway", traffic=str(simulation.traffic.simulated))
+    elif forwarding(direction.entering) != direction.entering:
+        yield phrase("trace_answer.drop_flow_agrees")
+    else:
+        yield phrase("trace_answer.topology_agrees")
 
 
 def _hints(fault: _Fault) -> Iterator[Text]:
@@ -183,6 +206,8 @@ def _nat_hints(fault: _Fault) -> Iterator[Text]:
 def _checks(fault: _Fault) -> tuple[str, ...]:
     """Prefixes of the checks whose failures can explain the place. An exact fix means that the reason is known already."""
     place = fault.place
+    if _edge_gateways(fault):
+        return ROUTING_CHECKS
     checks = [] if fault.loss.fix else _checks_of_place(fault)
     if place is Place.TAP_DROPS and not fault.loss.reason:
         checks.append("agent.process")

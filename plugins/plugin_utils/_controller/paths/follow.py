@@ -9,19 +9,22 @@ from itertools import product
 
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.facts.topology import Topology
-from . import blocked, drops, taps
+from ..simulation import VirtualTopology
+from . import taps
 from .captured import are_exact, by_captures
+from .comparison import by_topology_alone, held_against_topology
 from .counted import by_flows
 from .direction import Context, Direction, LinkRule
-from .ends import End
+from .ends import End, has_site
+from .expected import Simulator
 from .faults import broken
-from .phrases import mentions, phrase
-from .places import MUTE, TAPS, Loss, Place
+from .phrases import phrase
+from .places import MUTE, Place
 from .services import ANY, Service
 from .sites import inventory_names, sites
 from .tools import Results
 from .verdict import Verdict, unknown
-from .walk import API, Walk, missed
+from .walk import Walk
 
 # Places before the receiver's tap that say nothing about it.
 _EARLY = (
@@ -48,7 +51,7 @@ def follow(
     tools: Mapping[str, Results] | None = None,
     link_rule: LinkRule | None = None,
 ) -> Verdict:
-    """Where packets from one VM to another end, and where the replies do.
+    """Where packets from one end to another stop, and where the replies do: by the virtual topology, and by what the hosts saw.
 
     facts        of the hosts that answered, by inventory name
     start, goal  the ends, each with the inventory name of its host; an outside address is behind any uplink, each way behind its own
@@ -58,13 +61,17 @@ def follow(
     starts, goals = sites(topology, facts, *start), sites(topology, facts, *goal)
     if not starts or not goals:
         return unknown(phrase("trace_answer.no_uplink"), ())
-    context = Context(topology, _owners(topology, facts), tools or {}, link_rule)
+    simulator = Simulator(VirtualTopology(topology), start[0], goal[0])
+    context = Context(topology, simulator, _host_names(topology, facts), tools or {}, link_rule)
     forward = [Direction("there", sender, receiver, service, context) for sender, receiver in product(starts, goals)]
     backward = [Direction("back", sender, receiver, service, context) for sender, receiver in product(goals, starts)]
+    if not has_site(goal[0]):
+        return by_topology_alone(forward[0])
     verdict = _measured(forward, backward)
-    if corrected := blocked.corrected(verdict, forward[0]):
-        return corrected
-    return _with_known_faults(verdict, forward[0]) if len(forward) == 1 else verdict
+    if len(forward) == 1:
+        verdict = _with_receiver_tap(verdict, forward[0])
+    busiest = max(forward, key=lambda direction: len(direction.used))
+    return held_against_topology(verdict, busiest)
 
 
 def _measured(forward: Sequence[Direction], backward: Sequence[Direction]) -> Verdict:
@@ -76,32 +83,16 @@ def _measured(forward: Sequence[Direction], backward: Sequence[Direction]) -> Ve
     return counted if captured is None or counted.place in _PROVEN else captured
 
 
-def _with_known_faults(verdict: Verdict, direction: Direction) -> Verdict:
-    """Add what is known without traffic to stop packets further along: the receiver's tap, its port, and the security groups."""
-    drop = drops.why_dropped(direction, [direction.service])
-    # Probes travel as replies, which security groups let through.
-    if drop.fix and direction.context.probed and verdict.place not in (*TAPS, Place.DROPPED):
-        return _dropped_first(verdict, direction, drop)
-    ends_early = verdict.outcome == "broken" and verdict.ends_on_forward_path and verdict.place in _EARLY
-    if not ends_early or direction.receiver.outside:
+def _with_receiver_tap(verdict: Verdict, direction: Direction) -> Verdict:
+    """Add a fault of the receiver's tap to one that keeps packets from getting that far."""
+    if verdict.place not in _EARLY or not verdict.ends_on_forward_path:
         return verdict
-    tap = Walk(direction).then(taps.receiver_tap(direction))
-    if tap.loss:
-        return verdict.with_second(broken(tap, tap.loss))
-    if drop.fix and not mentions(verdict.answer, drop.reason):
-        return verdict.within("also", other=phrase("trace_answer.sentence", text=drop.reason))
-    return verdict
+    tap = taps.broken_receiver(direction)
+    if tap is None or tap.loss is None:
+        return verdict
+    return verdict.with_second(broken(Walk(direction).then(tap), tap.loss))
 
 
-def _dropped_first(verdict: Verdict, direction: Direction, drop: Loss) -> Verdict:
-    walk = Walk(direction).then(taps.sender_tap(direction))
-    dropped = broken(walk.then(missed(direction, direction.sender, phrase("hop.simulation"), API, drop)), drop)
-    return dropped.with_second(verdict) if verdict.outcome == "broken" and verdict.place not in MUTE else dropped
-
-
-def _owners(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str, str]:
-    """The host of each tunnel address, by its inventory name where that is known."""
+def _host_names(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
     names: dict[str | None, str] = {host["id"]: host["name"] or host["id"] for host in topology["hosts"] or ()}
-    names.update(inventory_names(facts))
-    members = topology["members"] or ()
-    return {member["address"]: names.get(member["host_id"], member["address"]) for member in members if member["address"]}
+    return names | inventory_names(facts)

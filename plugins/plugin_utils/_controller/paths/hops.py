@@ -11,8 +11,7 @@ from .direction import Direction
 from .flows import FEW, SOME, forwarding, packets_in
 from .phrases import Text, phrase
 from .places import Loss, Place
-from .services import PINGS
-from .walk import API, CAPTURE, DATAPATH, FLOWS, NOTHING, Step, Walk, missed, passed, unchecked
+from .walk import CAPTURE, DATAPATH, FLOWS, NOTHING, Step, Walk, missed, passed, unchecked
 
 # Places where a frame ends whose destination MAC address is not the receiver's.
 _MISDIRECTED = (Place.DROPPED, Place.WRONG_HOST, Place.DROPPED_THERE, Place.WRONG_PORT)
@@ -66,20 +65,10 @@ def _why_nothing_enters(direction: Direction) -> Loss:
 
 
 def _through_agent(direction: Direction) -> Step:
-    """What the agent does with packets that no flow shows, according to its tracer or the topology."""
-    place = phrase("hop.simulation")
+    """What the agent's tracer says of packets that no flow shows."""
     if direction.is_unobserved and direction.traced.dropped:
-        return missed(direction, direction.sender, place, CAPTURE, drops.why_dropped(direction, []))
-    if direction.service == PINGS and (loss := _certain_drop_of_pings(direction)):
-        return missed(direction, direction.sender, place, API, loss)
+        return missed(direction, direction.sender, phrase("hop.simulation"), CAPTURE, drops.why_dropped(direction))
     return NOTHING
-
-
-def _certain_drop_of_pings(direction: Direction) -> Loss | None:
-    if not direction.is_flowless or direction.way != "there":
-        return None
-    loss = drops.why_dropped(direction, [PINGS])
-    return loss if loss.fix else None
 
 
 def _out_of_datapath(direction: Direction) -> Step:
@@ -92,8 +81,7 @@ def _out_of_datapath(direction: Direction) -> Step:
     # The agent also drops packets for a port that is not active.
     if step := taps.broken_receiver(direction):
         return step
-    services = list(map(direction.service.within, direction.entering))
-    return missed(direction, direction.sender, place, FLOWS, drops.why_dropped(direction, services), 0)
+    return missed(direction, direction.sender, place, FLOWS, drops.why_dropped(direction), 0)
 
 
 def _out_of_far_datapath(direction: Direction) -> Step:
@@ -146,8 +134,6 @@ def _with_earlier_fault(walk: Walk) -> Walk:
     direction = walk.direction
     if walk.place in _MISDIRECTED and direction.wrong_mac:
         return walk.ending(Loss(Place.WRONG_MAC, address=direction.wrong_mac))
-    if walk.place is Place.LOST_BETWEEN and (loss := _certain_drop_of_pings(direction)):
-        walk = walk.doubting(phrase("trace_answer.maybe_pings", x=direction.sender.where, reason=loss.reason))
     if walk.place in _BEHIND_THE_FILTER and not direction.used:
         walk = held_back(walk, missing=True)
     return _at_uplink(walk) if walk.place is Place.NEVER_CAME else walk

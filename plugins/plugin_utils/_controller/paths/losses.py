@@ -229,7 +229,7 @@ def _in_senders_host(direction: Direction, some_pass: bool) -> Loss | None:
         return None
     if direction.sender.has_no_agent:
         return Loss(Place.NO_AGENT)
-    dropped = drops.why_dropped(direction, [direction.service])
+    dropped = drops.why_dropped(direction)
     return dropped if dropped.reason else None
 
 

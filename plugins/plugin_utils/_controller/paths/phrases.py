@@ -39,12 +39,3 @@ def render(text: Text) -> str:
 
 def _rendered(value: object) -> object:
     return render(value) if isinstance(value, Phrase | tuple) else value
-
-
-def mentions(text: object, part: Text) -> bool:
-    """Whether a text is the part, or has it among its sentences or values."""
-    if text == part:
-        return True
-    if isinstance(text, Phrase):
-        return mentions(tuple(text.values.values()), part)
-    return isinstance(text, tuple) and any(mentions(inner, part) for inner in text)

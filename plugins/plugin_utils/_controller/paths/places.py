@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
+from .expected import Simulation
 from .phrases import Text
 
 # Checks are named by the beginning of their IDs. These cover what a VM's traffic needs on its own host.
@@ -29,7 +30,7 @@ TUNNEL_CHECKS = (
     "overlay.flow",
 )
 MTU_CHECKS = ("underlay.mtu", "overlay.mtu")
-_ROUTING_CHECKS = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
+ROUTING_CHECKS = ("bgp.", "topology.router", "topology.port.admin", "agent.process", "underlay.link")
 
 
 class Place(Enum):
@@ -41,11 +42,11 @@ class Place(Enum):
     TAP_DOWN = "tap_down", AGENT_CHECKS
     NOT_PLUGGED = "not_plugged", AGENT_CHECKS
     INACTIVE = "inactive", AGENT_CHECKS
-    UPLINK_DOWN = "uplink_down", _ROUTING_CHECKS + AGENT_CHECKS
+    UPLINK_DOWN = "uplink_down", ROUTING_CHECKS + AGENT_CHECKS
 
     # In the virtual topology.
     PORT_DOWN = "port_down", ()
-    NO_ROUTE_INSIDE = "no_route_inside", ()
+    BLOCKED = "blocked", ()  # its wording is the simulation's
 
     # In the sender, or on its host.
     SILENT = "silent", ()
@@ -54,6 +55,7 @@ class Place(Enum):
     WRONG_ADDRESS = "wrong_address", ()
     WRONG_MAC = "wrong_mac", ()
     NO_AGENT = "no_agent", AGENT_CHECKS
+    AGENT_GONE = "agent_gone", AGENT_CHECKS
     NO_ANSWER_TO_ARP = "no_answer_to_arp", AGENT_CHECKS
     DROPPED = "dropped", ("overlay.zone", *AGENT_CHECKS)
     WRONG_HOST = "wrong_host", AGENT_CHECKS
@@ -89,14 +91,12 @@ class Place(Enum):
     REPLIES_IGNORED = "replies_ignored", ()
 
     # At the edge of the cloud, or outside.
-    NOT_ANNOUNCED = "not_announced", _ROUTING_CHECKS
-    NO_FLOATING = "no_floating", ()
-    NO_ROUTE = "no_route", _ROUTING_CHECKS
-    NO_PREFIXES = "no_prefixes", _ROUTING_CHECKS
-    NOT_OUT = "not_out", _ROUTING_CHECKS
+    NOT_ANNOUNCED = "not_announced", ROUTING_CHECKS
+    NO_PREFIXES = "no_prefixes", ROUTING_CHECKS
+    NOT_OUT = "not_out", ROUTING_CHECKS
     UPLINK_DROPS = "uplink_drops", ()
-    NEVER_CAME = "never_came", _ROUTING_CHECKS
-    AT_UPLINK = "at_uplink", _ROUTING_CHECKS
+    NEVER_CAME = "never_came", ROUTING_CHECKS
+    AT_UPLINK = "at_uplink", ROUTING_CHECKS
     LOST_OUTSIDE = "lost_outside", ()
     BOUNCED = "bounced", ()
 
@@ -126,6 +126,7 @@ class Loss:
     at_receiver: bool = False  # it is the receiver's tap or port that is at fault
     reason: Text = ""
     fix: Text = ""  # more exact than that of the place; the reason is then certain
+    simulation: Simulation | None = None  # of these packets, if it explains or contradicts their loss
     large: bool = False  # the lost packets could exceed an MTU
     address: str = ""  # the IP or MAC address that is wrong, unanswered or not announced
     peers: tuple[str, ...] = ()  # the hosts that get the packets instead

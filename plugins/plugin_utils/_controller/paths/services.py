@@ -37,16 +37,20 @@ class Service:
         """Whether a flow can carry it. ARP is part of every service."""
         if flow["arp"]:
             return True
-        port = flow["to_port"] if way == "there" else flow["from_port"]
-        return _fits(self.protocol, flow["protocol"]) and _fits(self.port, port)
+        return _fits(self.protocol, flow["protocol"]) and _fits(self.port, _far_port(flow, way))
 
-    def within(self, flow: PathFlow) -> Service:
-        """The part of it that a flow carries on the forward path."""
-        return Service(flow["protocol"] or self.protocol, flow["to_port"] or self.port)
+    def within(self, flow: PathFlow, way: Way = "there") -> Service:
+        """The part of it that a flow carries."""
+        return Service(flow["protocol"] or self.protocol, _far_port(flow, way) or self.port)
 
 
 ANY = Service()
 PINGS = Service(ICMP)
+
+
+def _far_port(flow: PathFlow, way: Way) -> int | None:
+    """The port at the trace's receiver."""
+    return flow["to_port"] if way == "there" else flow["from_port"]
 
 
 def _fits(wanted: int | None, matched: int | None) -> bool:

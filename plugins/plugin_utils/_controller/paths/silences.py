@@ -90,7 +90,7 @@ def _unanswered_arp(direction: Direction) -> str:
 def _next_hops(direction: Direction) -> set[str | None]:
     addresses: set[str | None] = {*direction.receiver.addresses}
     if not direction.is_bridged:
-        addresses.update(subnet["gateway"] for subnet in direction.context.subnets if subnet["bridge"] == direction.sender.end["network"])
+        addresses.update(subnet.gateway for subnet in direction.context.subnets if subnet.bridge == direction.sender.end["network"])
     return addresses
 
 

@@ -17,6 +17,7 @@ from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, Port, Topology
+from ..reachability.ends import is_uplink
 from ..texts import t
 from .ends import EXTERNAL, End
 from .flows import Flows, packets_in
@@ -289,7 +290,7 @@ def sites(topology: Topology, facts: Mapping[str, HostFacts], end: End, host: st
     hosts = {host["id"]: host for host in topology["hosts"] or ()}
     found = []
     for port in topology["all_ports"] or ():
-        if port["kind"] == "router" and port["host_id"] in hosts:
+        if is_uplink(port) and port["host_id"] in hosts:
             gateway = hosts[port["host_id"]]
             found.append(_site(topology, facts, _at_uplink(end, port, gateway), names.get(gateway["id"], "")))
     return found

@@ -139,7 +139,7 @@ def _capture_filter(sender: End, receiver: End, service: Service) -> dict[str, A
 
 def can_probe(a: End, b: End, service: Service) -> bool:
     """Whether probes can stand in for this traffic: pings or one TCP port, between fixed addresses."""
-    fixed = not any(end["outside"] or end["asked"] in end["floating"] for end in (a, b))
+    fixed = not any(end["kind"] != "vm" or end["asked"] in end["floating"] for end in (a, b))
     return fixed and (service.protocol in (None, ICMP) or (service.protocol == TCP and bool(service.port)))
 
 

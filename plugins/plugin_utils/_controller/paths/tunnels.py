@@ -38,7 +38,7 @@ def towards(direction: Direction, peers: set[str], evidence: str) -> Step:
         return step._replace(loss=Loss(Place.DETOUR, peers=(gateway,)))
     if not receiver.tunnel_addresses:
         return unchecked(direction, sender, place, evidence, phrase("unseen.zone", host=receiver.where))
-    hosts = sorted(direction.context.owners.get(address, address) for address in peers)
+    hosts = sorted(map(direction.context.owner_of, peers))
     return missed(direction, sender, place, evidence, Loss(Place.WRONG_HOST, peers=tuple(hosts)))
 
 
@@ -47,7 +47,7 @@ def _gateway_among(direction: Direction, peers: set[str]) -> str:
     if direction.is_bridged or direction.sender.outside or direction.receiver.outside:
         return ""
     context = direction.context
-    return min((context.owners[address] for address in peers & context.gateway_addresses), default="")
+    return min(map(context.owner_of, peers & context.gateway_addresses), default="")
 
 
 def out_of_tunnel(direction: Direction) -> Step:

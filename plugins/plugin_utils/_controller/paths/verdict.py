@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Literal, TypedDict
 
+from ..reachability import Line
+from .expected import Simulation
 from .phrases import Text, phrase, render
 from .places import MUTE, Place
 from .services import Service, Way
@@ -27,10 +29,11 @@ class Verdict:
     fault: Text = ""  # the part of the answer that is about the fault
     fix: Text = ""
     checks: tuple[str, ...] = ()  # prefixes of the checks whose failures can explain it
+    simulation: Simulation | None = None
 
     @property
     def ends_on_forward_path(self) -> bool:
-        return self.hops[-1].way == "there"
+        return all(hop.way == "there" for hop in self.hops[-1:])
 
     def adding(self, sentence: Text) -> Verdict:
         return replace(self, answer=(self.answer, sentence))
@@ -78,6 +81,24 @@ class WordedHop(TypedDict):
     evidence: str
 
 
+class SimulatedStep(TypedDict):
+    way: Way
+    device: str  # such as "router r1"
+    text: str
+    headers: str  # where they are new; else empty
+    stops: bool
+
+
+class WordedSimulation(TypedDict):
+    verdict: str  # reaches, blocked, depends or unknown
+    summary: str
+    steps: list[SimulatedStep]
+    conditions: list[str]  # what must be so for these steps
+    decided_by: dict[str, str] | None  # kind, id and name of the object that stops the traffic
+    is_fault: bool  # MidoNet does not do what Neutron asked for
+    fix: str
+
+
 class Path(TypedDict):
     """A verdict in words, as reports show it and the module returns it."""
 
@@ -89,6 +110,7 @@ class Path(TypedDict):
     hosts: list[str]
     hops: list[WordedHop]
     checks: list[str]
+    simulation: WordedSimulation | None
 
 
 def worded(verdict: Verdict) -> Path:
@@ -101,7 +123,25 @@ def worded(verdict: Verdict) -> Path:
         hosts=list(verdict.hosts),
         hops=list(map(_worded_hop, verdict.hops)),
         checks=list(verdict.checks),
+        simulation=worded_simulation(verdict.simulation) if verdict.simulation else None,
     )
+
+
+def worded_simulation(simulation: Simulation) -> WordedSimulation:
+    answer, narration, decision = simulation.answer, simulation.narration, simulation.decision
+    return WordedSimulation(
+        verdict=answer.verdict.value,
+        summary=answer.summary,
+        steps=[*_steps("there", narration.request), *_steps("back", narration.reply)],
+        conditions=list(answer.journey.conditions),
+        decided_by=decision.subject._asdict() if decision else None,
+        is_fault=decision is not None and decision.is_fault,
+        fix=decision.fix if decision else "",
+    )
+
+
+def _steps(way: Way, lines: list[Line]) -> list[SimulatedStep]:
+    return [SimulatedStep(way=way, device=str(line.device), text=line.text, headers=line.headers, stops=line.stops) for line in lines]
 
 
 def _worded_hop(hop: Hop) -> WordedHop:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from functools import cached_property
 
-from ..simulation import Ending, Outcome, Reason, StepKind
+from ..simulation import Ending, Outcome, Reason, Step, StepKind
 from ..simulation.packet import MalformedAddress, contains
 from ..simulation.topology import GroupRule, VirtualTopology
 from . import audit, drops, names, security_groups
@@ -109,15 +109,28 @@ class Decider:
         return Decision(port, text, remedy("To give it one, run `openstack floating ip create --port {} NETWORK`.", port.id))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
-        """The first router has no interface on the goal's network, so it uses its default route."""
+        """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
         topology = self._topology
         bridge = device_of(topology, goal)
         routed = next((step for step in outcome.steps if step.kind is StepKind.ROUTE), None)
-        if bridge is None or routed is None or routed.packet.destination != goal.address or bridge in neighbours(topology, routed.device):
+        if bridge is None or routed is None or routed.packet.destination != goal.address:
             return None
         router = names.device(topology, routed.device)
+        if bridge in neighbours(topology, routed.device):
+            return self._unrouted(routed, bridge, what_happens)
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
         return Decision(router, text, remedy("To connect them, run `openstack router add subnet {} SUBNET`.", router.id))
+
+    def _unrouted(self, routed: Step, bridge: str, what_happens: Decision) -> Decision | None:
+        """A router has a port on the goal's network, and no route to the goal through that port."""
+        topology, destination = self._topology, routed.packet.destination
+        ports = [port["id"] for port in topology.router_ports_on(bridge) if port["device"] == routed.device]
+        if any(route["port"] in ports and contains(str(route["destination"]), destination) for route in topology.routes(routed.device)):
+            return None
+        router = names.device(topology, routed.device)
+        text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
+        fix = "Attach the subnet again, or run `midonet-cli -e router {} add route type normal src 0.0.0.0/0 dst SUBNET port {}`."
+        return Decision(router, text, remedy(fix, routed.device, ports[0]))
 
 
 def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:

@@ -22,7 +22,7 @@ from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, verdict
 from .entries import entry_key, symptoms_of
-from .path_screen import Notes, described
+from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, with_commands
 from .quotes import Quote, key_lines, quotes_of
 
@@ -80,11 +80,17 @@ def comparison_html(compared: Mapping[str, Any]) -> str:
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
-    """A trace as a complete HTML document: the answer, and a drawing of each way with a box for each host."""
-    ways = {}
-    for way, hops in groupby(path["hops"], key=itemgetter("way")):
-        ways[way] = [(host, list(on_host)) for host, on_host in groupby(hops, key=itemgetter("host"))]
+    """A trace as a complete HTML document: the answer, and a drawing of each way with its virtual devices above its hosts."""
+    simulation = path["simulation"]
+    steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
+    ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
     return _render("path", ends=[(end["asked"], described(end)) for end in ends], path=path, ways=ways, causes=list(causes), notes=notes)
+
+
+def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
+    """The steps of one way, with neighbours that have the same value in the field `place` together."""
+    of_way = (step for step in steps if step["way"] == way)
+    return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 
 
 def _render(name: str, **values: Any) -> str:

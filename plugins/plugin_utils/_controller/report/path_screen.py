@@ -14,20 +14,32 @@ from .plain import plain
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
 _MARKS = {"fail": (" !! ", "red"), "warn": (" !  ", "yellow")}
+_REACH = {"reaches": (" ok ", ""), "blocked": (" -  ", ""), "depends": (" ?  ", "yellow"), "unknown": (" ?  ", "yellow")}
+_ARROWS = {"there": "→", "back": "←"}
 _CAUSES = 2
 
-Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools and of the security groups
+Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
 def machine_screen(
-    end: Mapping[str, Any], findings: Sequence[Mapping[str, Any]], has_host: bool, notes: Notes = (), width: int = 100, colour: bool = False
+    end: Mapping[str, Any],
+    simulations: Sequence[Mapping[str, Any]],
+    findings: Sequence[Mapping[str, Any]],
+    has_host: bool,
+    notes: Notes = (),
+    width: int = 100,
+    colour: bool = False,
 ) -> str:
     """A VM's details and the findings about its port, for a terminal of `width` columns.
 
-    has_host  whether its host has answered
+    simulations  whether it reaches what every VM needs
+    has_host     whether its host has answered
     """
     page = Page(width, colour)
     _machine(page, end)
+    page.blank()
+    for simulation in simulations:
+        _reach(page, simulation)
     page.blank()
     _notes(page, notes)
     for text in end["troubles"]:
@@ -36,7 +48,9 @@ def machine_screen(
         lead, style = _MARKS[finding["status"]]
         page.put(lead, plain(finding["message"]), style, right=finding["check"])
         page.fix(finding["remedy"])
-    if end["port"] and not has_host:
+    if end["role"]:
+        page.put("    ", plain(t("trace.no_vm", role=end["role"])))
+    elif end["port"] and not has_host:
         page.put(" ?  ", t("trace.no_host"), "yellow")
     elif not findings and not end["troubles"]:
         page.put(" ok ", t("trace.agree" if end["port"] else "trace.outside"), "green")
@@ -51,11 +65,13 @@ def path_screen(
     width: int = 100,
     colour: bool = False,
 ) -> str:
-    """The answer, the hops there and back, and the causes that explain it, as text for a terminal of `width` columns."""
+    """The simulated steps, the hops there and back, the answer and the causes that explain it, for a terminal of `width` columns."""
     page = Page(width, colour)
-    for end in ends:
+    for end in filter(described, ends):
         _machine(page, end)
     page.blank()
+    if path["simulation"]:
+        _simulation(page, path["simulation"])
     for hop in path["hops"]:
         lead, style = _SEEN[hop["seen"]]
         page.put(lead, _hop_text(hop), style, most=2, right=hop["evidence"])
@@ -70,9 +86,34 @@ def path_screen(
     return page.text()
 
 
+def _reach(page: Page, simulation: Mapping[str, Any]) -> None:
+    """Add a simulation's result. A tenant may have chosen what blocks it, so only a fault of the cloud gets the mark of one."""
+    lead, style = _MARKS["fail"] if simulation["is_fault"] else _REACH[simulation["verdict"]]
+    page.put(lead, plain(simulation["summary"]), style, right=t("trace.simulated"))
+    page.fix(simulation["fix"])
+
+
+def _simulation(page: Page, simulation: Mapping[str, Any]) -> None:
+    """Add the steps through the virtual devices."""
+    for step in simulation["steps"]:
+        lead, style = _SEEN[step_state(simulation, step)]
+        page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right=t("trace.simulated"))
+        if step["headers"]:
+            page.put("        ", plain(step["headers"]), "dim")
+    if simulation["conditions"]:
+        page.put("    ", plain(t("trace.provided", conditions=" and ".join(simulation["conditions"]))))
+    page.blank()
+
+
+def step_state(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:
+    """Whether packets get past a simulated step; None if that is not known."""
+    if not step["stops"]:
+        return True
+    return False if simulation["verdict"] == "blocked" else None
+
+
 def _hop_text(hop: Mapping[str, Any]) -> str:
-    arrow = "→" if hop["way"] == "there" else "←"
-    text = f"{arrow} {hop['host']}: {hop['place']}"
+    text = f"{_ARROWS[hop['way']]} {hop['host']}: {hop['place']}"
     if hop["packets"] is not None:
         text += f", {count(hop['packets'], 'packet')}"
     if hop["why"] and hop["seen"] is None:
@@ -99,6 +140,7 @@ def described(end: Mapping[str, Any]) -> dict[str, str]:
     floating = [t("trace.floating", address=address) for address in end["floating"]]
     attributes = {
         "address": [*end["addresses"], *floating],
+        "role": [end["role"]],
         "MAC": [end["mac"]],
         "name": end["names"],
         "host": _host_details(end),
@@ -118,7 +160,7 @@ def described(end: Mapping[str, Any]) -> dict[str, str]:
 def _host_details(end: Mapping[str, Any]) -> list[str]:
     host = end["host"] or end["host_id"]
     if not host:
-        return [t("trace.unbound")] if end["port"] else []
+        return [t("trace.unbound")] if end["kind"] == "vm" else []
     if end["alive"] is False:
         return [host, t("trace.dead")]
     return [host]

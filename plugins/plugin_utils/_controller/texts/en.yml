@@ -283,18 +283,38 @@ trace:
   no_host: Its host was not queried or did not answer, so the VM's location is not confirmed.
   agree: MidoNet and the host agree on the VM's location.
   outside: It is outside the cloud.
+  no_vm: It is no VM, but {role}.
+  topology: Virtual topology
+  hosts: Hosts
+  simulated: simulated
+  provided: 'provided that {conditions}'
   disabled: administratively down
   inactive: inactive
   dead: its agent is not alive
   floating: "{address} (floating)"
   unbound: not bound
-vm: {address: address, MAC: MAC, name: name, host: host, tap: tap, port: port, network: network, router: router, groups: groups}
+vm: {address: address, role: is, MAC: MAC, name: name, host: host, tap: tap, port: port, network: network, router: router, groups: groups}
 
 # In the answers and fixes of trace, {a} sends to {b}; {x} and {y} are their hosts.
 trace_answer:
+  blocked: 'The virtual topology stops this traffic: {summary}.'
+  may_block: 'The virtual topology may stop this traffic: {summary}.'
+  not_simulated: 'Nothing is known to be broken, but {summary}.'
+  assumed: '{traffic} was simulated because no other traffic was named or seen; name yours, as in -e midonet_service=tcp/22.'
+  delivers: The virtual topology delivers {traffic} and its replies.
+  drop_flow_agrees: The virtual topology says so, and the drop flow is there.
+  topology_agrees: The virtual topology says so too.
+  drops_anyway: The virtual topology lets {traffic} through, so the agent does something else than the topology says.
+  forwards_anyway: 'The agent on {x} does something else than the virtual topology says: it forwards these packets although {reason}.
+    Unless they are replies, it works from stale data, and will drop them once it restarts.'
+  dhcp_works: The virtual topology gives {a} its address by DHCP, and the agent on {x}, which answers, has its tap. If {a} gets no address,
+    check its DHCP client.
+  only_dhcp: The virtual topology gives {a} its address by DHCP, but its tap on {x} could not be checked.
+  only_metadata: The virtual topology lets {a} reach the metadata service. Whether the service answers was not tested.
+  only_address: The virtual topology delivers {traffic} from {a} to {b}, and its replies. No traffic was followed, because {b} is no VM.
+  agent_gone: The agent on {x} has no session with NSDB, so it neither answers nor forwards the packets of {a}.
   unbound: The port of {a} is not bound to any host.
   port_down: The port of {a} on {x} is administratively down, so the agent drops its packets.
-  no_route_inside: 'Packets cannot pass between {a} and {b}: {reason}.'
   no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
   not_plugged: '{tap} of {a} is not in the datapath of {x}, so it carries no traffic.'
@@ -333,18 +353,14 @@ trace_answer:
   sparse: '{a} sent too few packets to {b} to follow them; send at least one a second.'
   other_uplink: The uplink {tap} of {x} is down, and the outside may still be sending there.
   any_port: 'The flows match any port, so other connections may hide that {traffic} fails; -e midonet_capture=true tells them apart.'
-  groups_refuse: 'New connections will fail: {reason}.'
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
   maybe_pings_fail: '{a} also seems to send pings, which leave no flow, and fewer replies come back; -e midonet_capture=true follows them.'
   also_back: '{answer} The way back is affected too: {other}'
   backed_off: '{rule}. No traffic was seen meanwhile, as when a sender has given up: {silence}'
-  sentence: '{text}.'
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {address} by BGP.
-  no_floating: '{b} has no floating address, and no gateway announces its fixed one, so nothing from outside can reach it.'
-  no_route: 'Packets from {a} to {b} are dropped on {last}: the edge router has no route there.'
   no_prefixes: 'Packets from {a} to {b} are dropped on {last}, most likely for want of a route: {y} has learnt none by BGP.'
   not_out: Packets from {a} reach {y}, but do not leave through its uplink {other_tap}.
   uplink_drops: 'Packets from {a} reach {y}, but are dropped at its uplink {other_tap}: {reason}.'
@@ -404,7 +420,6 @@ trace_answer:
   maybe_uplink:
     - '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these; its MTU is {mtu}.'
     - '{tap} of {x} dropped {n} incoming packets meanwhile, perhaps these.'
-  maybe_pings: 'If they are pings, the agent on {x} drops them: {reason}.'
   only_service: Only {traffic} was followed.
   detour: '{x} sends the packets for {b} to the gateway {gateway}, where trace does not follow them. Trace from {a} to external, and from external
     to {b}. If they should stay inside the cloud, a router lacks a route to {b}.'
@@ -418,6 +433,12 @@ trace_answer:
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
+  drops_anyway: Add -e midonet_mm_trace=true to see what the agent on {x} decides. If it works from stale data, restart it.
+  only_dhcp: Run again with {x} in the inventory, and with --become.
+  only_metadata: If it does not answer, check the metadata proxy (MidoNet's agent on {x}, or Neutron's DHCP and metadata agents) and Nova's
+    metadata API.
+  only_address: If it does not answer, trace to the VM that gets the packets.
+  agent_gone: Start the agent on {x}, and check its log for why it exited or lost its session.
   unbound: 'Ask Nova where the VM is (openstack server show), and bind its port on that host: mm-ctl --bind-port {port} TAP.
     troubleshoot finds the host and the tap.'
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
@@ -458,14 +479,10 @@ trace_fix:
   no_zone: 'Add {x} to the tunnel zone: midonet-cli> tunnel-zone ZONE add member host HOST address ADDRESS.'
   port_down: 'Unless it was disabled on purpose, enable the port: openstack port set --enable {port}, or without Neutron
     midonet-cli -e port {port} set state up.'
-  no_route_inside: 'Give the router a route to that subnet: attach the subnet again in Neutron, or without Neutron run
-    midonet-cli -e router ID add route type normal src 0.0.0.0/0 dst SUBNET port PORT.'
   chain: 'If this traffic should pass, change or remove that rule: midonet-cli -e chain {chain} list rule.'
   neutron_inbound: 'If this traffic should pass, add an egress rule to a security group of port {port}: openstack security group rule create.'
   neutron_outbound: 'If this traffic should pass, add an ingress rule to a security group of port {port}: openstack security group rule create.'
   neutron_anti_spoof: 'Give the VM the addresses of its port, or allow the others: openstack port set --allowed-address … {port}.'
-  rule: 'If this traffic should pass, add a rule for it to one of these groups: openstack security group rule create.'
-  no_route: Check that the gateways learn a default route by BGP, or add a static one to the edge router.
   no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
@@ -486,13 +503,11 @@ trace_fix:
   no_reply: Check that {a} is running and has its address, that its firewall allows {b}, and that it has a route back.
   no_answer_seen: Check the service, firewall and routes inside {b}. With -e midonet_capture=true, trace sees what really passes the tap.
   tap_filter: Look for a rate limit or filter on {x} (tc -s filter show dev {tap} ingress; nft list ruleset netdev).
-  network_down: 'Enable the network: openstack network set --enable {network}.'
   tap_drops: Look for a rate limit or filter on {y} (tc -s qdisc show dev {other_tap}; nft list ruleset netdev). The VM may also be paused or
     overloaded, or have a lower MTU.
   uplink_drops: Look for a rate limit, a filter or congestion on {y} (tc -s qdisc show dev {other_tap}; nft list ruleset netdev).
   not_out: Check the routes of the edge router and its ARP entry for the upstream router, then filters on {other_tap} of {y}.
   no_prefixes: Check the BGP sessions of {y}, and that the upstream router sends it a default route.
-  no_floating: 'Attach a floating address to its port: openstack floating ip set --port {other_port} ADDRESS.'
   maybe_too_large: Check the MTU along the whole path between {x} and {y}, then the routes, and that firewalls allow the tunnel port.
   refused: Check that the service is listening on {b}, and that its firewall does not reject {a}.
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
@@ -516,14 +531,13 @@ hop:
   through: through {tap}
   binding: binding of {vm}
   enabled: state of the port of {vm}
-  route_to: a route to {vm}
   plugged: '{tap} in the datapath'
   from: from {vm}
   datapath_in: into the datapath
   datapath_for: for {vm} into the datapath
-  floating: floating address of {vm}
   new_connections: new connections out of the datapath
   simulation: out of the simulation
+  agent: its agent
   datapath_out: out of the datapath
   tunnel_in: into the tunnel to {host}
   wire: tunnel packets from {host}
@@ -533,9 +547,6 @@ hop:
   large: large ones out of the tunnel from {host}
   to: to {vm}
   announced: '{address} announced by BGP'
-  route:
-    - best route {network} via {gateway}
-    - best route {network}, directly connected
   nowhere: no other host
   outside: the outside
   unknown_host: an unknown host
@@ -544,14 +555,8 @@ hop:
 drop:
   rule: nftables has `{rule}`
   counted: it dropped {n} of {total} packets
-  network_down: the network {network} is administratively down
   port_down: the port of {vm} is administratively down
   no_zone: '{host} is in no tunnel zone'
-  no_route: the edge router has no route there
-  no_router: no router connects their networks
-  no_route_inside:
-    - router {routers} has no route to {vm} on network {network}
-    - router {routers} has no route to {vm}
   unknown: the flow does not say why; -e midonet_mm_trace=true does
   no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
@@ -560,6 +565,9 @@ locate:
   candidate: port {port} in network {network}
   ambiguous: '{vm} matches {n} VMs; specify one by its port: {ports}'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
+  no_vm: '{vm} is port {port} of Neutron, which belongs to no VM ({owner})'
+  role_address: an address of {device}
+  role_routed: behind {gateway}, by an extra route of {device}
   only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
   no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID
@@ -589,15 +597,6 @@ icmp_error:
   banned: administratively prohibited
   ttl: time to live exceeded
   other: destination unreachable
-
-groups:
-  unknown: the security groups are not known
-  none: '{vm} has no security group'
-  allow_ingress: a rule of {vm} ({groups}) lets {traffic} in
-  deny_ingress: no rule in the security groups of {vm} ({groups}) lets {traffic} in
-  allow_egress: a rule of {vm} ({groups}) lets {traffic} out
-  deny_egress: no rule in the security groups of {vm} ({groups}) lets {traffic} out
-  title: security groups
 
 stage:
   port: port

@@ -29,7 +29,7 @@ def listed(chains):
 
 
 def _jump(name):
-    return {"type": "jump", "jumpChainName": name, **_UNSET}
+    return {"type": "jump", "jumpChainName": name, "inPorts": None, "outPorts": None, **_UNSET}
 
 
 def _network(side, prefix):

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Topology
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Port, Topology
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths
 
@@ -25,11 +25,11 @@ def topology() -> Topology:
     told: Any = blank(Topology)
     told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
     told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
-    port = {"kind": "bridge", "device": "net", "peer": None, "vif": None, "mac": None, "admin_up": True, "active": True}
+    port = {**blank(Port), "kind": "bridge", "device": "net", "admin_up": True, "active": True}
     told["all_ports"] = [
         {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
     ]
-    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True}]
+    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
     told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
     told["leases"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}

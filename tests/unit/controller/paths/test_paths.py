@@ -239,7 +239,7 @@ def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:
-    faults = {place.key for place in paths.Place} - {"detour", "impaired"}
+    faults = {place.key for place in paths.Place} - {"blocked", "detour", "impaired"}
     assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
@@ -302,65 +302,6 @@ def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
     end = paths.find(told, asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
     assert paths.inventory_name(end, told, {"c1": None, "c2": "192.0.2.7"}) == "c2"
-
-
-RULE = {
-    "group": "g-web",
-    "direction": "ingress",
-    "ether_type": "ipv4",
-    "protocol": None,
-    "ports": None,
-    "remote": None,
-    "remote_group": None,
-}
-OUT = {**RULE, "direction": "egress"}
-
-
-@pytest.mark.parametrize(
-    ("rules", "more", "says"),
-    [
-        ([OUT], {}, "no rule in the security groups of 10.0.0.2 (web) lets icmp in"),
-        ([RULE], {}, "no rule in the security groups of 10.0.0.1 (web) lets icmp out"),
-        ([OUT, {**RULE, "protocol": "tcp", "ports": "22:23"}], {"protocol": 6, "to_port": 24}, "(web) lets tcp/24 in"),
-        ([OUT, {**RULE, "remote": "10.9.0.0/16"}], {}, "(web) lets icmp in"),
-        ([OUT, {**RULE, "remote_group": "g-db"}], {}, "(web) lets icmp in"),
-        ([OUT, {**RULE, "protocol": "tcp", "ports": "22:23"}], {"protocol": 6, "to_port": 22}, "does not say why"),
-        ([OUT, {**RULE, "remote_group": "g-web"}], {}, "does not say why"),
-        ([OUT, {**RULE, "remote": "10.0.0.0/24"}], {}, "does not say why"),
-        ([OUT, {**RULE, "protocol": "icmp", "ports": "0:0"}], {}, "(web) lets icmp in"),
-        ([OUT, {**RULE, "protocol": "icmp", "ports": "8:0"}], {}, "does not say why"),
-        ([OUT, {**RULE, "direction": None}], {}, "does not say why"),
-    ],
-)
-def test_the_security_group_that_drops(rules: list[dict[str, Any]], more: dict[str, Any], says: str) -> None:
-    told: Any = topology()
-    ports = [
-        {"id": port_of(address), "name": "", "status": "active", "mac": None, "addresses": [address], "security_groups": ["g-web"]}
-        for address in MACHINES
-    ]
-    told["neutron"] = {
-        "ports": ports,
-        "floating_ips": [],
-        "security_groups": [{"id": "g-web", "name": "web"}],
-        "security_group_rules": rules,
-    }
-    facts = healthy()
-    flows_of(facts, "c1")[0].update(out_ports=[], **more)
-    path = follow(told, facts, *((paths.find(told, address), host) for address, host in MACHINES.items()))
-    assert path["kind"] == "dropped"
-    assert says in path["answer"]
-
-
-@pytest.mark.parametrize("asked", ["10.0.0.2", "198.51.100.2"])
-@pytest.mark.parametrize(
-    ("rule", "admits"),
-    [({"remote": "10.0.0.1/32"}, "10.0.0.2"), ({"remote_group": "g-web"}, "10.0.0.2"), ({"remote": "198.51.100.1/32"}, "198.51.100.2")],
-)
-def test_rules_see_floating_addresses_only_in_traffic_to_one(asked: str, rule: dict[str, str], admits: str) -> None:
-    told: Any = topology()
-    a, b = ({**end, "floating": [f"198.51.100.{host[1]}"], "security_groups": ["g-web"]} for end, host in both(told))
-    told["neutron"] = {"ports": [], "security_groups": [{"id": "g-web", "name": "web"}], "security_group_rules": [OUT, {**RULE, **rule}]}
-    assert paths.security.verdict(told, a, {**b, "asked": asked}, paths.Service(6, 22))[0] == (asked == admits)
 
 
 def test_causes_that_explain_a_path() -> None:
@@ -446,6 +387,7 @@ def test_what_neutron_says_otherwise() -> None:
         "mac": "fa:16:3e:00:00:02",
         "addresses": ["10.0.0.2"],
         "security_groups": None,
+        "kind": "compute:nova",
     }
     told["neutron"] = {
         "ports": [port, {**port, "id": "lost", "name": "gone", "mac": None, "addresses": ["10.0.0.9"]}],
@@ -712,34 +654,8 @@ def test_the_drawing_marks_where_packets_end() -> None:
     facts = healthy()
     flows_of(facts, "c2").pop()
     page = path_html([end for end, _host in both(topology())], trace(facts), [], [("c1 capture", "<img>")])
-    assert page.index("<h3>c1") < page.index('class="wire is-fail"') < page.index("<h3>c2")
+    assert page.index("<h4>c1") < page.index('class="wire is-fail"') < page.index("<h4>c2")
     assert "<img>" not in page
-
-
-def with_groups(told: Any, *rules: dict[str, Any]) -> Any:
-    """The topology with both VMs in a group that lets everything out, and in only what the rules say."""
-    ports = [
-        {"id": port_of(one), "name": "", "status": None, "mac": None, "addresses": [one], "security_groups": ["g-web"]} for one in MACHINES
-    ]
-    groups = {"security_groups": [{"id": "g-web", "name": "web"}], "security_group_rules": [OUT, *rules]}
-    return {**told, "neutron": {"ports": ports, "floating_ips": [], **groups}}
-
-
-@pytest.mark.parametrize(("probed", "outcome"), [(True, "broken"), (False, "unknown")])
-def test_probes_and_old_connections_do_not_hide_a_refusing_group(probed: bool, outcome: str) -> None:
-    told, facts = with_groups(topology()), healthy()
-    for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
-        one.update(protocol=6, from_port=22, to_port=22)
-    path = follow(told, facts, *both(told), paths.Service(6, 22), {"c1": results("probe", "")} if probed else {})
-    assert (path["outcome"], "lets tcp/22 in" in path["answer"]) == (outcome, True)
-
-
-def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> None:
-    told, facts = with_groups(topology(), {**RULE, "remote": "10.0.0.0/24"}), healthy()
-    told["all_ports"][1]["kind"] = "router"
-    flows_of(facts, "c2")[:] = [flow("192.0.2.1", "10.0.0.1", TAP, [])]
-    path = follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"))
-    assert "(web) lets icmp in" in path["answer"]
 
 
 @pytest.mark.parametrize("replies", [5, 10])
@@ -804,16 +720,6 @@ def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, drop
     told, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
     assert follow(told, facts, (paths.find(told, "10.0.0.1"), "c1"), (paths.find(told, "external"), None))["kind"] == kind
-
-
-def test_a_vm_without_a_floating_address_cannot_be_reached_from_outside() -> None:
-    told, facts = behind_a_gateway(1)
-    flows_of(facts, "c2").clear()
-    told["neutron_copy"] = {**with_groups(told, RULE)["neutron"], "floating_ips": [{"address": "198.51.100.7", "port": None}]}
-    path = follow(told, facts, (paths.find(told, "external"), None), (paths.find(told, "10.0.0.1"), "c1"), paths.Service(6, 22))
-    assert path["kind"] == "no_floating"
-    with pytest.raises(paths.NotFound, match="not attached"):
-        paths.find(told, "198.51.100.7")
 
 
 def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> None:

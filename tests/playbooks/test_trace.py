@@ -1,0 +1,126 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""trace and locate on the listings of a real cluster: offline from a record, and against an API that serves them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+import recorded_api
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from recorded_cloud import uuid
+
+from .conftest import Ended, Shop, variants
+
+# The variant, the question, and the words that name the deciding object.
+FAULTS = [
+    ("rule-missing", "external web1 tcp/80", "security group web"),
+    ("no-default-route", "web2 external icmp", "router r-alpha has a gateway in Neutron, but no default route"),
+    ("router-interface-missing", "web1 db1 tcp/5432", "router r-alpha has no interface on network alpha-db"),
+    ("snat-disabled", "web2 192.0.2.200 tcp/443", "SNAT is disabled on router r-alpha"),
+    ("floating-ip-without-dnat", "external 203.0.113.21 tcp/80", "floating IP 203.0.113.21 of port web1 has no DNAT rule"),
+    ("dhcp-disabled", "web1 dhcp", "DHCP is disabled on subnet alpha-web"),
+    ("blackhole-route", "web1 db1", "router r-alpha has a blackhole route for 10.0.2.0/25"),
+    ("chain-deleted", "web2 web1 tcp/80", "security group web has lost a chain"),
+    ("port-down", "web1 db1 tcp/5432", "port db1 of network alpha-db is administratively down"),
+    ("remote-group-stale", "web1 db1 tcp/5432", "security group web lacks 10.0.1.11"),
+    ("router-down", "web1 db1", "router r-alpha is administratively down"),
+    ("chains-by-hand", "tool1 web1 tcp/81", "rule 3 of chain by-hand"),
+    ("routes-by-hand", "tool1 192.168.70.1 tcp/80", "router r-alpha has a reject route"),
+]
+
+
+def question(words: str) -> list[str]:
+    return ["-e", json.dumps(dict(zip(("midonet_from", "midonet_to", "midonet_service"), words.split(), strict=False)))]
+
+
+def screen(ended: Ended) -> str:
+    return " ".join(ended.output.split())
+
+
+def record_of(variant: str, shop: Shop) -> list[str]:
+    """The arguments that name a record in which only the API was asked."""
+    record = Record.create(shop.path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
+    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(recorded_cloud.listings(variant)))
+    return ["-e", f"midonet_record={record.path}"]
+
+
+@pytest.mark.parametrize(("variant", "words", "decider"), variants(FAULTS))
+def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, decider: str, shop: Shop) -> None:
+    ended = shop.play("trace", *record_of(variant, shop), *question(words), COLUMNS="400")
+    answer = screen(ended).partition("stop")[2].partition("this traffic:")[2]
+    assert (ended.code, decider in answer, " fix " in answer) == (2, True, True), ended.output
+    assert decider in (shop.path / "record" / "trace.html").read_text()
+
+
+@pytest.mark.newest_only
+def test_an_inactive_uplink_is_not_taken(shop: Shop) -> None:
+    ended = shop.play("trace", *record_of("uplink-inactive", shop), *question("web1 external"), COLUMNS="400")
+    assert "is delivered to uplink eth2 on gw2" in screen(ended), ended.output
+    assert "The virtual topology delivers icmp" in screen(ended)
+
+
+@pytest.mark.parametrize(
+    ("variant", "vm", "code", "words"),
+    variants(
+        [
+            ("healthy", "203.0.113.21", 2, [uuid("port:web1"), "router r-alpha groups", "lets web1 reach DHCP", "is not confirmed"]),
+            ("healthy", "10.0.1.50", 0, ["It is no VM, but an address of load balancer"]),
+            ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
+            ("no-default-route", "web2", 2, ["!! web2 cannot reach the outside", "no default route in MidoNet"]),
+        ]
+    ),
+)
+def test_locate(variant: str, vm: str, code: int, words: list[str], shop: Shop) -> None:
+    ended = shop.play("locate", *record_of(variant, shop), "-e", f"midonet_vm={vm}", COLUMNS="400")
+    assert [missing for missing in words if missing not in screen(ended)] == [], ended.output
+    assert ended.code == code
+
+
+@contextmanager
+def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
+    """Serves the listings, and gives the list of requests."""
+    with recorded_api.api("midonet-5.6.0", home) as server:
+        for path, body in bodies.items():
+            server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
+        yield server.asked
+
+
+def with_more_networks(bodies: dict[str, Any], networks: int) -> dict[str, Any]:
+    for number in range(networks):
+        bodies["/bridges"].append({**bodies["/bridges"][0], "id": f"{number:08x}-0000-4000-8000-000000000000", "name": f"net{number}"})
+    return bodies
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize(
+    ("playbook", "arguments", "words"),
+    [
+        ("trace", question("app1 web1 tcp/80"), "The virtual topology delivers tcp/80"),
+        ("trace", question("external db1 tcp/22"), "no rule in the security groups of port db1"),
+        ("trace", question("tool1 10.0.1.50 tcp/80"), "The virtual topology delivers tcp/80 from tool1 to 10.0.1.50"),
+        ("locate", ["-e", "midonet_vm=web1"], "lets web1 reach the outside"),
+    ],
+)
+def test_a_large_cloud_is_asked_at_most_sixty_times(playbook: str, arguments: list[str], words: str, shop: Shop) -> None:
+    (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
+    with api(shop.path, with_more_networks(recorded_cloud.listings(), 300)) as asked:
+        ended = shop.play(playbook, *arguments, COLUMNS="400")
+    assert words in screen(ended), ended.output
+    assert len(asked) <= 60
+
+
+@pytest.mark.newest_only
+def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Shop) -> None:
+    dead = "{ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}"
+    (shop.path / "fleet.yml").write_text(f"all: {{children: {{api: {{hosts: {{a1: {dead}, a2: {{ansible_connection: local}} }} }} }} }}")
+    bodies = {path: [] if path.startswith("/neutron/") else body for path, body in recorded_cloud.listings().items()}
+    with api(shop.path, bodies):
+        ended = shop.play("trace", *question("10.0.1.30 10.0.2.11 tcp/22"), COLUMNS="400")
+    assert "The virtual topology stops this traffic" in screen(ended), ended.output
