@@ -113,6 +113,13 @@ firewall:
           type: list
           elements: dict
           contains: *id002
+    new_drops:
+      description: Rules that stopped packets between the two samples; null without a second sample.
+      type: list
+      elements: dict
+      contains:
+        rule: {description: The rule as it was printed in the first sample., type: str}
+        packets: {description: Number of packets that it dropped or rejected between the samples., type: int}
   sample:
     loaded: true
     chains:
@@ -128,6 +135,7 @@ firewall:
       chains: []
       rules: []
     firewalld: null
+    new_drops: null
 about:
   description: How complete the data is, and where it came from.
   returned: when the host answered

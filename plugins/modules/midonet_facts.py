@@ -455,6 +455,15 @@ ansible_facts:
                 udp_buffer_errors: {description: Number of UDP packets dropped because a receive buffer was full., type: int}
                 listen_overflows: {description: Number of TCP connections dropped because a listen queue was full., type: int}
                 seconds: {description: 'Time between the samples, in seconds.', type: float}
+            discards:
+              description: Every counter of discarded packets that grew; null without a second sample.
+              type: list
+              elements: dict
+              contains:
+                counter: {description: 'The kernel''s name of the counter, as nstat prints it.', type: str}
+                dropped: {description: Number of its growth between the samples., type: int}
+                passed: {description: Number of packets of the same protocol and direction that were not discarded in
+                    that time., type: int}
             carrier_changes:
               description: Carrier changes per interface; null before Linux 3.15.
               type: list
@@ -468,6 +477,15 @@ ansible_facts:
               type: list
               elements: dict
               contains: *id002
+        queues:
+          description: Queueing disciplines that dropped packets between the two samples.
+          type: list
+          elements: dict
+          contains:
+            link: {description: The interface., type: str}
+            kind: {description: 'The queueing discipline, such as fq_codel, netem or ingress.', type: str}
+            dropped: {description: Number of packets that it dropped between the samples., type: int}
+            passed: {description: Number of packets that it sent in that time., type: int}
         security:
           description: SELinux and AppArmor.
           type: dict

@@ -73,8 +73,11 @@ probes:
         peer: {description: The peer's address., type: str}
         sent: {description: Number of packets sent., type: int}
         received: {description: Number of replies., type: int}
+        duplicates: {description: Number of further replies to the same packets., type: int}
         loss_ratio: {description: Share of packets without a reply (0 to 1)., type: float}
         rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
+        answered_again: {description: 'Whether it got no reply, but another ping to the same peer did, perhaps over another
+            path.', type: bool}
         error: {description: 'frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself
             cannot send it; unreachable: no route or no answer to ARP; failed: ping could not run; null: none was reported.',
           type: str}
@@ -115,7 +118,8 @@ probes:
           type: str}
   sample:
     ping:
-      - {peer: 172.16.1.43, sent: 3, received: 3, loss_ratio: 0.0, rtt_avg_ms: 0.029, error: null}
+      - {peer: 172.16.1.43, sent: 3, received: 3, duplicates: 0, loss_ratio: 0.0, rtt_avg_ms: 0.029, answered_again: false,
+        error: null}
     ping_full_size:
       - {peer: 172.16.1.43, payload_bytes: 1472, sent: 2, received: 2, loss_ratio: 0.0, error: null, path_mtu: null}
     arping:

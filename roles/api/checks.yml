@@ -53,6 +53,26 @@ checks:
     remedy: Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). If ZooKeeper is down, start it first, then restart the API.
     proof: {output: api.http, line: '^HTTP/\S+ [45]|^curl:'}
 
+  - id: api.same_cloud
+    label: API of another cloud
+    asserts: The API knows the agents of the inventory.
+    layer: simulation
+    subjects: fleet.api_servers
+    subject: {kind: server}
+    none_reason: the inventory has no API host
+    skip_when: agents < 2
+    skip_reason: fewer than two agents are running
+    fails_when: known_agents == 0
+    message:
+      - when: listed_hosts == 0
+        text: "the API on {host} lists no hosts, although {agents} agents are running: it reads another or an empty NSDB"
+      - "the API on {host} knows none of the {agents} running agents, but lists {listed_hosts} other hosts: it belongs to another cloud"
+    remedy: >-
+      Check that {host} belongs in this inventory, and that api_url in its ~/.midonetrc is this cloud's. Then compare its ZooKeeper servers and root
+      key (/etc/midonet/midonet.conf, or web.xml before 5.0) with those of the agents.
+    unknown_reason: no agent reported its ID
+    proof: {run: midonet-cli -e list host, output: topology.rest, section: /hosts}
+
   - id: api.auth
     label: API login problems
     asserts: The API requires a login and accepts the configured client.

@@ -192,6 +192,20 @@ checks:
       - Restart the agent on {host} to recreate the interfaces in {namespace}. Check first that another gateway can take the traffic.
     proof: {output: bgp.links, line: '^\d+: {links_down}'}
 
+  - id: bgp.peer.address
+    label: BGP peers outside the subnet
+    asserts: The BGP peer's address lies in the subnet of the uplink port.
+    layer: topology
+    subjects: fleet.bgp_peers
+    subject: {kind: peer, name: address, key: key}
+    none_reason: no gateway has a BGP session
+    where: by_agent
+    fails_when: state not in ['established', 'idle_admin'] and not is_on_link
+    message: "BGP peer {address} lies outside the networks of {namespace} ({own_networks}), and the agent only peers with direct neighbours"
+    remedy: Correct the peer's address, or the address and prefix length of the router's uplink port, in the API. The cabling of {host} is not at fault.
+    unknown_reason: the addresses in the namespace were not read
+    proof: {output: bgp.addresses, line: 'inet '}
+
   - id: bgp.neigh
     label: BGP peers not answering ARP
     asserts: The BGP peer answers ARP.
@@ -310,11 +324,19 @@ checks:
     skip_reason: the session is not established
     fails_when: drops >= 3 and drops * 3600 >= limit('bgp_session_drops_per_hour') * max(agent_uptime_s, 3600)
     warns_when: uptime_s < limit('bgp_session_young_s') and agent_uptime_s > 3600
+    # The daemon counts drops but not their times. One restart of the upstream router also makes all sessions young.
+    fails_when_all:
+      and: drops >= limit('bgp_session_drops_many') and fleet.outside.sees_all_uplinks
+      means: every BGP session is flapping
     message:
       fail:
         - "the session with {address} was lost {drops} times in {agent_uptime_s / 3600:.1f} h; last reset: {last_reset_reason}"
         - the session with {address} was lost {drops} times in {agent_uptime_s / 3600:.1f} h
       warn:
+        - when: drops >= 3
+          text: "the session with {address} is only {uptime_s / 60:.0f} min old, and was lost {drops} times; last reset: {last_reset_reason}"
+        - when: drops >= 3
+          text: the session with {address} is only {uptime_s / 60:.0f} min old, and was lost {drops} times
         - "the session with {address} is only {uptime_s / 60:.0f} min old; last reset: {last_reset_reason}"
         - the session with {address} is only {uptime_s / 60:.0f} min old
     remedy:
@@ -339,6 +361,9 @@ checks:
     warns_when: >-
       (by_agent and (prefixes_received < limit('bgp_prefixes_least') or prefixes_received >= limit('bgp_prefixes_warn')))
       or (not by_agent and policy_blocked)
+    fails_when_all:
+      and: by_agent and prefixes_received == 0 and fleet.outside.sees_all_uplinks and not fleet.outside.has_static_default
+      means: no BGP session brings a route, so nothing leaves the cloud
     info_when: not by_agent and prefixes_received < limit('bgp_prefixes_least')
     message:
       - when: policy_blocked
@@ -365,6 +390,9 @@ checks:
     skip_reason: no BGP daemon is running
     fails_when: wanted_from == 'nsdb' and len(missing_networks) > 0
     warns_when: len(missing_networks) > 0
+    fails_when_all:
+      and: fleet.outside.sees_all_uplinks
+      means: no gateway announces all of its networks
     message:
       - when: filters_all
         text: "{namespace} does not announce {missing_networks}: its outbound filter lets nothing through"
@@ -397,6 +425,9 @@ checks:
     skip_when: daemons < 1 or established < 1
     skip_reason: no BGP daemon is running, or it has no established session
     warns_when: not has_default and limit('bgp_default_route_wanted')
+    fails_when_all:
+      and: fleet.outside.sees_all_uplinks and not fleet.outside.has_static_default
+      means: no gateway has a default route, so VMs cannot reach the Internet
     message: "the daemon in {namespace} has no default route (established sessions: {established})"
     remedy: Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
     unknown_reason: the BGP table was not read

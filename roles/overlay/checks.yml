@@ -64,12 +64,14 @@ checks:
     subject: {kind: address, name: address, peer: owner, key: zone}
     none_reason: no agent host is a member of a tunnel zone
     # Whoever holds the address is right.
-    fails_when: not address_on_host and (same_address > 1 or owner != '')
+    fails_when: not address_on_host and (same_address > 1 or owner != '' or not in_common_subnet)
     warns_when: not in_common_subnet
     message:
       fail:
         - when: owner != ''
           text: zone {zone_name} lists {address} for {host}, but that address belongs to {owner}
+        - when: same_address == 1
+          text: zone {zone_name} lists {address} for {host}, which does not have that address; most members are in {common_subnet}
         - zone {zone_name} lists {address} for {same_address} members, including {host}
       warn: "{address} on {host} is in a subnet of its own; most members of zone {zone_name} are in {common_subnet}"
     remedy: Correct the address of {host} in tunnel zone {zone_name}.
@@ -322,11 +324,26 @@ checks:
     where: peer != ''
     skip_when: sent < limit('overlay_tunnel_delivery_least') and not arrived
     skip_reason: too few packets were sent to tell
-    fails_when: not arrived
-    message: "{peer} received none of {sent} tunnel packets that {host} sent in {seconds:.0f} s"
-    remedy: >-
-      Run `tcpdump -n -c 5 -i any src host {from_address} and not icmp` on {peer} while VMs on the two hosts talk. If nothing arrives, a router,
-      switch or firewall in between drops tunnel packets, even if pings pass.
+    # The two ends count at slightly different times, so a burst can look like loss. It is certain if older packets are missing too, or if all
+    # tunnels of one end show it.
+    fails_when: >-
+      not arrived or (known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+      and ((known(lifetime_ratio) and lifetime_ratio < limit('overlay_tunnel_delivered_ratio'))
+      or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
+    warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+    message:
+      - when: not arrived
+        text: "{peer} received none of {sent} tunnel packets that {host} sent in {seconds:.0f} s"
+      - "{peer} received only {delivered_ratio:.0%} of the tunnel traffic that {host} sent in {seconds:.0f} s ({received} of {sent} packets)"
+    remedy:
+      fail:
+        - when: not arrived
+          text: >-
+            Run `tcpdump -n -c 5 -i any src host {from_address} and not icmp` on {peer} while VMs on the two hosts talk. If nothing arrives, a router,
+            switch or firewall in between drops tunnel packets, even if pings pass.
+        - >-
+          Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
+      warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
 
   - id: overlay.tunnel.large
     label: large tunnel packets lost

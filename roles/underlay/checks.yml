@@ -472,7 +472,10 @@ checks:
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
     fails_when: loss_ratio >= 1
     warns_when: loss_ratio >= limit('underlay_ping_loss_warn_ratio')
-    message: "{received} of {sent} pings from {from_address} to {to_address} were answered"
+    message:
+      - when: other_path_answered
+        text: "{received} of {sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
+      - "{received} of {sent} pings from {from_address} to {to_address} were answered"
     remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
     proof:
       run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
@@ -505,6 +508,29 @@ checks:
       output: underlay.ping
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+
+  - id: underlay.ping.duplicates
+    label: duplicated packets
+    asserts: Each ping between tunnel peers is answered only once.
+    layer: underlay
+    effect: true
+    subjects: fleet.tunnel_pairs
+    subject: {kind: pair, name: to_address}
+    none_reason: no host has a tunnel peer to probe
+    skip_when: received == 0
+    skip_reason: no ping was answered
+    # A switch that has just lost an address floods one packet to all members of a bond. More copies than replies mean a loop.
+    fails_when: duplicates > 2 * received
+    warns_when: duplicates > 1
+    message: "{sent} pings from {from_address} to {to_address} got {duplicates} duplicate replies"
+    remedy: >-
+      Look for a loop between the switches, a second host with the address {to_address}, or a bond on {host} or {peer} whose mode does not match
+      its switch ports.
+    proof:
+      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+      output: underlay.ping
+      section: '{name}'
+      line: duplicates
 
   - id: underlay.ping.server
     label: lossy paths to servers
@@ -558,14 +584,19 @@ checks:
     guide: [G05]
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
-    fails_when: verdict in ['drop', 'reject']
+    fails_when: verdict in ['drop', 'reject'] or (known(new_packets) and new_packets >= limit('underlay_link_drop_least'))
+    warns_when: >-
+      is_aimed and service == 'tunnel' and not known(new_packets) and known(packets) and packets >= limit('underlay_link_drop_least')
     # Half of all rule sets have something that no record tells, as the members of an ipset. When traffic fails, it is measured.
     info_when: verdict == 'undecidable'
     message:
       fail:
         - when: verdict == 'drop'
           text: "the firewall drops {key} ({service:words}): {rule}"
+        - when: verdict == 'undecidable'
+          text: "the firewall stopped {new_packets} packets of {key} ({service:words}) during this run: {rule}"
         - "the firewall rejects {key} ({service:words}): {rule}"
+      warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
       - when: startswith(key, 'udp/') and service == 'tunnel' and not outgoing
@@ -770,6 +801,53 @@ checks:
       Find the source of fragments on {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
       net.ipv4.ipfrag_high_thresh.
     proof: {run: nstat -asz IpReasmFails}
+
+  - id: underlay.packets.discarded
+    label: discarded packets
+    asserts: No counter of discarded packets grows beside real traffic.
+    layer: underlay
+    effect: true
+    subjects: fleet.discards
+    subject: {kind: counter, name: counter, key: counter}
+    skip_when: not sampled_twice
+    skip_reason: needs a second sample of the counters
+    fails_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_link_drop_fail_ratio') and victims == 'vms'
+    warns_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio') and victims != 'strays'
+    info_when: dropped >= limit('underlay_link_drop_least') and ratio >= limit('underlay_discard_warn_ratio')
+    message:
+      - when: place == 'checksum'
+        text: "{dropped} of {dropped + passed} UDP packets were discarded for a wrong checksum in {seconds:.0f} s; VXLAN tunnels use UDP"
+      - when: place == 'ipsec'
+        text: "IPsec discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
+      - when: place == 'too_large'
+        text: "{dropped} of {dropped + passed} outgoing packets were discarded in {seconds:.0f} s: too large for the MTU, and not to be fragmented"
+      - when: place == 'queue' and known(link)
+        text: "the queueing discipline {counter} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s"
+      - when: place == 'vm'
+        text: "{link} dropped {dropped} of {dropped + passed} packets in {seconds:.0f} s: its VM or container does not take them"
+      - when: place == 'agent'
+        text: "the agent dropped {dropped} packets of new connections in the last minute ({counter})"
+      - "the kernel discarded {dropped} of {dropped + passed} packets in {seconds:.0f} s ({counter})"
+      - "the kernel discarded {dropped} of {dropped + passed} packets ({counter})"
+    remedy:
+      - when: place == 'checksum'
+        text: >-
+          Find the senders on {host} (`tcpdump -nvv -c 200 -i any udp | grep -B1 'bad udp'`). Turn off tunnel offloads on their cards (ethtool -K:
+          tx-udp_tnl-segmentation, tx-checksum-ip-generic). If all senders are affected, turn off rx-checksum on {host}.
+      - when: place == 'ipsec'
+        text: Compare `ip xfrm policy` on {host} and its peers, and check that their IPsec services are running and have established their connections.
+      - when: place == 'too_large'
+        text: Compare the MTU of the VMs with that of the interfaces and routes on {host} (`ip link; ip route`).
+      - when: place == 'queue'
+        text: Look at `tc -s qdisc show dev {link}` on {host}. Remove a limit that is not intended, or find what fills the link.
+      - when: place == 'vm'
+        text: >-
+          Check whether the VM on {link} is paused, hung or short of CPU. If it is only busy, lengthen the queue on {host}:
+          `ip link set {link} txqueuelen 10000`.
+      - when: place == 'agent'
+        text: Look for a VM on {host} that opens a large number of connections (flows_info), and check the agent's CPU usage.
+      - Watch `nstat -z {counter}` on {host} while traffic flows, and find its source with tcpdump or dropwatch.
+    proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
 
   - id: underlay.identity.unique
     label: shared identities

@@ -76,6 +76,7 @@ commands:
   - id: underlay.firewall
     describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
     script: firewall.sh
+    rounds: [1, 2]
     cap: 1048576
     redact: firewall
 
@@ -168,7 +169,9 @@ commands:
 
   - id: underlay.ping
     # Twenty, so that the loss of one in twenty shows; an ordinary user may not send them faster.
-    describes: Twenty small pings from the tunnel address to each tunnel peer. Local peers that don't answer are also probed with ARP.
+    describes: >-
+      Twenty small pings from the tunnel address to each tunnel peer. A peer that doesn't answer is pinged by three more processes, which bonds
+      and ECMP may hash to other paths, and is probed with ARP if it is local.
     groups: [compute, gateway]
     rounds: [2]
     needs: [tunnel_address, tunnel_peers]
@@ -176,8 +179,10 @@ commands:
       keep_ping_passive
       for peer in $tunnel_peers; do
         probe "$peer" ping -n -q -c 20 -i 0.2 -W 1 -I "$tunnel_address" "$peer" || {
+          for _ in 1 2 3; do probe "$peer again" ping -n -q -c 2 -i 0.2 -W 1 -I "$tunnel_address" "$peer" & done
           link=$(ip -4 route get "$peer" | sed -n '/ via /!s/.* dev \([^ ]*\).*/\1/p')
           [ -z "$link" ] || ! command -v arping >/dev/null || probe "$peer arping" arping -c 2 -w 2 -I "$link" "$peer"
+          wait
         } &
       done
       wait
@@ -231,8 +236,21 @@ commands:
   - id: underlay.activity
     describes: CPU, network stack and carrier change counters, sampled twice.
     command: |
-      grep -s -H -E '^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])' /proc/stat /proc/net/snmp /proc/net/netstat \
+      grep -s -H -E '^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xfrm_stat \
         /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count
     rounds: [1, 2]
     cap: 524288
     redact: table
+
+  - id: underlay.queues
+    describes: Packets that the queueing disciplines have sent and dropped, sampled twice, if tc is installed.
+    groups: [compute, gateway]
+    command: |
+      ! command -v tc >/dev/null || tc -s qdisc show | grep -E '^qdisc|^ Sent'
+      true
+    rounds: [1, 2]
+    cap: 524288
+    redact: table
+    example: |
+      qdisc noqueue 0: dev lo root refcnt 2
+       Sent 0 bytes 0 pkt (dropped 0, overlimits 0 requeues 0)

@@ -420,6 +420,7 @@ def _second(world: World, host: Host, probes: tuple[str, list[str], int] | None,
     links = devices.links(host)
     found: Answers = [
         ("underlay.ip_link", _ok(network.ip_link(links, host.generation, 2))),
+        ("underlay.firewall", _ok(system.firewall(host.firewall))),
         ("underlay.activity", _ok(kernel.activity(host, links, 2))),
     ]
     if host.datapath:

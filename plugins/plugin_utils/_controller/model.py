@@ -21,6 +21,9 @@ STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "ski
 # Statuses that need no action.
 QUIET: tuple[Status, ...] = ("pass", "skipped")
 
+# Among the values of a failure that is one only because it is true of all subjects: what the cloud therefore lacks.
+CONSEQUENCE = "true_of_all"
+
 # Generation names used by older records and checks.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
 

@@ -13,6 +13,9 @@ bgp_prefixes_fail: 200
 # A session is unstable at this average number of drops per hour (and at least three in total).
 bgp_session_drops_per_hour: 3
 
+# If all sessions are young and each was lost this many times, they are flapping, however long the agent has been running.
+bgp_session_drops_many: 20
+
 # Warn if a session is younger than this many seconds although the agent has been running for over an hour.
 bgp_session_young_s: 600
 

@@ -39,6 +39,11 @@ argument_specs:
         default: 3
         description: A session is unstable at this average number of drops per hour (and at least three in total). Must be
           a number.
+      bgp_session_drops_many:
+        type: raw
+        default: 20
+        description: If all sessions are young and each was lost this many times, they are flapping, however long the agent
+          has been running. Must be a number.
       bgp_session_young_s:
         type: raw
         default: 600

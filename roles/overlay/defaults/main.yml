@@ -24,3 +24,6 @@ overlay_tunnel_delivery_least: 3
 
 # Minimum average packet size, in bytes, that the receiver must see when a host sends packets of 1200 bytes or more.
 overlay_tunnel_large_bytes: 600
+
+# Share of the bytes sent through a busy tunnel that must arrive (0 to 1). The two ends count at slightly different times.
+overlay_tunnel_delivered_ratio: 0.7

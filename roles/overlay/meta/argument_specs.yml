@@ -49,3 +49,8 @@ argument_specs:
         default: 600
         description: Minimum average packet size, in bytes, that the receiver must see when a host sends packets of 1200 bytes
           or more. Must be a number.
+      overlay_tunnel_delivered_ratio:
+        type: raw
+        default: 0.7
+        description: Share of the bytes sent through a busy tunnel that must arrive (0 to 1). The two ends count at slightly
+          different times. Must be a number.

@@ -12,6 +12,9 @@ underlay_link_drop_fail_ratio: 0.05
 # Ignore fewer drops than this. A few are normal.
 underlay_link_drop_least: 100
 
+# Fraction of packets (0 to 1) that the kernel, a queue or a tap may discard without a warning. It fails at underlay_link_drop_fail_ratio.
+underlay_discard_warn_ratio: 0.01
+
 # The MTU that DHCP gives VMs. By default this is 1450 on a 1500-byte network, because the agent reserves 50 bytes for the tunnel.
 underlay_vm_mtu: 1450
 

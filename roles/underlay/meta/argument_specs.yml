@@ -33,6 +33,11 @@ argument_specs:
         type: raw
         default: 100
         description: Ignore fewer drops than this. A few are normal. Must be a number.
+      underlay_discard_warn_ratio:
+        type: raw
+        default: 0.01
+        description: Fraction of packets (0 to 1) that the kernel, a queue or a tap may discard without a warning. It fails
+          at underlay_link_drop_fail_ratio. Must be a number.
       underlay_vm_mtu:
         type: raw
         default: 1450

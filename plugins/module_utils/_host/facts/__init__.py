@@ -54,6 +54,7 @@ from .path_flows import PathFlows
 from .probes import Probes
 from .processes import Process
 from .processors import Processors
+from .queues import DroppingQueue
 from .routes import Route
 from .routing_rules import RoutingRule
 from .security import Security
@@ -108,6 +109,7 @@ class HostFacts(TypedDict):
     processors: Processors | None
     conntrack: Conntrack | None
     stack: Stack | None
+    queues: Annotated[list[DroppingQueue] | None, "Queueing disciplines that dropped packets between the two samples."]
     security: Security | None
     kernel_log: KernelLog | None
     names: Annotated[

@@ -269,6 +269,10 @@ class Evidence:
 
     # Gaps
 
+    def without_gaps(self) -> Evidence:
+        """A view of the same outputs, whose gaps do not count for this subsystem."""
+        return Evidence(self._outputs, self.host)
+
     def note_gap(self, reason: str) -> None:
         """Note that the facts are incomplete, and why."""
         if reason not in self.gaps:

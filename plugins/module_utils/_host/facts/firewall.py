@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 from typing import (
+    List,
     Optional,
     TypedDict,
 )
@@ -24,6 +25,11 @@ class Nftables(TypedDict):
     rules: Annotated[list[Rule], "Rules. Verdict maps are expanded to one rule per entry."]
 
 
+class NewDrops(TypedDict):
+    rule: Annotated[str, "The rule as it was printed in the first sample."]
+    packets: Annotated[int, "Packets that it dropped or rejected between the samples (count)."]
+
+
 class Firewall(TypedDict):
     """The firewall: iptables and nftables rules."""
 
@@ -35,6 +41,7 @@ class Firewall(TypedDict):
         "The firewalld configuration; null if it is not installed or was not queried.",
     ]
     nftables: Nftables | None
+    new_drops: Annotated[list[NewDrops] | None, "Rules that stopped packets between the two samples; null without a second sample."]
 
 
 _RULES = "underlay.firewall"
@@ -50,13 +57,21 @@ _IPTABLES_USES_NFT = "(nf_tables)"
 # Output of `iptables -L`, the fallback for iptables-save.
 _IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
 _NFT_NOT_LOADED = "# nf_tables is not loaded"
+_STOPPING_TARGETS = ("DROP", "REJECT")
 
 
 def build(evidence: Evidence) -> Firewall:
     """The rules of iptables, which are required, and those of nftables and firewalld where they exist."""
-    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES)
+    firewall = _read_rules(evidence, round_number=1)
+    firewall["firewalld"] = _firewalld(evidence)
+    firewall["new_drops"] = _new_drops(evidence, firewall)
+    return firewall
+
+
+def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
+    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES, round_number)
     accept = None if exit_code_is_from_nft else (0,)
-    listings = sections_by_name(evidence.text(_RULES, accept=accept))
+    listings = sections_by_name(evidence.text(_RULES, round_number, accept))
     iptables_listing = listings.get("", Section("", 1, ""))
     iptables = _iptables(evidence, iptables_listing)
     return Firewall(
@@ -64,8 +79,32 @@ def build(evidence: Evidence) -> Firewall:
         chains=iptables["chains"],
         rules=iptables["rules"],
         nftables=_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
-        firewalld=_firewalld(evidence),
+        firewalld=None,
+        new_drops=None,
     )
+
+
+def _new_drops(evidence: Evidence, first_sample: Firewall) -> Optional[List[NewDrops]]:
+    """Compare the counters of the rules that stop packets. None if there is no second sample, or if it has other rules."""
+    if evidence.output(_RULES, round_number=2) is None:
+        return None
+    before = _stopping_rules(first_sample)
+    if not before:
+        return []
+    try:
+        # Whatever is wrong with the second sample, the rules are known from the first.
+        after = _stopping_rules(_read_rules(evidence.without_gaps(), round_number=2))
+    except Missing:
+        return None
+    if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
+        return None
+    growths = [(old["text"], (new["packets"] or 0) - (old["packets"] or 0)) for old, new in zip(before, after)]
+    return [NewDrops(rule=text, packets=packets) for text, packets in growths if packets > 0]
+
+
+def _stopping_rules(firewall: Firewall) -> List[Rule]:
+    nftables_rules = firewall["nftables"]["rules"] if firewall["nftables"] else []
+    return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _STOPPING_TARGETS]
 
 
 def _iptables(evidence: Evidence, listing: Section) -> iptables_save.PacketFilter:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import partial
 from typing import (
     Any,
@@ -42,11 +43,13 @@ COMMANDS = (_COMMAND,)
 GROUPS = ()
 
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
+# The fourth number below a heading of counters, unless it is 0.
+_DROPPED = re.compile(r"X: .{0,200}\n +[0-9]{1,20} +[0-9]{1,20} +[0-9]{1,20} +([1-9][0-9]{0,19})")
 
 
 def build(evidence: Evidence) -> List[Link]:
     """The interfaces of the first sample, each with its growth until the second."""
-    with_taps = evidence.wants_tap_counters
+    with_taps = evidence.wants_tap_counters or _has_new_drops(evidence)
     parse = partial(ip_link.parse, tap_counters=with_taps)
     first_sample = evidence.read(_COMMAND, parse, empty_is_known=False)
     second_sample = evidence.read_second_sample(_COMMAND, parse) or []
@@ -60,6 +63,12 @@ def build(evidence: Evidence) -> List[Link]:
             delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
         links.append(Link(**link, delta=delta))
     return links
+
+
+def _has_new_drops(evidence: Evidence) -> bool:
+    """Whether any interface dropped packets between the samples. Only then are the counters of hundreds of taps worth reading."""
+    later_drops = _DROPPED.findall(evidence.stdout(_COMMAND, round_number=2))
+    return bool(later_drops) and later_drops != _DROPPED.findall(evidence.stdout(_COMMAND))
 
 
 def growth(before: Mapping[str, Any], after: Optional[Mapping[str, Any]], seconds: Optional[float]) -> Optional[Growth]:

@@ -32,8 +32,10 @@ class Ping(TypedDict):
     peer: Annotated[str | None, "The peer's address."]
     sent: Annotated[int | None, "Packets sent (count)."]
     received: Annotated[int | None, "Replies (count)."]
+    duplicates: Annotated[int | None, "Further replies to the same packets (count)."]
     loss_ratio: Annotated[float | None, "Share of packets without a reply (0 to 1)."]
     rtt_avg_ms: Annotated[float | None, "Mean round trip, in milliseconds."]
+    answered_again: Annotated[bool, "It got no reply, but another ping to the same peer did, perhaps over another path."]
     error: Annotated[
         PingError | None,
         "frag_needed: a router on the way cannot pass the packet; message_too_long: the host itself cannot send it; unreachable: "
@@ -105,21 +107,25 @@ def build(evidence: Evidence) -> Probes:
     full_size = evidence.read_optional(_FULL_SIZE, ping.parse, round_number=2, accept=None)
     if small is None and full_size is None:
         raise Missing(evidence.describe_gaps())
+    retries = _follow_ups(evidence, _SMALL, "again", ping.parse_one)
+    answered_again = {peer for peer, retry in retries if retry["received"]}
     return Probes(
-        ping=convert_each(_small_ping, small),
+        ping=convert_each(lambda probe: _small_ping(probe, probe["peer"] in answered_again), small),
         ping_full_size=convert_each(_full_size_ping, full_size),
         arping=None if small is None else _arpings(evidence),
         paths=None if full_size is None else _paths(evidence),
     )
 
 
-def _small_ping(probe: ping.Ping) -> Ping:
+def _small_ping(probe: ping.Ping, answered_again: bool) -> Ping:
     return Ping(
         peer=probe["peer"],
         sent=probe["sent"],
         received=probe["received"],
+        duplicates=probe["duplicates"],
         loss_ratio=probe["loss_ratio"],
         rtt_avg_ms=probe["rtt_avg_ms"],
+        answered_again=answered_again,
         error=cast("PingError | None", probe["error"]),
     )
 

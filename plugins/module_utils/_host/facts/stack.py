@@ -49,6 +49,12 @@ class Growth(Counters):
     seconds: Annotated[float, "Time between the samples, in seconds."]
 
 
+class Discard(TypedDict):
+    counter: Annotated[str, "The kernel's name of the counter, as nstat prints it."]
+    dropped: Annotated[int, "Its growth between the samples (count)."]
+    passed: Annotated[int, "Packets of the same protocol and direction that were not discarded in that time (count)."]
+
+
 class CarrierChanges(TypedDict):
     link: Annotated[str, "The interface."]
     changes: Annotated[int | None, "Carrier changes since the interface was created (count)."]
@@ -68,6 +74,7 @@ class Stack(TypedDict):
     sysctls: Annotated[list[Sysctl], "Other network sysctls, used to compare a host with its peers."]
     counters: Counters | None
     delta: Growth | None
+    discards: Annotated[list[Discard] | None, "Every counter of discarded packets that grew; null without a second sample."]
     carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
     member_failures: Annotated[list[CarrierChanges] | None, "Link failures that bonds counted, per member; null without bonds."]
 
@@ -92,6 +99,13 @@ _KERNEL_COUNTERS = {
     "udp_buffer_errors": "UdpRcvbufErrors",
     "listen_overflows": "TcpExtListenOverflows",
 }
+# Counters of discarded packets are recognised by their names, so that those of newer kernels are included.
+_DISCARD_COUNTER = re.compile(
+    r"Xfrm.*|(?:Ip|Udp).*(?:Errors|Discards|Fails|NoRoutes|NoPorts|UnknownProtos)|TcpExt(?:TCP.*Drop|PFMemallocDrop|ListenOverflows)"
+)
+# UdpInErrors includes these.
+_UDP_ERROR_KINDS = ("UdpInCsumErrors", "UdpRcvbufErrors", "UdpMemErrors")
+_OUTGOING = re.compile(r"Out|Snd|Frag")
 
 
 def build(evidence: Evidence) -> Stack:
@@ -101,14 +115,16 @@ def build(evidence: Evidence) -> Stack:
     if not resources and not first_sample:
         raise Missing(evidence.describe_gaps())
     second_sample = read_second_activity(evidence) or {}
-    counters = _counters(evidence, first_sample)
-    later_counters = _counters(evidence, second_sample)
+    before = _kernel_counters(evidence, first_sample)
+    after = _kernel_counters(evidence, second_sample)
+    counters = _counters(before)
     return Stack(
         ip_forward=_forwards_packets(resources),
         reverse_path_filter=_reverse_path_filters(resources),
         sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
         counters=counters,
-        delta=_growth(counters, later_counters, evidence.seconds_between(ACTIVITY)),
+        delta=_growth(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
+        discards=None if before is None or after is None else _discards(before, after),
         carrier_changes=_changes_by_link(first_sample, second_sample, _carrier_changes_link),
         member_failures=_changes_by_link(first_sample, second_sample, _member_failures_link),
     )
@@ -178,11 +194,14 @@ def _reverse_path_filters(files: Dict[str, str]) -> Optional[List[ReversePathFil
     return filters
 
 
-def _counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Counters]:
-    text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "")
+def _kernel_counters(evidence: Evidence, files: Dict[str, str]) -> Optional[Dict[str, int]]:
+    text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
     if not text:
         return None
-    values = evidence.take_optional(ACTIVITY, nstat.parse(text))
+    return evidence.take_optional(ACTIVITY, nstat.parse(text))
+
+
+def _counters(values: Optional[Dict[str, int]]) -> Optional[Counters]:
     if values is None:
         return None
     return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
@@ -195,6 +214,28 @@ def _growth(before: Optional[Counters], after: Optional[Counters], seconds: Opti
     if deltas is None:
         return None
     return Growth(seconds=seconds, **cast(Counters, deltas))
+
+
+def _discards(before: Dict[str, int], after: Dict[str, int]) -> List[Discard]:
+    growth = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
+    if "UdpInErrors" in growth:
+        growth["UdpInErrors"] -= sum(growth.get(name, 0) for name in _UDP_ERROR_KINDS)
+    return [
+        Discard(counter=name, dropped=dropped, passed=_passed(name, growth))
+        for name, dropped in sorted(growth.items())
+        if dropped > 0 and _DISCARD_COUNTER.fullmatch(name)
+    ]
+
+
+def _passed(counter: str, growth: Dict[str, int]) -> int:
+    """The traffic to compare a counter with."""
+    is_outgoing = _OUTGOING.search(counter) is not None
+    if counter.startswith("Udp"):
+        return growth.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
+    if is_outgoing:
+        return growth.get("IpOutRequests", 0)
+    # Unlike the others, this total includes what was discarded later.
+    return max(0, growth.get("IpInReceives", 0) - growth[counter])
 
 
 def _changes_by_link(

@@ -31,6 +31,7 @@ class Growth(TypedDict):
     bytes: Annotated[int, "Bytes in that time."]
     large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
     dropped_packets: Annotated[int, "New packets in drop flows (count)."]
+    intact: Annotated[bool, "No flow is known to have ended in that time and taken its counters with it."]
 
 
 class Peer(TypedDict):
@@ -140,7 +141,7 @@ def _peers_with_growth(first: _Sample, second: _Sample) -> List[Peer]:
             peers.append(_peer(second.peers[key], second.at_ms, growth))
         else:
             # Its flows may have carried something before they were removed.
-            growth = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0)
+            growth = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False)
             peers.append(_peer(first.peers[key], first.at_ms, growth))
     return peers
 
@@ -172,15 +173,17 @@ def _growth(before: Optional[tunnel_flows.Peer], after: tunnel_flows.Peer) -> Gr
             bytes=after["bytes"],
             large_packets=after["large_packets"],
             dropped_packets=after["dropped_packets"],
+            intact=True,
         )
     if not _was_used(before, after):
-        return Growth(active=False, packets=0, bytes=0, large_packets=0, dropped_packets=0)
+        return Growth(active=False, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=True)
     return Growth(
         active=True,
         packets=_increase(before["packets"], after["packets"]),
         bytes=_increase(before["bytes"], after["bytes"]),
         large_packets=_increase(before["large_packets"], after["large_packets"]),
         dropped_packets=_increase(before["dropped_packets"], after["dropped_packets"]),
+        intact=after["flows"] >= before["flows"] and after["packets"] >= before["packets"],
     )
 
 

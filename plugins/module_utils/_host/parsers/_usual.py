@@ -158,6 +158,7 @@ def pings(text: str) -> Optional[Parsed[List[Any]]]:
                 "payload_bytes": int(payload_bytes),
                 "sent": sent,
                 "received": sent,
+                "duplicates": 0,
                 "loss_ratio": 0.0,
                 "rtt_avg_ms": float(rtt_avg_ms),
                 "error": None,

@@ -29,6 +29,7 @@ class Ping(TypedDict):
     payload_bytes: Optional[int]  # of the ICMP message, without its and IP's header
     sent: Optional[int]
     received: Optional[int]
+    duplicates: Optional[int]  # further replies to the same requests
     loss_ratio: Optional[float]
     rtt_avg_ms: Optional[float]
     error: Optional[str]  # frag_needed (a router says so), message_too_long (the host itself), unreachable, failed
@@ -40,7 +41,7 @@ _HEAD = re.compile(
     r"PING (\S*?)(?: ?\([^()]{0,255}(?:\([^()]{0,255}\))?\))?(?: from \S{1,255}(?: \S{1,64}?)?)?:? ([0-9]{1,6})"
     r"(?:\([0-9]{1,6}\) bytes of data\.?| data bytes| bytes of data\.?)"
 )
-_SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packets )?received\b.*")
+_SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packets )?received\b(?:, \+?([0-9]{1,9}) duplicates)?.*")
 _RTT = re.compile(r"(?:rtt|round-trip) min/avg/max(?:/mdev|/stddev)? = [0-9.]{1,16}/([0-9]{1,9}(?:\.[0-9]{1,6})?)/.*")
 _EXIT = re.compile(r"rc=([0-9]{1,3})")
 _MTU = re.compile(r"mtu ?= ?([0-9]{1,6})")
@@ -133,7 +134,7 @@ def _read_line(ping: Ping, line: str) -> bool:
         ping["peer"] = peer or None
         ping["payload_bytes"] = int(payload_bytes)
     elif summary := _SUMMARY.fullmatch(line):
-        ping["sent"], ping["received"] = map(int, summary.groups())
+        ping["sent"], ping["received"], ping["duplicates"] = map(int, summary.groups("0"))
     elif rtt := _RTT.fullmatch(line):
         ping["rtt_avg_ms"] = float(rtt.group(1))
     elif exit_code := _EXIT.fullmatch(line):

@@ -76,7 +76,8 @@ def gather_material(record: Record) -> Material:
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
     try:
-        roots = causes.find(results.findings, causes.load_edges(), overview.labels, results.quiet_of)
+        effects = {check.id for check in rules.checks if check.effect}
+        roots = causes.find(results.findings, causes.load_edges(), overview.labels, results.quiet_of, effects)
     except Exception as error:  # then each failure stands for itself
         roots = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")

@@ -43,7 +43,10 @@ def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str
     """The checks whose quiet subjects matter for naming causes, given the statuses of each check's findings."""
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
-    return with_problems.union(REACHABILITY, causes.checks_to_know(causes.load_edges(), undecided))
+    edges = causes.load_edges()
+    # One probe that gets through shows that a host is not cut off.
+    probes = edges.rules.across if with_problems.intersection(edges.rules.across) else ()
+    return with_problems.union(REACHABILITY, probes, causes.checks_to_know(edges, undecided))
 
 
 def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[str]:
@@ -151,7 +154,7 @@ def _file_by_role(
 def _checks_with_subjects_always_kept() -> Collection[str]:
     """The checks whose quiet subjects causes or pictures need, even if all of them passed."""
     edges = causes.load_edges()
-    return causes.checks_to_know(edges, ()).union(*edges.rules.refuted_by.values(), PICTURE_CHECKS, REACHABILITY)
+    return causes.checks_to_know(edges, ()).union(*edges.rules.refuted_by.values(), edges.rules.across, PICTURE_CHECKS, REACHABILITY)
 
 
 def _causes_need_subjects(check: str, results: CheckResults) -> bool:

@@ -92,6 +92,10 @@ class Rules:
     circumstantial: tuple[str, ...] = ()
     logs: tuple[str, ...] = ()
     logged_faults: tuple[str, ...] = ()
+    data: Mapping[str, str] = field(default_factory=dict)
+    seen_directly: tuple[str, ...] = ()
+    need_network: tuple[str, ...] = ()
+    per_path: Mapping[str, Mapping[str, tuple[Any, ...]]] = field(default_factory=dict)
 
 
 class Edges(Sequence[Edge]):
@@ -181,6 +185,10 @@ def checks_named(edges: Edges) -> set[str]:
         rules.conclusive,
         rules.circumstantial,
         rules.logs,
+        rules.data,
+        rules.seen_directly,
+        rules.need_network,
+        rules.per_path,
     )
 
 
@@ -336,6 +344,10 @@ def _rules(entry: Mapping[str, Any]) -> Rules:
         places=tuple(entry["places"]),
         across=_allowed(entry["across"]),
         served_by=entry["served_by"],
+        data=entry["data"],
+        seen_directly=tuple(entry["seen_directly"]),
+        need_network=tuple(entry["need_network"]),
+        per_path=_allowed(entry["per_path"]),
     )
 
 

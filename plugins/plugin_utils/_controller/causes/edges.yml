@@ -60,6 +60,7 @@ rules:
     underlay.link.speed, underlay.link.bond, underlay.ipsec.policy, underlay.conflict.datapath, underlay.link.failover,
     underlay.link.aggregation, underlay.addr.mask, underlay.route.rp_filter,
     underlay.route.unusual, underlay.kernel.reassembly, underlay.identity.unique, underlay.resource.memory, underlay.resource.cpu,
+    underlay.packets.discarded, underlay.ping.duplicates, api.same_cloud, bgp.peer.address,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
     agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors, underlay.process.state,
   ]
@@ -93,10 +94,12 @@ rules:
   objects:
     underlay.addr.unique: key
     underlay.identity.unique: key
+    underlay.packets.discarded: key
     agent.host_id.unique: key
     agent.bindings.unique: key
     overlay.zone.address: name
     zookeeper.connections: key
+    bgp.peer.address: key
     bgp.neigh: key
     bgp.session: key
     bgp.prefixes: key
@@ -126,13 +129,42 @@ rules:
   # it best comes first. Findings without a peer are what servers on both sides say of each other.
   across:
     underlay.ping.peer: {status: [fail]}
-    overlay.tunnel.delivery: {status: [fail]}
+    overlay.tunnel.delivery: {status: [fail], arrived: [false]}
     nsdb.zookeeper.connect: {result: [timeout, unreachable]}
     nsdb.cassandra.connect: {result: [timeout, unreachable]}
     zookeeper.peer_ports: {}
     cassandra.ring: {}
     zookeeper.log.errors: {signature: [zookeeper_peer_unreachable]}
     cassandra.log.errors: {signature: [cassandra_seeds_unreachable, cassandra_messages_dropped]}
+  # A host that no probe of `across` leaves or reaches is cut off. Whatever cut it off also explains these failures of it and towards it.
+  need_network: [
+    underlay.ping.peer, underlay.ping.server, underlay.neigh.peers, underlay.name.resolves, underlay.time.sources, overlay.host.alive,
+    overlay.tunnel.delivery, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped, nsdb.zookeeper.connect, nsdb.zookeeper.session,
+    nsdb.cassandra.connect, nsdb.events.expired, zookeeper.peer_ports, zookeeper.mode, api.http, agent.metadata.nova, agent.log.errors,
+  ]
+  # Failures of one path between two hosts. When they are scattered, one member of a port channel or ECMP group is bad (multipath.py).
+  per_path:
+    underlay.ping.peer: {}
+    underlay.ping.quality: {status: [fail]}
+    underlay.ping.server: {status: [fail]}
+    underlay.mtu.path: {}
+    underlay.mtu.server: {}
+    overlay.tunnel.delivery: {}
+    overlay.tunnel.large: {}
+    nsdb.zookeeper.connect: {result: [timeout]}
+    nsdb.cassandra.connect: {result: [timeout]}
+    zookeeper.peer_ports: {}
+    cassandra.ring: {}
+  # The name of these subjects is configured somewhere else, which is given here. When all hosts that use it fail, it is accused, not they.
+  data:
+    underlay.route.peers: the tunnel zone or the agents' list of servers
+    underlay.neigh.peers: the tunnel zone, the agents' list of servers or the routes
+    underlay.name.resolves: the agents' list of servers
+    nsdb.zookeeper.connect: zookeeper_hosts in midolman.conf
+    nsdb.cassandra.connect: cassandra.servers in mn-conf or midolman.conf
+    agent.metadata.nova: agent.openstack.metadata.nova_metadata_url in mn-conf
+  # An effect is never direct evidence of a cause. These effects are an exception: the process is seen to be missing, and starting it is the fix.
+  seen_directly: [agent.process.midolman, zookeeper.process, cassandra.process, api.process, bgp.process]
   # A server that takes connections, and on which this check failed, is no server reached.
   served_by:
     nsdb.zookeeper.connect: zookeeper.mode
@@ -383,6 +415,11 @@ edges:
   underlay.link.aggregation:
     - through: *loss
       because: The host and the switch disagree on which links carry traffic, so some of it is lost.
+    - explains: [underlay.ping.duplicates]
+      join: centre
+      because: The switch delivers packets to several members of the bond.
+      from_warning: true
+      source: ping counts duplicate replies
 
   underlay.link.bond:
     - explains: &congestion [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
@@ -412,12 +449,29 @@ edges:
       when:
         - cause: half_duplex
           in: [true]
+    - explains: [underlay.packets.discarded]
+      join: same
+      because: The link is too slow for its traffic, so its queue overflows.
+      from_warning: true
+      source: the counter shows the effect
+      when: [{effect: place, in: [queue]}]
 
   underlay.link.qdisc:
     - through: *loss
       because: The queueing discipline drops packets.
       when: [*underlay_card]
     - *bad_uplink
+    - explains: [underlay.packets.discarded]
+      join: same
+      because: The queueing discipline drops packets on purpose.
+      from_warning: true
+      source: the counter shows the effect
+      when: [{effect: place, in: [queue, stack]}]
+    - explains: [underlay.ping.duplicates]
+      join: centre
+      because: The queueing discipline can duplicate packets.
+      from_warning: true
+      source: ping counts duplicate replies
 
   underlay.neigh.static:
     - explains: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, zookeeper.peer_ports]
@@ -461,6 +515,17 @@ edges:
       because: Large tunnel packets arrive in fragments, which the host fails to reassemble.
       from_warning: true
       source: tunnel packets may be fragmented
+
+  underlay.packets.discarded:
+    - explains: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped]
+      join: pair
+      because: Tunnel packets are among those that the host discards.
+      from_warning: true
+      source: tunnel packets pass the host's own IP stack and queues
+      when: [{cause: place, in: [checksum, ipsec, too_large, stack, queue]}, {cause: victims, in: [vms]}]
+    - through: *loss
+      because: The host discards packets of all kinds.
+      when: [{cause: place, in: [ipsec, stack, queue]}, {cause: victims, in: [vms]}]
 
   underlay.identity.unique:
     - explains: [topology.port.bound, agent.bindings.unique, vm.tap.name]
@@ -606,6 +671,12 @@ edges:
     - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
       join: same
       because: A full-size packet and the tunnel header do not fit the host's own link.
+    - explains: [underlay.packets.discarded]
+      join: same
+      because: Full-size tunnel packets do not fit the link.
+      from_warning: true
+      source: the counter shows the effect
+      when: [{effect: place, in: [too_large]}]
 
   underlay.mtu.path:
     - explains: [underlay.mtu.server]
@@ -616,6 +687,11 @@ edges:
       join: all    # large fleets ping only a sample of the pairs
       because: The path MTU is too low for large packets, including tunnel packets.
       source: seen in the counters of flows, which the catalogue does not have
+    - explains: [overlay.tunnel.delivery]
+      join: all
+      because: The large ones among the tunnel packets are lost.
+      source: seen in the counters of flows
+      when: [{effect: arrived, in: [true]}]
 
   underlay.addr.unique:
     - explains: [underlay.ping.server]
@@ -647,6 +723,11 @@ edges:
       when:
         - effect: signature
           in: [zookeeper_peer_unreachable]
+    - explains: [underlay.ping.duplicates]
+      join: centre
+      because: Both owners of the address answer.
+      from_warning: true
+      source: ping counts duplicate replies
 
   underlay.addr.tunnel_ip:
     - explains: [overlay.tunnel.delivery, overlay.tunnel.destination]
@@ -703,6 +784,11 @@ edges:
       when:
         - effect: signature
           in: [zookeeper_peer_unreachable]
+    - explains: [underlay.route.peers]
+      join: all
+      because: Other hosts have no route to an address that is wrong in the tunnel zone.
+      source: when all hosts fail with one address, the address is wrong
+      when: [{match: address}]
 
   underlay.route.default:
     - explains: [underlay.route.peers, underlay.time.sources, underlay.name.resolves]
@@ -821,6 +907,11 @@ edges:
       join: centre
       because: The host also loses packets to servers, including session heartbeats.
       source: *any_loss
+    - explains: [overlay.tunnel.delivery]
+      join: centre
+      because: A lossy path also loses tunnel packets.
+      source: seen in the counters of flows
+      when: [{effect: arrived, in: [true]}]
 
   underlay.ping.server:
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
@@ -945,6 +1036,12 @@ edges:
       because: The kernel does not send tunnel packets that do not meet its IPsec policy.
       from_warning: true
       source: tunnel packets pass the host's own IP stack
+    - explains: [underlay.packets.discarded]
+      join: same
+      because: The kernel counts the packets that do not meet its IPsec policy.
+      from_warning: true
+      source: the counter shows the effect
+      when: [{effect: place, in: [ipsec]}]
 
   underlay.access.selinux:
     - explains: [bgp.process, bgp.namespace]
@@ -1329,10 +1426,20 @@ edges:
       join: pair
       because: Tunnel packets are lost in transit.
       source: seen in the counters of flows, which the catalogue does not have
-    - explains: [overlay.tunnel.large]
+
+  overlay.tunnel.large:
+    - explains: [overlay.tunnel.delivery]
       join: pair
-      because: Not even small tunnel packets arrive.
-      source: seen in the counters of flows, which the catalogue does not have
+      because: The large ones among the tunnel packets are lost.
+      source: seen in the counters of flows
+      when: [{effect: arrived, in: [true]}]
+
+  overlay.tunnel.dropped:
+    - explains: [overlay.tunnel.delivery]
+      join: pair
+      because: The tunnel port drops some of the packets.
+      source: seen in the counters of flows
+      when: [{effect: arrived, in: [true]}]
 
   overlay.tunnel.udp_port:
     - explains: [underlay.firewall.ports]
@@ -1358,6 +1465,12 @@ edges:
     - explains: [underlay.addr.tunnel_ip]
       join: pair
       because: NSDB lists the wrong address, so the host is right not to have it.
+    - explains: [underlay.route.peers, underlay.neigh.peers]
+      join: all
+      because: Other hosts have no route to an address that is wrong in the tunnel zone.
+      from_warning: true
+      source: when all hosts fail with one address, the address is wrong
+      when: [{match: address}]
 
   overlay.datapath.upcalls:
     - explains: [overlay.datapath.lost]
@@ -1449,6 +1562,11 @@ edges:
     - explains: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
       join: same
       because: The agent is configured for another NSDB.
+    - explains: [api.same_cloud]
+      join: all
+      because: The agents are configured for another NSDB than the API.
+      source: as with overlay.host.alive
+      when: [{cause: share, at_least: 1}]
 
   agent.jvm.memory:
     - explains: [agent.process.uptime, agent.process.midolman, agent.log.errors, nsdb.zookeeper.session, nsdb.events.expired, overlay.datapath.lost]
@@ -1775,6 +1893,10 @@ edges:
       join: all
       because: Standalone servers have separate databases and cannot see each other's clients.
       source: stands to reason
+    - explains: [api.same_cloud]
+      join: all
+      because: The API and the agents use different standalone servers.
+      source: as with overlay.host.alive
 
   zookeeper.sessions:
     - explains: [nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
@@ -1996,6 +2118,13 @@ edges:
       join: same
       because: The server does not start without its configuration.
 
+  api.same_cloud:
+    - explains: [overlay.host.alive, overlay.zone.exists, overlay.zone.member, bgp.uplink.plugged, bgp.namespace, bgp.config,
+                 bgp.routes.advertised, overlay.tunnel.destination, topology.port.bound, topology.router.state, topology.router.routes]
+      join: all
+      because: The hosts were compared with the database of another cloud.
+      source: when all hosts disagree with the API, the API is wrong
+
   api.process:
     - explains: [api.http]
       join: server
@@ -2100,10 +2229,20 @@ edges:
       because: Nothing accepts the peer's connections.
 
   bgp.ns.link:
+    - explains: [bgp.peer.address]
+      join: port
+      because: The namespace has lost its address on the uplink.
+      source: its subnet goes with the address
     - explains: [bgp.neigh, bgp.session]
       join: port
       because: The namespace is cut off from the uplink.
       when: [{cause: cut_off, in: [true], or_missing: true}]
+
+  bgp.peer.address:
+    - explains: [bgp.neigh, bgp.session]
+      join: peer
+      because: The daemon has no way to an address outside its subnet.
+      source: the namespace has no route but that of its link
 
   bgp.neigh:
     - explains: [bgp.session]
@@ -2157,3 +2296,9 @@ edges:
       join: port
       because: The agent takes an interface out of the datapath when it goes down.
     - *unwanted_packets
+    - explains: [underlay.packets.discarded]
+      join: same
+      because: No VM takes the packets.
+      from_warning: true
+      source: the counter shows the effect
+      when: [{effect: place, in: [vm]}]

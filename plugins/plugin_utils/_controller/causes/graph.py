@@ -92,6 +92,13 @@ class Graph:
         for node in shown_by:
             self.explained[node] = node in explained_from_outside
 
+    def add_effects(self, causes: Sequence[int], effects: Iterable[int], because: str) -> None:
+        """Let findings of one check explain these others, except those that they follow from themselves."""
+        own = set(causes)
+        independent = [node for node in effects if node not in own and own.isdisjoint(step.node for step in self.reach([node]))]
+        for effect_check, nodes in self._by_check(independent).items():
+            self._add_hub(Hub(Edge(self.nodes[causes[0]].check, effect_check, "pair", because), tuple(nodes)), causes)
+
     def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
         """Let findings that may be harmless explain these roots. A clue that explains none is neither a root nor a symptom."""
         added = range(len(self.nodes), len(self.nodes) + len(clues))

@@ -4,6 +4,8 @@
 
 Only roots with the same check and status are grouped. The steps run in this order, each on the roots that are left:
 
+  all        warnings that fail only because they are true of all subjects
+  datum      all hosts that use one configured address or name fail with it
   object     the same object seen on several hosts (a duplicate address, one BGP peer of two gateways)
   path       what passes between two groups of hosts, and only that, fails
   server     several clients, which reach other servers, do not reach this one
@@ -30,7 +32,7 @@ from itertools import chain
 from operator import attrgetter
 from typing import NamedTuple, TypeVar
 
-from ..model import LAYERS, Finding, PossibleCause
+from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
 from .edges import Rules
 from .fleet import EVALUATED, FAILED, PASSED, Fleet
@@ -67,7 +69,7 @@ class FindingGroup:
     @property
     def located(self) -> bool:
         """Whether the findings locate the fault directly, rather than through their pattern."""
-        if self.rule in ("partition", "path", "server", "fleet"):
+        if self.rule in ("partition", "path", "server", "fleet", "datum", "isolated", "multipath"):
             return False
         if self.rule == "object":
             return True
@@ -125,12 +127,17 @@ def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[Fin
 
 def _group_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, client_checks: frozenset[str]) -> list[FindingGroup]:
     """Run the steps on roots of one check and status."""
+    consequence = next((root.values[CONSEQUENCE] for root in roots if CONSEQUENCE in root.values), "")
+    if consequence:
+        return [FindingGroup(tuple(roots), "all", consequence, _sorted_union(map(fleet.hosts_of, roots)))]
     if len(roots) == 1:
         return [_single(roots[0], fleet)]
     check = roots[0].check
     if check in rules.logs:
         return _group_by_message(roots)
-    groups, rest = _group_by_object(roots, fleet, rules)
+    groups, rest = _group_by_datum(roots, fleet, rules, is_client_check=check in client_checks)
+    objects, rest = _group_by_object(rest, fleet, rules)
+    groups += objects
     if check in client_checks and any(map(_server, rest)):
         connections, rest = _group_connections(rest, fleet, rules, labels)
         groups += connections
@@ -160,6 +167,21 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
         findings.sort(key=lambda finding: finding.values.get("signature") == "other")
         groups.append(FindingGroup(tuple(findings), "message", hosts=hosts))
     return groups
+
+
+def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, rules: Rules, is_client_check: bool) -> _Grouped:
+    """An address or name with which several hosts fail and none succeeds. That of a known server is left to _group_connections()."""
+    check = roots[0].check
+    if check not in rules.data:
+        return _Grouped([], list(roots))
+    working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
+    groups = []
+    for datum, findings in _group_by(roots, attrgetter("subject.name")).items():
+        hosts = _hosts_of(findings)
+        is_known_server = is_client_check and findings[0].subject.peer
+        if datum and datum not in working and len(hosts) > 1 and not is_known_server:
+            groups.append(FindingGroup(tuple(findings), "datum", datum, tuple(sorted(hosts))))
+    return _Grouped(groups, without(roots, findings_of(groups)))
 
 
 def _group_by_object(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> _Grouped:

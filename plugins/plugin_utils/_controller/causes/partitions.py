@@ -60,6 +60,24 @@ def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
     return cut_off
 
 
+def isolated_hosts(fleet: Fleet, rules: Rules) -> dict[str, list[Finding]]:
+    """The hosts that no probe leaves or reaches while others get through, each with its clearest failures, which are all from one check."""
+    lost: dict[str, list[Finding]] = {}
+    for probe in _probes(fleet, rules, quiet=False):
+        if _is_lost(probe, rules, fleet):
+            lost.setdefault(probe.subject.host, []).append(probe)
+            lost.setdefault(probe.subject.peer, []).append(probe)
+    neighbours = _neighbours(fleet, rules) if lost else {}
+    isolated = {}
+    for host, probes in lost.items():
+        # Both directions, so that a stopped service or a host that did not answer is not mistaken for one.
+        peers = {probe.subject.peer for probe in probes if probe.subject.host == host}
+        is_missed = any(probe.subject.peer == host for probe in probes)
+        if neighbours and host not in neighbours and len(peers) >= _MIN_HOSTS and is_missed:
+            isolated[host] = [probe for probe in probes if probe.check == probes[0].check]
+    return isolated
+
+
 def _neighbours(fleet: Fleet, rules: Rules) -> dict[str, list[str]]:
     """The hosts that each host reached or was reached by."""
     neighbours: dict[str, list[str]] = {}

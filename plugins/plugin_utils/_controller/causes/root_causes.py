@@ -6,7 +6,7 @@
                                  an unusual value (a clue) explains what is left; a log message only warns beside another failure
   2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
                                  or that is a gate (edges.yml) which others do not confirm
-  3. which roots are one fault   partitions.py, grouping.py
+  3. which roots are one fault   partitions.py, grouping.py, multipath.py
   4. what one shared object lost the roots that together took a quorum down are one cause
   5. what follows from each      everything that can be reached, nested under the cause with the edge that explains it;
                                  what has several causes is under each of them
@@ -21,7 +21,7 @@ collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
 
@@ -34,7 +34,8 @@ from .fleet import FAILED, Fleet, QuietOf, is_historic
 from .graph import Graph, failed, order
 from .grouping import FindingGroup, Labels, findings_of, group_by_suspects, group_roots, is_widespread, merge, without
 from .joins import ports_of
-from .partitions import partitions
+from .multipath import merge_scattered
+from .partitions import isolated_hosts, partitions
 from .unevaluated import suspects
 
 NOT_EVALUATED = frozenset({"unknown", "error"})
@@ -64,9 +65,14 @@ def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None
     return list(find(findings, edges, labels).causes)
 
 
-def find(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None) -> RootCauses:
-    """Like name(), but also returns waived and unconfirmed findings. For `quiet`, see Fleet."""
-    return _Analysis(_demote_logs(tuple(findings), edges.rules), edges, labels or {}, quiet).root_causes()
+def find(
+    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None, effects: Collection[str] = ()
+) -> RootCauses:
+    """Like name(), but also returns waived and unconfirmed findings. For `quiet`, see Fleet.
+
+    effects  the checks that show only an effect
+    """
+    return _Analysis(_demote_logs(tuple(findings), edges.rules), edges, labels or {}, quiet, effects).root_causes()
 
 
 def _demote_logs(findings: Sequence[Finding], rules: Rules) -> Sequence[Finding]:
@@ -87,16 +93,19 @@ def _demote_logs(findings: Sequence[Finding], rules: Rules) -> Sequence[Finding]
 class _Analysis:
     """State shared by the steps of one analysis. Findings cannot be hashed, so they are looked up by id()."""
 
-    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None) -> None:
+    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None, effects: Collection[str]) -> None:
         self.edges = edges
         self.rules = edges.rules
         self.labels = labels
+        self.effects = set(effects).difference(self.rules.seen_directly)
         self.fleet = Fleet(findings, self.rules.members, self.rules.hosts, labels, self.rules.served_by, quiet)
         self.observers = {check: observers(gate, self.fleet) for check, gate in self.rules.gates.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
         self.nodes = self.graph.nodes
         self.partitions = partitions(self.fleet, self.rules, labels)
         self._add_partitions()
+        self.isolated = isolated_hosts(self.fleet, self.rules)
+        self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
 
         self.root_nodes = {id(self.nodes[node]): node for node in self.graph.roots()}
@@ -112,10 +121,12 @@ class _Analysis:
     def root_causes(self) -> RootCauses:
         client_checks = frozenset(edge.effect for edge in self.edges if edge.join == "server")
         groups = self._group_partitions()
+        groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
         groups += group_roots(other_roots, self.fleet, self.rules, self.labels, client_checks)
         waived = [group for group in groups if group.findings[0].waiver]
         shown = without(groups, waived)
+        shown = merge_scattered(shown, self.fleet, self.rules, self.labels)
         for check in self.rules.sets:
             shown = self._merge_set(check, shown)
         shown = group_by_suspects(shown, self._suspects_of)
@@ -149,6 +160,26 @@ class _Analysis:
             shown_by = [node_of[id(finding)] for finding in partition.shown_by]
             effects = [node_of[id(finding)] for finding in partition.effects]
             self.graph.add_fault(shown_by, effects, f"Nothing passes {partition.name}.")
+
+    def _add_isolation(self) -> None:
+        """A host that is cut off explains whatever it fails to reach, and whatever fails to reach it."""
+        if not self.isolated:
+            return
+        node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
+        dependents: dict[str, list[int]] = {}
+        for node in self.graph.roots():
+            for host in self._isolated_ends(self.nodes[node]):
+                dependents.setdefault(host, []).append(node)
+        for host, nodes in dependents.items():
+            probes = [node_of[id(probe)] for probe in self.isolated[host]]
+            unexplained = [node for node in nodes if not self.graph.explained[node]]
+            self.graph.add_effects(probes, unexplained, f"Nothing passes between {host} and the other hosts.")
+
+    def _isolated_ends(self, finding: Finding) -> list[str]:
+        """The hosts that are cut off and without which this finding cannot pass."""
+        if finding.check not in self.rules.need_network:
+            return []
+        return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
 
     def _add_clues(self) -> list[Finding]:
         """Let unusual values explain the roots that are not part of a partition. Returns the clues."""
@@ -195,6 +226,15 @@ class _Analysis:
             for root in roots:
                 self.suspects[id(root)] = []
         return groups
+
+    def _group_isolated(self, roots: Sequence[Finding]) -> list[FindingGroup]:
+        """One group for each host that is cut off for no known reason."""
+        by_host: dict[str, list[Finding]] = {}
+        for root in roots:
+            ends = self._isolated_ends(root)
+            if ends and not root.waiver:
+                by_host.setdefault(ends[0], []).append(root)
+        return [FindingGroup(tuple(findings), "isolated", host, (host,)) for host, findings in by_host.items()]
 
     def _merge_set(self, check: str, groups: list[FindingGroup]) -> list[FindingGroup]:
         """Merge the roots that together broke a server group into one cause. This applies to a lost quorum, not a degraded one."""
@@ -254,7 +294,7 @@ class _Analysis:
             symptoms=symptoms,
             certainty="possible" if possible_causes else self._certainty(group, symptoms),
             suspects=tuple(possible_causes),
-            remedy=titles.remedy(group),
+            remedy=titles.remedy(group, self.rules),
             folded=group.rule,
             group=group.shared,
         )
@@ -265,7 +305,7 @@ class _Analysis:
         return "direct evidence"
 
     def _is_inferred(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
-        if self.suspects[id(root)]:
+        if self.suspects[id(root)] or root.check in self.effects:
             return True
         if root.check in self.rules.gates:
             return self._confirmation(root) != "direct evidence"

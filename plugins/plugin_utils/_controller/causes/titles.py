@@ -34,6 +34,11 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
             return _title_of_set(group, rules)
         case "suspect":
             return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
+        case "all":
+            return t("title.more", title=f"{group.shared}: {_with_host(first)}", n=len(group.findings) - 1)
+        case "datum" | "isolated" | "multipath":
+            pairs = {frozenset((finding.subject.host, finding.subject.peer)) for finding in group.findings if finding.subject.peer}
+            return t(f"title.{group.rule}", shared=group.shared, hosts=len(group.hosts), pairs=len(pairs), example=_with_host(first))
         case "partition":
             return t("title.partition", where=group.shared)
         case "server":
@@ -78,10 +83,15 @@ def _hosts_and_shared(group: FindingGroup) -> str:
     return f"{hosts} ({group.shared})"
 
 
-def remedy(group: FindingGroup) -> str:
+def remedy(group: FindingGroup, rules: Rules) -> str:
     """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
     if group.rule == "partition":
         return t("title.fix_partition", where=group.shared)
+    if group.rule in ("isolated", "multipath"):
+        return t(f"title.fix_{group.rule}", shared=group.shared)
+    if group.rule == "datum":
+        first = group.findings[0]
+        return t("title.fix_datum", datum=group.shared, place=rules.data[first.check], fix=first.remedy)
     if group.rule == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     by_remedy: dict[str, list[Finding]] = {}

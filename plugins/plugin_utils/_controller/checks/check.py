@@ -27,6 +27,14 @@ class Naming:
 
 
 @dataclass(frozen=True)
+class Escalation:
+    """Turns a check's warnings into failures if all of its subjects warn and meet the condition. consequence: what the cloud then lacks."""
+
+    condition: Expression | None
+    consequence: str
+
+
+@dataclass(frozen=True)
 class Check:
     """One check of a check file; the file's schema (check-file.schema.json) tells the fields.
 
@@ -60,6 +68,7 @@ class Check:
     effect: bool = False
     essential: bool = False
     log: str = ""
+    escalation: Escalation | None = None
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
 
@@ -76,6 +85,8 @@ class Check:
     def expressions(self) -> list[Expression]:
         """Its conditions, and the expressions that name its subjects."""
         conditions = [condition for _status, condition in self.verdicts]
+        if self.escalation and self.escalation.condition:
+            conditions.append(self.escalation.condition)
         optional = (self.where, self.skip_when, self.naming.name, self.naming.peer, self.naming.key)
         return [*conditions, *filter(None, optional)]
 

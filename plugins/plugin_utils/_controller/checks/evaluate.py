@@ -13,9 +13,10 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from ..model import Evidence, Finding, Status, Subject, duration
+from ..model import CONSEQUENCE, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
+from .escalation import with_escalation
 from .expression import Frame
 from .waivers import WaiverRule, with_waivers
 
@@ -118,7 +119,7 @@ def evaluate_lazily(
     """
     contexts = _contexts(checks, hosts, fleet, limits or {})
     findings = chain.from_iterable(map(_evaluate_safely, contexts))
-    return with_waivers(findings, waivers, today or datetime.date.today())
+    return with_waivers(with_escalation(findings, checks), waivers, today or datetime.date.today())
 
 
 def _contexts(checks: Sequence[Check], hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> Iterator[Context]:
@@ -225,6 +226,7 @@ def evaluate_entry(context: Context, entry: Facts, brief: bool = False) -> Findi
         finding = Finding(check.id, subject, status, check.layer, check.asserts, "", reason)
         _add_message(finding, check, frame)
         _overrule_by_observed_traffic(finding, entry, frame)
+        _note_consequence(finding, check, frame)
     except Exception as error:  # the other subjects are still evaluated
         if subject is None:
             subject = Subject(check.naming.kind, str(entry.get("host") or context.host_name))
@@ -317,6 +319,15 @@ def _overrule_by_observed_traffic(finding: Finding, entry: Facts, frame: Frame) 
         finding.status, addition = overruled
         finding.message += addition.format(observed["seen"])
         frame.reads["measured.seen"] = observed["seen"]
+
+
+def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
+    """Mark a warning that would be a failure if it were true of all subjects (escalation.py)."""
+    escalation = check.escalation
+    if escalation is None or finding.status != "warn":
+        return
+    if escalation.condition is None or escalation.condition.run(frame):
+        frame.reads[CONSEQUENCE] = escalation.consequence
 
 
 def _with_last_error(context: Context, finding: Finding) -> Finding:

@@ -18,7 +18,7 @@ from .. import COLLECTION
 from ..fleet import FleetFacts
 from ..model import EARLIER_GENERATIONS, Layer, Status
 from ..schema import Schema, did_you_mean, problem, schema_of
-from .check import Check, Naming
+from .check import Check, Escalation, Naming
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
 from .schema import Shape
@@ -246,6 +246,7 @@ class _Compiler:
             effect=raw.get("effect", False),
             essential=raw.get("essential", False),
             log=raw.get("log", ""),
+            escalation=self._escalation(),
             limits=self.scope.limits,
             place=self.place,
         )
@@ -289,8 +290,19 @@ class _Compiler:
     def _optional_condition(self, key: str) -> Expression | None:
         return self._condition(key) if key in self.raw else None
 
+    def _escalation(self) -> Escalation | None:
+        raw = self.raw.get("fails_when_all")
+        if raw is None:
+            return None
+        if "warns_when" not in self.raw:
+            raise self._error("fails_when_all", "must be used with warns_when")
+        condition = self._compile_condition("fails_when_all.and", raw["and"]) if "and" in raw else None
+        return Escalation(condition, raw["means"])
+
     def _condition(self, key: str) -> Expression:
-        text = str(self.raw[key])
+        return self._compile_condition(key, str(self.raw[key]))
+
+    def _compile_condition(self, key: str, text: str) -> Expression:
         try:
             return compile_condition(text, self.scope)
         except ExpressionError as error:

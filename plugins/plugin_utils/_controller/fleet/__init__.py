@@ -21,7 +21,7 @@ from .bgp import gateways, host_uplinks, outside, routers, sessions, uplink_port
 from .entry import About, Entry, Lists, about
 from .hosts import Host, read_host
 from .index import Fleet, index_hosts
-from .nsdb import cassandra, clients, zookeeper, zookeeper_config, zookeeper_sessions
+from .nsdb import api_servers, cassandra, clients, zookeeper, zookeeper_config, zookeeper_sessions
 from .overlay import dhcp, tunnel_traffic, tunnels, vteps, zones
 from .round_two import RoundTwo
 from .topology import neutron, problems, taps, virtual_routers
@@ -30,6 +30,7 @@ from .underlay import (
     bundles,
     clocks,
     default_routes,
+    discards,
     duplicates,
     filesystems,
     firewall,
@@ -49,6 +50,7 @@ __all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "pl
 class FleetFacts(
     access_control.AccessControlFacts,
     agents.AgentFacts,
+    api_servers.ApiServerFacts,
     bindings.BindingFacts,
     bundles.BundleFacts,
     cassandra.CassandraFacts,
@@ -57,6 +59,7 @@ class FleetFacts(
     coverage.CoverageFacts,
     default_routes.DefaultRouteFacts,
     dhcp.DhcpFacts,
+    discards.DiscardFacts,
     duplicates.DuplicateFacts,
     filesystems.FilesystemFacts,
     firewall.FirewallFacts,
@@ -104,6 +107,7 @@ _INDEPENDENT_BUILDERS = (
     software.build,
     metadata.build,
     vteps.build,
+    api_servers.build,
     access_control.build,
     kernel_messages.build,
     duplicates.build,
@@ -200,6 +204,7 @@ def _run_builders(fleet: Fleet) -> Iterator[Lists]:
     link_uses = links.uses_by_host(_entries(link_lists, "used_links"))
     yield nics.build(fleet, link_uses)
     yield bundles.build(fleet, link_uses)
+    yield discards.build(fleet, link_uses)
     yield netmasks.build(fleet, link_uses)
     del link_uses
     yield link_lists

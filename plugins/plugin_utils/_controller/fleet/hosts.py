@@ -22,6 +22,7 @@ from ....module_utils._host.facts.cassandra import Config as CassandraConfig
 from ....module_utils._host.facts.clock import Clock
 from ....module_utils._host.facts.datapath import Datapath, Port
 from ....module_utils._host.facts.host import Host as HostInfo
+from ....module_utils._host.facts.links import Growth as LinkGrowth
 from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.neighbours import Neighbour
 from ....module_utils._host.facts.nsdb import Nsdb
@@ -30,7 +31,7 @@ from ....module_utils._host.facts.processes import Process
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.routing_rules import RoutingRule
 from ....module_utils._host.facts.sockets import Socket
-from ....module_utils._host.facts.stack import CarrierChanges, Stack
+from ....module_utils._host.facts.stack import CarrierChanges, Discard, Stack
 from ....module_utils._host.facts.tunnels import Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
@@ -43,11 +44,11 @@ from .addresses import is_everywhere
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
     "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp topology probes "
-    "server_pings security link_settings kernel_log names metadata bonds ipsec".split()
+    "server_pings security link_settings kernel_log names metadata bonds ipsec queues".split()
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
-_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s")
+_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s", "pipeline")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_packets", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master", "mac")
@@ -113,6 +114,9 @@ class KeptFacts(HostFacts):
     carrier_changes: dict[str, int]  # between the two samples, of the interfaces that had any
     member_failures: dict[str, int]  # likewise, the link failures that bonds counted for their members
     ip_forward: bool | None
+    stack_discards: list[Discard] | None
+    stack_seconds: float | None  # between the two samples
+    tap_drops: dict[str, LinkGrowth]  # of the taps that dropped packets
 
 
 @dataclass(slots=True)
@@ -360,15 +364,20 @@ def _summaries(facts: HostFacts) -> dict[str, Any]:
 
 def _link_summaries(links: list[Link] | None) -> dict[str, Any]:
     if links is None:
-        return {"own_links": None, "link_counters": {}, "taps": {}, "macs": []}
+        return {"own_links": None, "link_counters": {}, "taps": {}, "tap_drops": {}, "macs": []}
     taps = {link["name"]: _slim_tap(link) for link in links if _is_tap(link)}
     others = {link["name"]: link for link in links if link["name"] not in taps}
     return {
         "own_links": {name: _pick(link, _LINK_FIELDS) for name, link in others.items()},
         "link_counters": {name: _pick(link, _LINK_DETAILS) for name, link in others.items()},
         "taps": taps,
+        "tap_drops": {link["name"]: link["delta"] for link in links if _has_drops(link) and link["name"] in taps},
         "macs": [link["mac"] for name, link in others.items() if link["mac"] and name != "lo"],
     }
+
+
+def _has_drops(link: Link) -> bool:
+    return link["delta"] is not None and bool(link["delta"]["drop_ratio"])
 
 
 def _is_tap(link: Link) -> bool:
@@ -454,11 +463,13 @@ def _log_ages(facts: HostFacts) -> dict[str, int]:
 
 def _stack_summaries(stack: Stack | None) -> dict[str, Any]:
     if stack is None:
-        return {"carrier_changes": {}, "member_failures": {}, "ip_forward": None}
+        return {"carrier_changes": {}, "member_failures": {}, "ip_forward": None, "stack_discards": None, "stack_seconds": None}
     return {
         "carrier_changes": _growth_by_link(stack["carrier_changes"]),
         "member_failures": _growth_by_link(stack["member_failures"]),
         "ip_forward": stack["ip_forward"],
+        "stack_discards": stack["discards"],
+        "stack_seconds": stack["delta"]["seconds"] if stack["delta"] else None,
     }
 
 

@@ -17,6 +17,7 @@ from sys import intern
 from typing import Any, NamedTuple
 
 from ..checks import Check
+from ..checks.escalation import with_escalation
 from ..checks.evaluate import NOTHING_TO_CHECK, Context, EvidenceCache, Facts, NoEntries, entries_of, evaluate_entry, overall_finding
 from ..checks.waivers import WaiverRule, with_waivers
 from ..model import QUIET, Finding, Quiet, QuietRow, Status, Subject
@@ -56,7 +57,7 @@ def evaluate_counting(
     for check in checks:
         quiet_hosts = quiet_hosts_by_role.setdefault(check.role, set())
         evaluations.append(_Evaluation(check, {**check.limits, **limits}, wanted, quiet_hosts))
-    return with_waivers(_evaluate_all(evaluations, hosts, lists), waivers, today)
+    return with_waivers(with_escalation(_evaluate_all(evaluations, hosts, lists), checks), waivers, today)
 
 
 def _evaluate_all(evaluations: Sequence[_Evaluation], hosts: Sequence[Facts], lists: Iterable[FleetList]) -> Iterator[Finding | Quiet]:

@@ -141,6 +141,16 @@ title:
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {where}.
+  datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them ({example})"
+  fix_datum: "Check first that {datum} is right in {place}. If it is: {fix}"
+  isolated: "{shared} is cut off: it reaches no other host, and none reaches it ({example})"
+  fix_isolated: Check the switch port of {shared} (VLAN, port security, port channel), then its cable, addresses and firewall.
+  multipath: "one of several paths {shared} is bad: {pairs:host pair} affected, while other traffic passes ({example})"
+  fix_multipath: >-
+    Look for one bad member of a bond, port channel or ECMP group {shared}: it has a link, but loses the flows that are hashed to it. Take the
+    members out of service one at a time, and run again.
+  around: to and from {host}
+  in_network: in the network
   fix_likewise: ["{fix} Do the same on {hosts}.", "{fix} Do the same for {names}.", "{fix} Do the same for {n:other}.", "{fix}"]
   fix_on: ["On {hosts}: {fix}", "{fix}"]
   fix_more: diagnosis.json lists {n} more.

@@ -400,13 +400,13 @@ def test_clients_that_all_reach_nothing_are_one_card() -> None:
 
 
 def test_the_host_that_has_the_failures_of_the_matrix() -> None:
-    assert folded(mesh(list("abcdef"), {"c"})) == [("host", "c", 10)]
+    assert folded(mesh(list("abcdef"), {"c"})) == [("isolated", "c", 10)]
     stray = [ping("a", "b") if (one.subject.host, one.subject.peer) == ("a", "b") else one for one in mesh(list("abcdef"), {"c"})]
     assert sorted(folded(stray)) == [("", "", 1), ("host", "c", 10)]
 
 
 def test_two_hosts_of_the_matrix() -> None:
-    assert sorted(one[:2] for one in folded(mesh(list("abcdefgh"), {"c", "e"}))) == [("host", "c"), ("host", "e")]
+    assert sorted(one[:2] for one in folded(mesh(list("abcdefgh"), {"c", "e"}))) == [("isolated", "c"), ("isolated", "e")]
 
 
 def test_both_directions_of_a_pair_are_one_card() -> None:

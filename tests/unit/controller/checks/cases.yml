@@ -1064,3 +1064,56 @@
          append: "### /vteps\nHTTP/1.1 200 OK\r\n\r\n[{\"managementIp\":\"192.0.2.80\",\"managementPort\":6632,\"connectionState\":\"connected\"}]\n"}
 - {check: overlay.vtep.connected, host: a1, item: topology.rest, at: "", expect: fail, says: 192.0.2.80 is in state error, replace: ['"connected"', '"ERROR"'], and: [*vtep]}
 - {check: overlay.vtep.connected, host: a1, item: overlay.tunnel_zones, at: "", expect: unknown, says: did not list, replace: ["type vxlan", "type vtep"]}
+
+# ---- counters of discarded packets
+- &udp {check: underlay.packets.discarded, host: c1, item: underlay.activity, expect: pass, note: history only,
+        append: "/proc/net/snmp:Udp: InDatagrams NoPorts InErrors OutDatagrams RcvbufErrors InCsumErrors\n/proc/net/snmp:Udp: 1000 7 900 1000 400 500\n"}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, round: 2, expect: fail, says: 780 of 800 UDP packets, replace: ["1000 7 900 1000 400 500", "1020 7 1680 1000 400 1280"], and: [*udp]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, round: 2, expect: pass, note: few among many, replace: ["1000 7 900 1000 400 500", "901000 7 1680 1000 400 1280"], and: [*udp]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, round: 2, expect: warn, says: UdpRcvbufErrors, note: of some program, replace: ["1000 7 900 1000 400 500", "1020 7 1680 1000 1180 500"], and: [*udp]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, round: 2, expect: info, says: UdpNoPorts, note: a port scan, replace: ["1000 7 900 1000 400 500", "1020 5007 900 1000 400 500"], and: [*udp]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, round: 2, expect: fail, says: XfrmOutNoStates, append: "/proc/net/xfrm_stat:XfrmOutNoStates         \t9000\n",
+   and: [{host: c1, item: underlay.activity, round: 1, append: "/proc/net/xfrm_stat:XfrmOutNoStates         \t0\n"}]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.queues, round: 2, expect: fail, says: tbf on eth1 dropped 3000 of 4000,
+   append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Mbit\n Sent 9 bytes 1010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
+   and: [{host: c1, item: underlay.queues, round: 1, append: "qdisc tbf 8001: dev eth1 root refcnt 2 rate 1Mbit\n Sent 9 bytes 10 pkt (dropped 5, overlimits 9 requeues 0)\n"}]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.queues, round: 2, expect: warn, note: the bandwidth limit of a VM,
+   append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 1010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
+   and: [{host: c1, item: underlay.queues, round: 1, append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 10 pkt (dropped 5, overlimits 9 requeues 0)\n"}]}
+- {check: underlay.packets.discarded, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: tap11f2c21f-6b dropped 9000, regex: ['(?s)( tap11f2c21f-6b: .*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)0', '\g<1>9000']}
+- {check: underlay.packets.discarded, host: c1, item: underlay.activity, expect: unknown}
+
+- {check: underlay.ping.duplicates, host: c1, item: underlay.ping, expect: warn, says: 12 duplicate replies, replace: ["20 received, 0%", "20 received, +12 duplicates, 0%"]}
+- {check: underlay.ping.duplicates, host: c1, item: underlay.ping, expect: fail, note: a loop, replace: ["20 received, 0%", "20 received, +912 duplicates, 0%"]}
+- {check: underlay.ping.duplicates, host: c1, item: underlay.ping, expect: pass, note: one flooded packet, replace: ["20 received, 0%", "20 received, +1 duplicates, 0%"]}
+- {check: underlay.ping.duplicates, host: c1, item: underlay.ping, expect: unknown}
+
+- &half_understood {check: underlay.firewall.ports, host: c1, item: underlay.firewall, name: tunnel, expect: info, note: it has stopped counting,
+                    regex: ['^(:OUTPUT .*\n)', '\1[7000:900] -A INPUT -p udp -m udp --dport 6677 -m length --length 1200:65535 -j DROP\n']}
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: fail, says: stopped 450 packets, replace: ["[7000:", "[7450:"], and: [*half_understood]}
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: warn, says: has stopped 7000 packets, note: one sample, and: [*half_understood]}
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: info, note: strangers are kept out, replace: ["[7000:", "[7450:"],
+   and: [*half_understood, {host: c1, item: underlay.firewall, replace: ["-m length --length 1200:65535", "-m set ! --match-set peers src"]}]}
+
+- &partial_loss {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: warn, says: received only 25%,
+                 replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 375 525000 375"]}
+- {<<: *partial_loss, expect: fail, note: older packets are missing too, replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 150 210000 150"],
+   and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300 420000 300", "172.16.0.11 from 1 75 105000 75"]}]}
+- {<<: *partial_loss, expect: fail, note: from all peers, replace: [" from 1 600 840000 600", " from 1 375 525000 375"]}
+- {<<: *partial_loss, expect: pass, says: "", note: the card merges packets, replace: [" from 1 600 840000 600", " from 1 330 838000 330"]}
+- {<<: *partial_loss, expect: pass, says: "", note: a flow ended, and: [{host: c2, item: overlay.datapath, round: 1, replace: ["172.16.0.11 from 1 300", "172.16.0.11 from 2 300"]}]}
+
+# ---- warnings that add up
+- &no_default {check: bgp.routes.default, host: [g1, g2], item: bgp.routes, at: g1, expect: fail, note: on all gateways, replace: ["*> 0.0.0.0 ", "*  0.0.0.0 "]}
+- {<<: *no_default, host: g1, expect: warn, note: the other one may have it, and: [{host: g2, item: bgp.routes}]}
+- {check: bgp.prefixes, host: [g1, g2], item: bgp.summary, at: g1, expect: fail, note: from all peers, replace: ["01:55:33        2", "01:55:33        0"]}
+- {check: bgp.prefixes, host: [g1, g2], item: bgp.summary, at: g1, expect: warn, note: all are near the limit, replace: ["01:55:33        2", "01:55:33      190"]}
+- {check: bgp.session.stable, host: [g1, g2], item: bgp.summary, at: g1, expect: warn, note: the upstream router restarted, replace: ["01:55:33        2", "00:00:12        2"]}
+
+# ---- one datum with which all hosts disagree
+- {check: overlay.zone.address, host: a1, item: overlay.tunnel_zones, at: c1, expect: fail, says: does not have that address, replace: ["address 172.16.0.11", "address 172.61.0.11"]}
+- {check: api.same_cloud, host: a1, item: overlay.hosts, expect: fail, says: belongs to another cloud, regex: ['^host \w{4}', 'host ffff']}
+- {check: api.same_cloud, host: a1, item: [overlay.hosts, topology.rest], expect: unknown}
+- {check: bgp.peer.address, host: g1, item: bgp.summary, expect: fail, says: outside the networks, regex: ['^203.0.113.1 (.*)01:55:33        2', '203.0.131.1 \1never    Active']}
+- {check: bgp.peer.address, host: g1, item: bgp.summary, expect: pass, note: down for another reason, replace: ["01:55:33        2", "01:55:33        Active"]}
+- {check: bgp.peer.address, host: g1, item: bgp.summary, expect: unknown}

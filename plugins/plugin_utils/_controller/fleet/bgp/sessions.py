@@ -14,6 +14,7 @@ from ...model import duration
 from ..entry import Lists, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..underlay.packet_matches import is_within
 from ..values import lower
 from . import session_ends
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
@@ -30,6 +31,8 @@ class BgpPeer(PairEntry):
     prefixes_received: Annotated[int | None, "Prefixes received."]
     uptime_s: Annotated[float | None, "Seconds in this state."]
     neighbour_state: Annotated[str | None, "State of the peer in the neighbour table, in lower case."]
+    own_networks: Annotated[list[str] | None, "The addresses of the daemon's namespace, with their prefix lengths."]
+    is_on_link: Annotated[bool | None, "The peer's address lies in one of these networks."]
     shutdown_configured: Annotated[bool | None, "Whether the configuration shuts the session down."]
     agent_uptime_s: Annotated[float | None, "Seconds since the agent of this host started; without an agent, since its BGP daemon did."]
     drops: Annotated[int | None, "Sessions with the peer that were lost since the daemon started (count)."]
@@ -87,6 +90,7 @@ def _unknown_session(host: Host, namespace: str | None, reason: str) -> BgpPeer:
 
 def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
     details = session_details(daemon, peer)
+    own_networks = _uplink_networks(daemon)
     session: BgpPeer = {
         "host": host.name,
         "key": peer["address"],
@@ -100,6 +104,8 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         "prefixes_received": received_prefixes(peer),
         "uptime_s": peer["uptime_s"],
         "neighbour_state": lower(_neighbour_state(host, peer)),
+        "own_networks": own_networks,
+        "is_on_link": any(is_within(peer["address"], network) for network in own_networks) if own_networks else None,
         "shutdown_configured": _is_shutdown_configured(daemon, peer),
         "agent_uptime_s": _service_uptime_s(host),
         "drops": details["connections_dropped"],
@@ -117,6 +123,13 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         session["down_reason"] = end.reason
         session["down_remedy"] = end.remedy
     return session
+
+
+def _uplink_networks(daemon: Daemon) -> list[str] | None:
+    """The daemon's IPv4 addresses, without loopback."""
+    if daemon["addresses"] is None:
+        return None
+    return [address for address in daemon["addresses"] if ":" not in address and not address.startswith("127.")]
 
 
 def _plain_router_key(session: BgpPeer) -> str:

@@ -9,6 +9,7 @@ lost in transit.
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import combinations
@@ -37,6 +38,15 @@ class TunnelTraffic(TypedDict):
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."]
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."]
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."]
+    delivered_ratio: Annotated[
+        float | None,
+        "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
+    ]
+    lifetime_ratio: Annotated[float | None, "All bytes in the far end's flows, as a share of those that were sent before the first sample."]
+    best_ratio: Annotated[
+        float | None,
+        "The best delivered_ratio of the busy tunnels from host or of those to peer, whichever is lower; null if no host is lossy.",
+    ]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."]
 
 
@@ -69,7 +79,10 @@ _MAX_EXTRA_PEERS = 32
 _ACTIVE_FLOW_S = 3.0  # a flow that was used this recently is still active
 _SLACK_S = 30  # tolerance for clock skew and sampling times
 _SHOWN_HOSTS = 3
-_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0)
+_BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
+_MAX_OFFSET = 0.2  # of their length, by which two periods may differ at either end and still show the same traffic
+_LOSSLESS_RATIO = 0.9
+_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False)
 
 
 class _Received(NamedTuple):
@@ -80,6 +93,8 @@ class _Received(NamedTuple):
     largest_bytes: int = 0
     dropped: int = 0
     bytes: int = 0
+    lifetime_bytes: int = 0
+    intact: bool = True
 
     def plus(self, flows: Peer) -> _Received:
         growth = flows["delta"] or _NO_GROWTH
@@ -89,6 +104,8 @@ class _Received(NamedTuple):
             largest_bytes=max(self.largest_bytes, flows["largest_mean_bytes"]),
             dropped=self.dropped + growth["dropped_packets"],
             bytes=self.bytes + growth["bytes"],
+            lifetime_bytes=self.lifetime_bytes + flows["bytes"],
+            intact=self.intact and growth["intact"],
         )
 
 
@@ -109,6 +126,13 @@ class _Period(NamedTuple):
         latest = (self.seconds or 0) + _SLACK_S
         return earliest <= other.start - self.start <= latest
 
+    def coincides_with(self, other: _Period) -> bool:
+        if self.start is None or other.start is None or not self.seconds or not other.seconds:
+            return False
+        start_offset = other.start - self.start
+        end_offset = start_offset + other.seconds - self.seconds
+        return max(abs(start_offset), abs(end_offset)) <= _MAX_OFFSET * self.seconds
+
 
 @dataclass(frozen=True)
 class _TrafficIndex:
@@ -127,6 +151,30 @@ class _TrafficIndex:
         return self.periods[host.name].overlaps(self.periods[other.name])
 
 
+class _Ratios:
+    """What arrives in the busy tunnels of each host. A burst at the edge of a period looks like loss, but not in all of them at once."""
+
+    def __init__(self) -> None:
+        self._best: dict[tuple[str, str], float] = {}  # by direction and host
+        self._tunnels: Counter[tuple[str, str]] = Counter()
+
+    def add(self, traffic: Iterable[TunnelTraffic]) -> None:
+        for entry in traffic:
+            ratio = entry["delivered_ratio"]
+            if ratio is None:
+                continue
+            for end in (("from", entry["host"]), ("to", entry["peer"])):
+                self._best[end] = max(ratio, self._best.get(end, 0.0))
+                self._tunnels[end] += 1
+
+    def has_lossy_host(self) -> bool:
+        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] > 1 for end, ratio in self._best.items())
+
+    def best(self, entry: TunnelTraffic) -> float | None:
+        ends = (("from", entry["host"]), ("to", entry["peer"]))
+        return min((self._best[end] for end in ends if self._tunnels[end] > 1), default=None)
+
+
 def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]) -> Lists:
     """plan: the peers that each host probes (tunnels.plan_probes)."""
     hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
@@ -140,15 +188,24 @@ def build(fleet: Fleet, endpoints: list[Endpoint], plan: Mapping[str, list[str]]
     index = _index_traffic(fleet, endpoints, hosts_with_flows)
     entries = fleet.new_list()
     tested: dict[str, list[str]] = {}
+    ratios = _Ratios()
     for host in hosts_with_flows:
         traffic = _traffic_from(fleet, host, index)
+        ratios.add(traffic)
         entries.extend(_limit_entries(traffic, plan.get(host.name, [])))
         _add_tested_pairs(tested, traffic)
     source = about("known", "", _EVIDENCE, fleet.shared("overlay.tunnel_zones"))
     return {
-        "tunnel_traffic": (entries, source),
+        "tunnel_traffic": (_with_best_ratios(fleet, entries, ratios), source),
         "tunnel_coverage": ([_coverage(fleet, endpoints, tested)], source),
     }
+
+
+def _with_best_ratios(fleet: Fleet, entries: Iterable[TunnelTraffic], ratios: _Ratios) -> Iterable[TunnelTraffic]:
+    """A second pass over the entries, which only matters if all tunnels of some host lose packets."""
+    if not ratios.has_lossy_host():
+        return entries
+    return fleet.new_list({**entry, "best_ratio": ratios.best(entry)} for entry in entries)
 
 
 def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
@@ -240,6 +297,9 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
         "received_largest_bytes": None,
         "received_mean_bytes": None,
         "dropped": None,
+        "delivered_ratio": None,
+        "lifetime_ratio": None,
+        "best_ratio": None,
         "reason": None,
     }
     received = index.received.get(peer, {}).get(host.name, _NOTHING_RECEIVED)
@@ -253,7 +313,21 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     entry["received_largest_bytes"] = received.largest_bytes
     entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
     entry["dropped"] = received.dropped
+    if entry["arrived"] and received.intact and growth["packets"] >= _BUSY_PACKETS:
+        _add_ratios(entry, flows, growth, received, index)
     return entry
+
+
+def _add_ratios(entry: TunnelTraffic, sent: Peer, growth: Growth, received: _Received, index: _TrafficIndex) -> None:
+    """Compare the amounts, if the two hosts counted at the same time."""
+    sending = index.periods[entry["host"]]
+    receiving = index.periods[entry["peer"]]
+    if not (growth["bytes"] and sending.seconds and receiving.seconds and sending.coincides_with(receiving)):
+        return
+    entry["delivered_ratio"] = (received.bytes / receiving.seconds) / (growth["bytes"] / sending.seconds)
+    earlier_bytes = sent["bytes"] - growth["bytes"]
+    if earlier_bytes > 0:
+        entry["lifetime_ratio"] = received.lifetime_bytes / earlier_bytes
 
 
 def _has_arrived(sender: Host, receiver: Host, sent: Peer, received: _Received, index: _TrafficIndex) -> bool | None:
@@ -297,7 +371,8 @@ def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> li
 
 
 def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
-    is_lost = entry["arrived"] is False or entry["dropped"]
+    is_lossy = entry["delivered_ratio"] is not None and entry["delivered_ratio"] < _LOSSLESS_RATIO
+    is_lost = entry["arrived"] is False or entry["dropped"] or is_lossy
     return not is_lost, entry["peer"]
 
 

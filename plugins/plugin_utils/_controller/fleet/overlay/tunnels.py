@@ -81,6 +81,9 @@ class TunnelPair(PairEntry):
     link: Annotated[str | None, "Interface with the tunnel address of host."]
     sent: Annotated[int | None, "Small packets sent."]
     received: Annotated[int | None, "Answers to small packets."]
+    duplicates: Annotated[int | None, "Further answers to the same packets (count)."]
+    answered_again: Annotated[bool, "No small packet was answered, but those of a further ping process were."]
+    other_path_answered: Annotated[bool, "No small packet was answered, but those of any other ping were, of either size."]
     loss_ratio: Annotated[float | None, "Share of small packets without answer, 0 to 1."]
     rtt_avg_ms: Annotated[float | None, "Average round trip of small packets, in milliseconds."]
     both_ways_sent: Annotated[int | None, "Small packets that either of the two sent to the other, as far as any were answered (count)."]
@@ -587,6 +590,9 @@ def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str 
         "link": endpoint["link"],
         "sent": small["sent"],
         "received": small["received"],
+        "duplicates": small["duplicates"],
+        "answered_again": bool(small["answered_again"]),
+        "other_path_answered": small["received"] == 0 and bool(small["answered_again"] or full_size["received"]),
         "loss_ratio": small["loss_ratio"],
         "rtt_avg_ms": small["rtt_avg_ms"],
         "full_size_bytes": packet_bytes,

@@ -14,7 +14,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
-from .packet_filter import Verdict, is_unfiltered, source_networks, verdict_of
+from .packet_filter import Verdict, is_aimed_at, is_unfiltered, source_networks, verdict_of
 from .packet_matches import Packet, is_within
 from .required_traffic import Service, client_services, networks_of, server_services, tunnel_services
 
@@ -29,6 +29,8 @@ class FirewallPort(HostEntry):
     verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."]
     rule: Annotated[str | None, "The rule or policy that decides."]
     packets: Annotated[int | None, "How many packets that rule or policy has decided about."]
+    is_aimed: Annotated[bool, "The verdict is undecidable, but the rule names this service, so what it counts are this service's packets."]
+    new_packets: Annotated[int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."]
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
 
 
@@ -126,6 +128,11 @@ class _HostFirewall:
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.measured(port["host"], port["key"], trial.clients, verdict.stops)
+        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, trial.packet):
+            port = {**port, "is_aimed": True, "new_packets": _new_packets(self._rules, verdict.rule)}
+            # That some packets get through does not refute a rule that is counting the others.
+            if port["new_packets"] != 0 and measured["outcome"] != "fails":
+                measured = UNMEASURED
         return {
             **port,
             "source": trial.packet.source or None,
@@ -151,6 +158,12 @@ class _HostFirewall:
         return ""
 
 
+def _new_packets(firewall: Firewall, rule: str) -> int | None:
+    if firewall["new_drops"] is None:
+        return None
+    return sum(drops["packets"] for drops in firewall["new_drops"] if drops["rule"] == rule)
+
+
 def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     if firewall is None:
         return host.why("firewall")
@@ -174,6 +187,8 @@ def _without_verdict(host: Host, service: Service) -> FirewallPort:
         "verdict": None,
         "rule": None,
         "packets": None,
+        "is_aimed": False,
+        "new_packets": None,
         "measured": UNMEASURED,
         "reason": None,
     }

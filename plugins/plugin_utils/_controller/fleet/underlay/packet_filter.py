@@ -24,6 +24,7 @@ Outcome = Literal["accept", "drop", "reject", "undecidable"]
 Stopped = Literal["none", "some", "all"]
 
 _RATE_LIMIT = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
+_ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
 _STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Other targets that end a chain. The packet continues with the next one.
 _PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
@@ -148,6 +149,15 @@ def _limits_rate(rule: Rule, packet: Packet) -> bool:
     if only_logs or not _RATE_LIMIT.search(rule["text"]):
         return False
     return rule_matches(rule, packet) is not False
+
+
+def is_aimed_at(firewall: Firewall, rule_text: str, packet: Packet) -> bool:
+    """Whether a rule names the packet's own service, and picks among its packets by something other than a list of addresses."""
+    rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
+    if rule is None or _ADDRESS_LIST.search(rule_text):
+        return False
+    naming_field = "port" if packet.port else "protocol"
+    return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
 
 
 def source_networks(firewall: Firewall) -> Iterator[str]:

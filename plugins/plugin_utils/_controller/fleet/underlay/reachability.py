@@ -178,7 +178,8 @@ def explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterabl
     """Add evidence from other traffic to the tunnel pairs whose pings went unanswered."""
     ping_filters = _PingFilters(fleet, pairs, paths, traffic)
     for pair in pairs:
-        if pair["received"] != 0:
+        # A filter would have dropped the same ping again.
+        if pair["received"] != 0 or pair["answered_again"]:
             yield pair
             continue
         filtered: Stopped = "all" if ping_filters.block(pair) else pair["filtered"]

@@ -1,0 +1,99 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One bad path of several: a member of a bond, port channel or ECMP group that loses the flows which are hashed to it.
+
+It shows as failures that are scattered over pairs of hosts and kinds of probes, while the same hosts pass other probes. They are one cause,
+not one for each pair. PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from ..model import Finding
+from ..texts import t
+from .conditions import agrees
+from .edges import Rules
+from .fleet import PASSED, Fleet
+from .grouping import SEVERAL, FindingGroup, Labels, findings_of, hosts_by_label, merge, other_side, without
+
+# The value of a lost probe that says that another one between the same two hosts was answered.
+_OTHER_PATH = "other_path_answered"
+
+
+def merge_scattered(groups: list[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
+    """The groups, with those that one bad path would explain merged into one."""
+    per_path = [group for group in groups if all(_is_per_path(root, fleet, rules) for root in group.findings)]
+    between_hosts = [group for group in per_path if all(map(_has_peer, group.findings))]
+    scattered = [group for group in between_hosts if _has_working_path(group) or not _is_total(group, fleet)]
+    if not _is_pattern(scattered):
+        return groups
+    roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
+    pairs = _pairs(roots)
+    whole = merge(scattered, "multipath", _location(pairs, fleet, rules, labels))
+    hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
+    # What servers report about each other shows no pattern by itself, but belongs to one that involves them.
+    reports = [group for group in without(per_path, between_hosts) if hosts.intersection(group.hosts)]
+    merged = replace(whole, findings=(*roots, *findings_of(reports)), hosts=tuple(sorted(hosts)))
+    return [*without(groups, scattered + reports), merged]
+
+
+def _is_per_path(root: Finding, fleet: Fleet, rules: Rules) -> bool:
+    return root.check in rules.per_path and agrees(root, rules.per_path[root.check], fleet)
+
+
+def _has_peer(root: Finding) -> bool:
+    return root.subject.peer not in ("", root.subject.host)
+
+
+def _has_working_path(group: FindingGroup) -> bool:
+    return any(root.values.get(_OTHER_PATH) is True for root in group.findings)
+
+
+def _is_total(group: FindingGroup, fleet: Fleet) -> bool:
+    """Whether the group is a fault of its own: a boundary, a host or a server with which every probe fails."""
+    if _is_one_pair(group):
+        return False
+    if group.rule not in ("host", "server"):
+        return True
+    [host] = group.hosts
+    first = group.findings[0]
+    passed = (finding.subject for finding in fleet.of_check(first.check) if finding.status in PASSED)
+    # A fault may affect only what a host sends, or only what it receives.
+    ends = {"host" if root.subject.host == host else "peer" for root in group.findings}
+    return not any(getattr(subject, end) == host and subject.host != subject.peer for subject in passed for end in ends)
+
+
+def _is_one_pair(group: FindingGroup) -> bool:
+    return len(_pairs(group.findings)) == 1
+
+
+def _is_pattern(groups: Sequence[FindingGroup]) -> bool:
+    """Whether a pair answers one probe and not another, or too many pairs fail for independent faults."""
+    if any(map(_has_working_path, groups)):
+        return True
+    single_pairs = _pairs(findings_of(filter(_is_one_pair, groups)))
+    if len(single_pairs) >= SEVERAL:
+        return True
+    pairs = _pairs(findings_of(groups))
+    return len(groups) > 1 and len(pairs) >= SEVERAL and bool(frozenset.intersection(*pairs))
+
+
+def _pairs(findings: Iterable[Finding]) -> set[frozenset[str]]:
+    return {frozenset((finding.subject.host, finding.subject.peer)) for finding in findings}
+
+
+def _location(pairs: set[frozenset[str]], fleet: Fleet, rules: Rules, labels: Labels) -> str:
+    """What all pairs have in common: their hosts, one host, or a boundary that they cross."""
+    common = sorted(frozenset.intersection(*pairs))
+    if len(common) == 2:
+        return t("title.between", one=common[0], other=common[1])
+    if common:
+        return t("title.around", host=common[0])
+    for label in rules.places:
+        members = hosts_by_label(fleet.hosts, label, labels)
+        for value, inside in sorted(members.items()):
+            if value and all(len(pair & inside) == 1 for pair in pairs):
+                return t("title.between", one=value, other=other_side(value, members))
+    return t("title.in_network")

@@ -1,0 +1,39 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether each API server belongs to the same cloud as the agents."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, TypedDict
+
+from ..entry import HostEntry, Lists, about
+from ..index import Fleet
+
+
+class ApiServer(HostEntry):
+    agents: Annotated[int | None, "Running agents of the inventory that reported their ID (count); null if none did."]
+    known_agents: Annotated[int | None, "Those of them that this API lists (count)."]
+    listed_hosts: Annotated[int | None, "All hosts that it lists (count)."]
+
+
+class ApiServerFacts(TypedDict):
+    api_servers: Annotated[list[ApiServer], "Every API host, with the agents that its database knows."]
+
+
+def build(fleet: Fleet) -> Lists:
+    return {"api_servers": (_api_servers(fleet), about(evidence=["topology.rest"]))}
+
+
+def _api_servers(fleet: Fleet) -> Iterator[ApiServer]:
+    agent_ids = {host.host_id for host in fleet.agents if host.host_id and host.agent["running"]}
+    for host in fleet.in_group("api"):
+        server = ApiServer(host=host.name, agents=len(agent_ids) or None, known_agents=None, listed_hosts=None, reason=None)
+        topology = host.facts["topology"]
+        if topology is None or topology["hosts"] is None or not host.is_complete("topology", "overlay.hosts", "topology.rest"):
+            server["reason"] = host.why("topology")
+        else:
+            listed_ids = {registered["id"] for registered in topology["hosts"]}
+            server["known_agents"] = len(listed_ids & agent_ids)
+            server["listed_hosts"] = len(listed_ids)
+        yield server

@@ -1,0 +1,152 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every counter of discarded packets that grew during the run, beside the traffic that passed.
+
+A counter counts unless it is listed here as harmless, as another program's business, or as having a check of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Annotated, Literal, NamedTuple, TypedDict
+
+from .....module_utils._host.parsers._parsed import blank
+from ..entry import HostEntry, Lists, about
+from ..hosts import Host
+from ..index import Fleet
+from .links import LinkUses
+
+Place = Literal["checksum", "ipsec", "too_large", "stack", "queue", "vm", "agent"]
+Victims = Literal["vms", "maybe_vms", "strays"]
+
+
+class DiscardCounter(HostEntry):
+    counter: Annotated[str | None, "Name of the counter; empty on a host where none grew."]
+    place: Annotated[Place | None, "Where or why packets are discarded."]
+    victims: Annotated[
+        Victims | None,
+        "Whose packets they are: vms; maybe_vms, or another program's, or dropped on purpose; strays, which usually nobody wants.",
+    ]
+    link: Annotated[str | None, "The interface, if the counter belongs to one."]
+    sampled_twice: Annotated[bool | None, "The host's counters were sampled twice."]
+    dropped: Annotated[int | None, "Packets discarded (count)."]
+    passed: Annotated[int | None, "Packets that passed the same place (count); null if it does not count them."]
+    ratio: Annotated[float | None, "The share of discarded packets, 0 to 1; 1 if the others are not counted."]
+    seconds: Annotated[float | None, "The time in which they were counted, in seconds."]
+
+
+class DiscardFacts(TypedDict):
+    discards: Annotated[list[DiscardCounter], "Counters of discarded packets that grew; one entry for each host without any."]
+
+
+class _Growth(NamedTuple):
+    counter: str
+    place: Place
+    victims: Victims
+    dropped: int
+    passed: int | None
+    link: str | None = None
+    seconds: float | None = None  # None: between the samples
+
+
+_EVIDENCE = ("underlay.activity", "underlay.ip_link")
+_IGNORED = ("IpReasmFails", "TcpExtTCPDeferAcceptDrop")  # the first has its own check, and the second drops only empty segments
+# Broadcasts, port scans and multicast without a route raise these on healthy hosts.
+_STRAYS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpNoPorts")
+# Tunnels use no socket buffers, so these are the losses of some program.
+_OF_SOCKETS = ("TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
+_PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
+_METRICS_WINDOW_S = 60
+_FRESH_METRICS_S = 300
+_NO_COUNTER = blank(DiscardCounter)
+
+
+def build(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Lists:
+    counters = fleet.new_list()
+    for host in fleet.hosts:
+        counters.extend(_counters_of(host, link_uses.get(host.name, {})))
+    return {"discards": (counters, about(evidence=_EVIDENCE))}
+
+
+def _counters_of(host: Host, link_uses: LinkUses) -> list[DiscardCounter]:
+    growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
+    if growths:
+        return [_counter(host, growth) for growth in growths]
+    quiet: DiscardCounter = {**_NO_COUNTER, "host": host.name, "counter": ""}
+    if host.facts["stack_discards"] is not None:
+        return [{**quiet, "sampled_twice": True, "dropped": 0, "ratio": 0.0}]
+    if host.state("stack") == "known":
+        return [{**quiet, "sampled_twice": False}]
+    return [{**quiet, "reason": host.why("stack")}]
+
+
+def _counter(host: Host, growth: _Growth) -> DiscardCounter:
+    return DiscardCounter(
+        host=host.name,
+        counter=growth.counter,
+        place=growth.place,
+        victims=growth.victims,
+        link=growth.link,
+        sampled_twice=True,
+        dropped=growth.dropped,
+        passed=growth.passed,
+        ratio=growth.dropped / (growth.dropped + (growth.passed or 0)),
+        seconds=growth.seconds or host.facts["stack_seconds"],
+        reason=None,
+    )
+
+
+def _in_stack(host: Host) -> Iterator[_Growth]:
+    for discard in host.facts["stack_discards"] or ():
+        name = discard["counter"]
+        if name not in _IGNORED:
+            place = "ipsec" if name.startswith("Xfrm") else _PLACES.get(name, "stack")
+            yield _Growth(name, place, _victims(host, name), discard["dropped"], discard["passed"])
+
+
+def _victims(host: Host, counter: str) -> Victims:
+    if counter in _STRAYS:
+        return "strays"
+    if counter.startswith(_OF_SOCKETS) or not host.is_agent:
+        return "maybe_vms"
+    return "vms"
+
+
+def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
+    for queue in host.facts["queues"] or ():
+        link = host.link(queue["link"])
+        is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
+        # On a tap, a queue that drops is usually the VM's bandwidth limit.
+        victims: Victims = "vms" if is_used else "maybe_vms"
+        yield _Growth(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
+
+
+def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
+    """The interfaces of VMs and containers. Cards and tunnel ports have checks of their own."""
+    growth_by_link = dict(host.facts["tap_drops"])
+    for name, counters in host.facts["link_counters"].items():
+        growth = counters["delta"]
+        if growth and growth["drop_ratio"] and name not in link_uses and _is_guest_port(host, name):
+            growth_by_link[name] = growth
+    for name, growth in sorted(growth_by_link.items()):
+        dropped = (growth["rx_dropped"] or 0) + (growth["tx_dropped"] or 0)
+        passed = (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0)
+        # A VM that takes nothing at all may be paused, or have its interface down.
+        victims: Victims = "vms" if passed else "maybe_vms"
+        yield _Growth(name, "vm", victims, dropped, passed, name, growth["seconds"])
+
+
+def _is_guest_port(host: Host, name: str) -> bool:
+    link = host.link(name)
+    return link is not None and link["kind"] == "veth" and name in (host.port_names or ())
+
+
+def _in_agent(host: Host) -> Iterator[_Growth]:
+    metrics = host.agent["pipeline"]
+    if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S:
+        return
+    rates = {"packetQueue.overflow": metrics["queue_overflows_per_s"], "htbDrops": metrics["htb_drops_per_s"]}
+    for name, rate in rates.items():
+        dropped = round((rate or 0) * _METRICS_WINDOW_S)
+        if dropped > 0:
+            yield _Growth(name, "agent", "maybe_vms", dropped, None, seconds=_METRICS_WINDOW_S)
