@@ -34,11 +34,8 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
             return _title_of_set(group, rules)
         case "suspect":
             return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
-        case "all":
-            return t("title.more", title=f"{group.shared}: {_with_host(first)}", n=len(group.findings) - 1)
-        case "datum" | "isolated" | "multipath":
-            pairs = {frozenset((finding.subject.host, finding.subject.peer)) for finding in group.findings if finding.subject.peer}
-            return t(f"title.{group.rule}", shared=group.shared, hosts=len(group.hosts), pairs=len(pairs), example=_with_host(first))
+        case "all" | "datum" | "isolated" | "multipath":
+            return _title_with_example(group)
         case "partition":
             return t("title.partition", where=group.shared)
         case "server":
@@ -64,6 +61,14 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     if all(mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
+
+
+def _title_with_example(group: FindingGroup) -> str:
+    """What the pattern of the findings means, followed by the first of them."""
+    subjects = [finding.subject for finding in group.findings]
+    pairs = {frozenset((subject.host, subject.peer)) for subject in subjects if subject.peer}
+    counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(subjects) - 1}
+    return t(f"title.{group.rule}", shared=group.shared, example=_with_host(group.findings[0]), **counts)
 
 
 def _title_of_host(group: FindingGroup, other_messages: int) -> str:

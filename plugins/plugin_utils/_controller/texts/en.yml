@@ -141,6 +141,7 @@ title:
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {where}.
+  all: ["{shared}: {example} (and {n} more)", "{shared}: {example}"]
   datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them ({example})"
   fix_datum: "Check first that {datum} is right in {place}. If it is: {fix}"
   isolated: "{shared} is cut off: it reaches no other host, and none reaches it ({example})"
