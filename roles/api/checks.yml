@@ -73,6 +73,23 @@ checks:
     unknown_reason: no agent reported its ID
     proof: {run: midonet-cli -e list host, output: topology.rest, section: /hosts}
 
+  - id: api.writable
+    label: API read-only
+    asserts: The API is not in upgrade or read-only mode.
+    layer: simulation
+    groups: [api]
+    subjects: facts.api
+    subject: {kind: server}
+    skip_when: known(answers) and not known(system_state)
+    skip_reason: the API did not report its state
+    warns_when: not system_state.writable or not system_state.active
+    message:
+      - when: not system_state.writable
+        text: "the API on {host} is in read-only mode, in which new networks and ports cannot be made"
+      - the API on {host} reports that an upgrade is under way
+    remedy: If no upgrade is running, set /system_state back to ACTIVE and READWRITE through the REST API.
+    proof: {output: topology.rest, section: /system_state, line: availability}
+
   - id: api.auth
     label: API login problems
     asserts: The API requires a login and accepts the configured client.

@@ -475,6 +475,8 @@ checks:
     message:
       - when: other_path_answered
         text: "{received} of {sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
+      - when: answers_arp
+        text: "{received} of {sent} pings from {from_address} to {to_address} were answered, although it answers ARP"
       - "{received} of {sent} pings from {from_address} to {to_address} were answered"
     remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
     proof:

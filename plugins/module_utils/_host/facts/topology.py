@@ -53,6 +53,8 @@ from ._context import (
 from ._daemons import why_unanswered
 from ._rest import Responses
 
+Vtep = rest_vteps.Vtep
+
 
 class Host(TypedDict):
     id: Annotated[str, "UUID."]
@@ -227,7 +229,7 @@ class Topology(TypedDict):
     ]
     chains: Annotated[list[rest_chains.Chain] | None, "Rule chains; null if the REST API was not queried."]
     traces: Annotated[list[rest_traces.Trace] | None, "Trace requests (5.x); null when the REST API was not queried or has none."]
-    vteps: Annotated[list[rest_vteps.Vtep] | None, "Hardware VTEPs; only requested if there is a tunnel zone of type vtep."]
+    vteps: Annotated[list[Vtep] | None, "Hardware VTEPs; only requested if there is a tunnel zone of type vtep."]
     bgp_peers: Annotated[
         list[rest_bgp.Peer] | None,
         "BGP peers of routers (5.x) or of their ports (2015.06); null when the REST API was not queried or no router speaks BGP.",

@@ -34,10 +34,8 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
             return _title_of_set(group, rules)
         case "suspect":
             return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
-        case "all" | "datum" | "isolated" | "multipath":
-            return _title_with_example(group)
-        case "partition":
-            return t("title.partition", where=group.shared)
+        case "all" | "datum" | "isolated" | "multipath" | "partition":
+            return _title_of_pattern(group)
         case "server":
             return t("title.server", server=group.shared, clients=_clients(group), message=message)
         case "path":
@@ -63,8 +61,8 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     return f"{_hosts_and_shared(group)}: {message}"
 
 
-def _title_with_example(group: FindingGroup) -> str:
-    """What the pattern of the findings means, followed by the first of them."""
+def _title_of_pattern(group: FindingGroup) -> str:
+    """What the pattern of the findings means; most wordings quote the first of them."""
     subjects = [finding.subject for finding in group.findings]
     pairs = {frozenset((subject.host, subject.peer)) for subject in subjects if subject.peer}
     counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(subjects) - 1}
@@ -90,9 +88,7 @@ def _hosts_and_shared(group: FindingGroup) -> str:
 
 def remedy(group: FindingGroup, rules: Rules) -> str:
     """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
-    if group.rule == "partition":
-        return t("title.fix_partition", where=group.shared)
-    if group.rule in ("isolated", "multipath"):
+    if group.rule in ("isolated", "multipath", "partition"):
         return t(f"title.fix_{group.rule}", shared=group.shared)
     if group.rule == "datum":
         first = group.findings[0]

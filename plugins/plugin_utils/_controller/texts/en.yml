@@ -137,10 +137,10 @@ title:
   share: "{n} of {total:host}"
   no_server: no client reaches any server
   clue: "{title} (not conclusive by itself, but nothing else explains the symptoms)"
-  partition: nothing passes {where}
+  partition: nothing passes {shared}
   server: "{server} is unreachable from {clients}: {message}"
   fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
-  fix_partition: Check the switches, links, routes and firewalls {where}.
+  fix_partition: Check the switches, links, routes and firewalls {shared}.
   all: ["{shared}: {example} (and {n} more)", "{shared}: {example}"]
   datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them ({example})"
   fix_datum: "Check first that {datum} is right in {place}. If it is: {fix}"

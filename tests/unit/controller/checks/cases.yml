@@ -1117,3 +1117,9 @@
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: fail, says: outside the networks, regex: ['^203.0.113.1 (.*)01:55:33        2', '203.0.131.1 \1never    Active']}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: pass, note: down for another reason, replace: ["01:55:33        2", "01:55:33        Active"]}
 - {check: bgp.peer.address, host: g1, item: bgp.summary, expect: unknown}
+
+- {check: api.writable, host: a1, item: topology.rest, expect: warn, says: read-only, replace: [READWRITE, READONLY]}
+- {check: api.writable, host: a1, item: topology.rest, expect: warn, says: upgrade, replace: ['"state":"ACTIVE"', '"state":"UPGRADE"']}
+- {check: api.writable, host: a1, host_state: not_reached, expect: unknown}
+- {check: underlay.ping.peer, host: c1, item: underlay.ping, expect: fail, says: although it answers ARP, and: [{host: c1, item: underlay.ping_full_size}, {host: [c1, c2, c3, g1, g2], item: overlay.datapath}],
+   text: "### 172.16.0.12\nPING 172.16.0.12 (172.16.0.12) from 172.16.0.11 : 56(84) bytes of data.\n\n--- 172.16.0.12 ping statistics ---\n20 packets transmitted, 0 received, 100% packet loss, time 9ms\nrc=1\n### 172.16.0.12 arping\nARPING 172.16.0.12 from 172.16.0.11 eth1\nUnicast reply from 172.16.0.12 [52:54:00:00:03:0C]  0.6ms\nSent 2 probes (1 broadcast(s))\nReceived 1 response(s)\nrc=0\n"}

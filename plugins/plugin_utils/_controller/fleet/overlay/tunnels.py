@@ -83,6 +83,7 @@ class TunnelPair(PairEntry):
     received: Annotated[int | None, "Answers to small packets."]
     duplicates: Annotated[int | None, "Further answers to the same packets (count)."]
     answered_again: Annotated[bool, "No small packet was answered, but those of a further ping process were."]
+    answers_arp: Annotated[bool, "No small packet was answered, but an ARP request for to_address was."]
     other_path_answered: Annotated[bool, "No small packet was answered, but those of any other ping were, of either size."]
     loss_ratio: Annotated[float | None, "Share of small packets without answer, 0 to 1."]
     rtt_avg_ms: Annotated[float | None, "Average round trip of small packets, in milliseconds."]
@@ -528,6 +529,7 @@ class _ProbeResults(NamedTuple):
     small: dict[str | None, Ping]
     full_size: dict[str | None, FullSizePing]
     traces: dict[str | None, Path]  # only those that reached the peer
+    answered_arp: set[str]
 
 
 def _build_pairs(fleet: Fleet, endpoints: list[Endpoint], plan: dict[str, list[str]]) -> Lists:
@@ -567,6 +569,7 @@ def _probe_results(host: Host) -> _ProbeResults:
         small={ping["peer"]: ping for ping in probes["ping"] or ()},
         full_size={ping["peer"]: ping for ping in probes["ping_full_size"] or ()},
         traces={path["peer"]: path for path in probes["paths"] or () if path["reached"]},
+        answered_arp={arping["peer"] for arping in probes["arping"] or () if arping["received"]},
     )
 
 
@@ -592,6 +595,7 @@ def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str 
         "received": small["received"],
         "duplicates": small["duplicates"],
         "answered_again": bool(small["answered_again"]),
+        "answers_arp": address in results.answered_arp,
         "other_path_answered": small["received"] == 0 and bool(small["answered_again"] or full_size["received"]),
         "loss_ratio": small["loss_ratio"],
         "rtt_avg_ms": small["rtt_avg_ms"],

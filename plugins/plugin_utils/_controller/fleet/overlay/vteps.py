@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated, TypedDict
 
-from .....module_utils._host.parsers.rest_vteps import Vtep
+from .....module_utils._host.facts.topology import Vtep
 from ..entry import Lists, about
 from ..index import Fleet
 

@@ -1,0 +1,57 @@
+"""Every fact has a reader, or unread_facts.yml says why it has none. A fact that nothing reads is a fault that is called healthy.
+
+A fact counts as read if a check names it, or if the code behind checks, causes and reports has its name as a key. That goes by the last
+name alone, so a fact that shares it with another one can slip through.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
+
+CONTROLLER = Path(pipeline.__file__).parent
+READING_PACKAGES = ("analysis", "causes", "fleet", "paths", "reachability", "report", "simulation")
+REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
+EXCUSED = [pattern for patterns in REASONS.values() for pattern in patterns]
+
+
+def fields_below(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
+    record = shape.items() or shape
+    for name in record.fields():
+        yield f"{path}.{name}".lstrip("."), record.field(name)
+
+
+def all_facts(shape: Shape, path: str = "") -> Iterator[str]:
+    for inner_path, inner in fields_below(shape, path):
+        yield inner_path
+        yield from all_facts(inner, inner_path)
+
+
+def unread_facts(shape: Shape, path: str, keys: set[str], parts: set[str]) -> Iterator[str]:
+    """The outermost fields that nothing reads. parts: what checks read, as "subsystem.field"."""
+    for inner_path, inner in fields_below(shape, path):
+        subsystem, name = inner_path.split(".")[0], inner_path.split(".")[-1]
+        if name in keys or f"{subsystem}.{name}" in parts or inner_path in parts:
+            yield from unread_facts(inner, inner_path, keys, parts)
+        else:
+            yield inner_path
+
+
+def test_every_fact_has_a_reader_or_a_reason() -> None:
+    code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
+    keys = set(re.findall(r'"(\w+)"', code))
+    parts = {part for check in pipeline.collection_checks() for part in check.parts}
+    unread = unread_facts(Shape(known_schemas()["facts"]), "", keys, parts)
+    assert [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)] == []
+
+
+def test_every_reason_is_about_a_fact() -> None:
+    facts = list(all_facts(Shape(known_schemas()["facts"])))
+    assert [pattern for pattern in EXCUSED if not any(fnmatchcase(fact, pattern) for fact in facts)] == []

@@ -1,0 +1,75 @@
+---
+# Facts of a host that no check, cause or report reads by name, by reason (test_fact_readers.py). * stands for any text.
+# Before you add one: if a value of it means that packets are lost or a function is missing, it needs a check instead.
+
+checked through another fact that is derived from it:
+  - bonds.*partner_mac
+  - bonds.members.distributing
+  - datapath.delta.hits
+  - datapath.ports.delta.error_ratio
+  - links.rx_crc_errors
+  - links.rx_missed
+  - links.tx_carrier_errors
+  - links.delta.error_ratio
+  - stack.counters.*        # stack.discards has all that grow
+  - stack.delta.*
+  - stack.*.changes
+  - upcalls.user_features
+  - "*.last_epoch_s"
+
+only compared with the peers of a host that is already suspected:
+  - "*.config.max_heap_bytes"
+  - agent.pipeline.packets_on_hold
+  - agent.settings.max_bgp_peer_routes
+  - agent.starts_last_hour
+  - bgp.routers.sessions.*
+  - cassandra.exceptions
+  - cassandra.heap_*_bytes
+  - cassandra.native_versions
+  - cassandra.pools.*
+  - cassandra.ring.*
+  - host.os_id
+  - link_settings.*
+  - links.udp_port
+  - processors.delta.*_ratio
+  - security.apparmor.complaining
+  - security.denials.object_class
+  - stack.reverse_path_filter
+  - stack.sysctls
+  - zookeeper.clients.*
+  - zookeeper.latency_ms.*
+  - zookeeper.limits.min_session_timeout_ms
+
+for midonet_facts and the info modules only:
+  - "*pid"
+  - "*.index"
+  - "*.?x_bytes"
+  - "*.log.*"
+  - agent.meters
+  - agent.tracers
+  - api.application
+  - api.config.client_api_url
+  - api.system_state.version
+  - bgp.files.*
+  - bgp.routers.paths.*
+  - bgp.routers.routes.*.next_hop
+  - bgp.routers.routes.*.valid
+  - bgp.routers.zebra.*
+  - bgp.software
+  - cassandra.compactions
+  - datapath.hits
+  - datapath.linux_bridges
+  - datapath.open_vswitch
+  - firewall.firewalld
+  - memory.*_bytes
+  - processors.boot_epoch_s
+  - topology.*.tenant
+  - topology.all_ports.bgp_sessions
+  - topology.all_ports.tunnel_key
+  - topology.bgp_peers.*
+  - topology.interfaces.endpoint
+  - topology.leases.subnet
+  - topology.neutron.agents.agent_type
+  - topology.neutron*.ports.port_security
+  - zookeeper.tree.children
+  - zookeeper.zxid
