@@ -31,7 +31,7 @@ class Growth(TypedDict):
     bytes: Annotated[int, "Bytes in that time."]
     large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
     dropped_packets: Annotated[int, "New packets in drop flows (count)."]
-    intact: Annotated[bool, "No flow is known to have ended in that time and taken its counters with it."]
+    intact: Annotated[bool, "Both samples have flows, and none is known to have ended in between and taken its counters with it."]
 
 
 class Peer(TypedDict):
@@ -173,7 +173,7 @@ def _growth(before: Optional[tunnel_flows.Peer], after: tunnel_flows.Peer) -> Gr
             bytes=after["bytes"],
             large_packets=after["large_packets"],
             dropped_packets=after["dropped_packets"],
-            intact=True,
+            intact=False,
         )
     if not _was_used(before, after):
         return Growth(active=False, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=True)

@@ -36,6 +36,18 @@ class Partition:
     effects: tuple[Finding, ...]
 
 
+@dataclass(frozen=True)
+class Isolation:
+    """One host that is cut off.
+
+    shown_by   the clearest of the lost probes, all from one check
+    both_ways  it was probed and probed others; a server is only probed, and an API host only probes
+    """
+
+    shown_by: tuple[Finding, ...]
+    both_ways: bool
+
+
 def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
     probes = _probes(fleet, rules, quiet=False)
@@ -60,22 +72,28 @@ def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
     return cut_off
 
 
-def isolated_hosts(fleet: Fleet, rules: Rules) -> dict[str, list[Finding]]:
-    """The hosts that no probe leaves or reaches while others get through, each with its clearest failures, which are all from one check."""
+def isolated_hosts(fleet: Fleet, rules: Rules) -> dict[str, Isolation]:
+    """The hosts that answered us, but that no probe leaves or reaches while others get through."""
     lost: dict[str, list[Finding]] = {}
     for probe in _probes(fleet, rules, quiet=False):
         if _is_lost(probe, rules, fleet):
             lost.setdefault(probe.subject.host, []).append(probe)
             lost.setdefault(probe.subject.peer, []).append(probe)
     neighbours = _neighbours(fleet, rules) if lost else {}
-    isolated = {}
-    for host, probes in lost.items():
-        # Both directions, so that a stopped service or a host that did not answer is not mistaken for one.
-        peers = {probe.subject.peer for probe in probes if probe.subject.host == host}
-        is_missed = any(probe.subject.peer == host for probe in probes)
-        if neighbours and host not in neighbours and len(peers) >= _MIN_HOSTS and is_missed:
-            isolated[host] = [probe for probe in probes if probe.check == probes[0].check]
-    return isolated
+    if not neighbours:
+        return {}
+    silent = {host for host in lost for gate in rules.gates if fleet.failed(gate, host)}
+    candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in silent}
+    return {host: _isolation(host, probes) for host, probes in candidates.items() if _count_hosts(probes) > _MIN_HOSTS}
+
+
+def _count_hosts(probes: Iterable[Finding]) -> int:
+    return len({end for probe in probes for end in (probe.subject.host, probe.subject.peer)})
+
+
+def _isolation(host: str, probes: list[Finding]) -> Isolation:
+    directions = {probe.subject.host == host for probe in probes}
+    return Isolation(tuple(probe for probe in probes if probe.check == probes[0].check), both_ways=len(directions) == 2)
 
 
 def _neighbours(fleet: Fleet, rules: Rules) -> dict[str, list[str]]:

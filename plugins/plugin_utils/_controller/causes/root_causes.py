@@ -171,7 +171,7 @@ class _Analysis:
             for host in self._isolated_ends(self.nodes[node]):
                 dependents.setdefault(host, []).append(node)
         for host, nodes in dependents.items():
-            probes = [node_of[id(probe)] for probe in self.isolated[host]]
+            probes = [node_of[id(probe)] for probe in self.isolated[host].shown_by]
             unexplained = [node for node in nodes if not self.graph.explained[node]]
             self.graph.add_effects(probes, unexplained, f"Nothing passes between {host} and the other hosts.")
 
@@ -231,7 +231,7 @@ class _Analysis:
         """One group for each host that is cut off for no known reason."""
         by_host: dict[str, list[Finding]] = {}
         for root in roots:
-            ends = self._isolated_ends(root)
+            ends = [host for host in self._isolated_ends(root) if self.isolated[host].both_ways]
             if ends and not root.waiver:
                 by_host.setdefault(ends[0], []).append(root)
         return [FindingGroup(tuple(findings), "isolated", host, (host,)) for host, findings in by_host.items()]

@@ -135,6 +135,18 @@ def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud
     assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
 
 
+def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) -> None:
+    victim = next(host for host in cloud.of("cassandra") + cloud.of("zookeeper") if not host.is_agent)
+
+    def edit(host: Host, output: Output) -> str:
+        text = losing(output, lambda peer: (host is victim) != (peer == victim.address))
+        return text + "### zookeeper.example.org\n" * (host is victim and output.item == "underlay.names")
+
+    cause = only_cause(cloud.diagnose(edit))
+    assert victim.name in cause["title"]
+    assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
+
+
 def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
 

@@ -402,7 +402,7 @@ def test_clients_that_all_reach_nothing_are_one_card() -> None:
 def test_the_host_that_has_the_failures_of_the_matrix() -> None:
     assert folded(mesh(list("abcdef"), {"c"})) == [("isolated", "c", 10)]
     stray = [ping("a", "b") if (one.subject.host, one.subject.peer) == ("a", "b") else one for one in mesh(list("abcdef"), {"c"})]
-    assert sorted(folded(stray)) == [("", "", 1), ("host", "c", 10)]
+    assert sorted(folded(stray)) == [("", "", 1), ("isolated", "c", 10)]
 
 
 def test_two_hosts_of_the_matrix() -> None:

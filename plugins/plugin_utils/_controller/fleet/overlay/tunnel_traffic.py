@@ -313,7 +313,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     entry["received_largest_bytes"] = received.largest_bytes
     entry["received_mean_bytes"] = _mean_size(received.bytes, received.packets)
     entry["dropped"] = received.dropped
-    if entry["arrived"] and received.intact and growth["packets"] >= _BUSY_PACKETS:
+    if entry["arrived"] and received.intact and growth["intact"] and growth["packets"] >= _BUSY_PACKETS:
         _add_ratios(entry, flows, growth, received, index)
     return entry
 
