@@ -177,8 +177,8 @@ tunnels:
             large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
               type: int}
             dropped_packets: {description: Number of new packets in drop flows., type: int}
-            intact: {description: Whether no flow is known to have ended in that time and taken its counters with it.,
-              type: bool}
+            intact: {description: 'Whether both samples have flows, and none is known to have ended in between and taken
+                its counters with it.', type: bool}
     drops:
       description: Flows that drop packets from local ports.
       type: dict

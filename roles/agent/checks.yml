@@ -405,6 +405,10 @@ checks:
     where: service == 'agent'
     fails_when: signature != '' and persists
     warns_when: repeats or ((notable or is_error) and count > limit('agent_log_errors_warn') and age_s < limit('agent_log_recent_s'))
+    fails_when_all:
+      and: repeats and signature == 'cassandra_unreachable'
+      per_host: true
+      means: no agent that was checked can use Cassandra
     message: ["{account}: {message}; {exception}", "{account}: {message}"]
     remedy:
       - "{remedy}"

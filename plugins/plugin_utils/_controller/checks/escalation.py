@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import TypeVar, cast
 
@@ -16,40 +16,54 @@ Outcome = TypeVar("Outcome", bound="Finding | Quiet")
 
 @dataclass
 class _Tally:
-    """The warnings of one check that may add up, and whether any subject speaks against it."""
+    """The warnings of one check that may add up, and the hosts of the subjects that speak against it."""
 
+    per_host: bool
     warnings: list[Finding] = field(default_factory=list)
-    has_exception: bool = False
+    exceptions: set[str] = field(default_factory=set)
 
-    def settle(self) -> Iterator[Finding]:
+    def add(self, finding: Finding) -> bool:
+        """Returns whether the finding is held back."""
+        if CONSEQUENCE in finding.values:
+            self.warnings.append(finding)
+            return True
+        # Where a host has many subjects, the failure of another one says nothing about this consequence.
+        agrees = finding.status == "fail" and not self.per_host
+        if finding.status != "skipped" and not agrees:
+            self.exceptions.add(finding.subject.host)
+        return False
+
+    def settle(self) -> list[Finding]:
         warnings, self.warnings = self.warnings, []
+        if self.per_host:
+            self.exceptions.difference_update(warning.subject.host for warning in warnings)
+        if not self.exceptions:
+            return [replace(warning, status="fail") for warning in warnings]
         for warning in warnings:
-            if self.has_exception:
-                del warning.values[CONSEQUENCE]
-                yield warning
-            else:
-                yield replace(warning, status="fail")
+            del warning.values[CONSEQUENCE]
+        return warnings
 
 
-def with_escalation(outcomes: Iterable[Outcome], checks: Iterable[Check]) -> Iterator[Outcome]:
+def with_escalation(
+    outcomes: Iterable[Outcome], checks: Iterable[Check], passed_hosts: Callable[[Quiet], Iterable[str]] = lambda _quiet: ()
+) -> Iterator[Outcome]:
     """The same outcomes. Warnings that have a CONSEQUENCE are held back until all subjects of their check are known.
 
     A subject that could not be checked counts as an exception: it may be the one that still works.
+    passed_hosts  the hosts of the subjects that passed, for outcomes that only count them
     """
-    tallies = {check.id: _Tally() for check in checks if check.escalation}
+    tallies = {check.id: _Tally(check.escalation.per_host) for check in checks if check.escalation}
     for outcome in outcomes:
         tally = tallies.get(outcome.check)
         if tally is None:
             yield outcome
         elif isinstance(outcome, Quiet):
             # It comes after the other findings of its check.
-            tally.has_exception |= any(status == "pass" for _role, status, _reason in outcome.counts)
-            yield from cast("Iterator[Outcome]", tally.settle())
+            if tally.warnings:
+                tally.exceptions.update(passed_hosts(outcome))
+            yield from cast("list[Outcome]", tally.settle())
             yield outcome
-        elif CONSEQUENCE in outcome.values:
-            tally.warnings.append(cast(Finding, outcome))
-        else:
-            tally.has_exception |= outcome.status not in ("fail", "skipped")
+        elif not tally.add(cast(Finding, outcome)):
             yield outcome
     for tally in tallies.values():
-        yield from cast("Iterator[Outcome]", tally.settle())
+        yield from cast("list[Outcome]", tally.settle())

@@ -297,7 +297,7 @@ class _Compiler:
         if "warns_when" not in self.raw:
             raise self._error("fails_when_all", "must be used with warns_when")
         condition = self._compile_condition("fails_when_all.and", raw["and"]) if "and" in raw else None
-        return Escalation(condition, raw["means"])
+        return Escalation(condition, raw["means"], raw.get("per_host", False))
 
     def _condition(self, key: str) -> Expression:
         return self._compile_condition(key, str(self.raw[key]))

@@ -6,6 +6,7 @@ import re
 import zlib
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -229,6 +230,30 @@ def test_no_default_route_on_any_gateway_is_one_cause(cloud: Cloud) -> None:
         return output.stdout.replace("*> 0.0.0.0", "*  0.0.0.0")
 
     assert only_cause(cloud.diagnose(edit))["title"].startswith("no gateway has a default route")
+
+
+def cassandra_failures(hosts: list[Host]) -> Edit:
+    def edit(host: Host, output: Output) -> str:
+        if output.item != "agent.log" or host not in hosts:
+            return output.stdout
+        date_line = output.stdout.partition("\n")[0]
+        now = datetime.fromisoformat(" ".join(date_line.split()[1:3]))
+        times = [now - timedelta(seconds=30 * steps) for steps in range(6, 0, -1)]
+        message = "WARN  [cassandra-client] CassandraClient - Connection to Cassandra key space midonetflowstate failed"
+        return f"{date_line}\n### /var/log/midolman/midolman.log\n" + "".join(f"{time:%Y.%m.%d %H:%M:%S}.000 {message}\n" for time in times)
+
+    return edit
+
+
+def test_every_agent_failing_at_cassandra_is_one_cause(cloud: Cloud) -> None:
+    agents = cloud.of("compute") + cloud.of("gateway")
+    assert only_cause(cloud.diagnose(cassandra_failures(agents)))["title"].startswith("no agent that was checked can use Cassandra")
+
+
+def test_some_agents_failing_at_cassandra_is_a_warning(cloud: Cloud) -> None:
+    diagnosis = cloud.diagnose(cassandra_failures(cloud.of("compute")[:2]))
+    assert diagnosis["causes"] == []
+    assert "agent.log.errors" in [warning["check"] for warning in diagnosis["warnings"]]
 
 
 # ---- discarded packets
