@@ -93,6 +93,7 @@ COMMANDS: List[Dict[str, Any]] = [
     {'id': 'underlay.kernel_log', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'kernel_log', 'scrub': ()},
     {'id': 'underlay.names', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
     {'id': 'underlay.activity', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
+    {'id': 'underlay.queues', 'timeout_s': 5, 'cap_bytes': 524288, 'redact': 'table', 'scrub': ()},
     {'id': 'zookeeper.config',
      'timeout_s': 5,
      'cap_bytes': 65536,
@@ -391,18 +392,19 @@ SCRIPT: str = (
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
     'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\'\n'
-    "c_55='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat \\\n  /sys/class/"
-    "net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
-    "c_56='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
+    "c_55='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
+    "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
+    "c_56='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
+    "c_57='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
     'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
-    "c_57='printf ruok | say $(zookeeper_at)'\n"
-    "c_58='printf srvr | say $(zookeeper_at)'\n"
-    "c_59='printf mntr | say $(zookeeper_at)'\n"
-    "c_60='printf isro | say $(zookeeper_at)'\n"
-    "c_61='printf cons | say $(zookeeper_at)'\n"
-    "c_62='printf conf | say $(zookeeper_at)'\n"
-    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
+    "c_58='printf ruok | say $(zookeeper_at)'\n"
+    "c_59='printf srvr | say $(zookeeper_at)'\n"
+    "c_60='printf mntr | say $(zookeeper_at)'\n"
+    "c_61='printf isro | say $(zookeeper_at)'\n"
+    "c_62='printf cons | say $(zookeeper_at)'\n"
+    "c_63='printf conf | say $(zookeeper_at)'\n"
+    "c_64='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
     'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
     '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
     'ENT="$JAVA_AGENT -Duser.home=/dev/null"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nun'
@@ -728,15 +730,15 @@ SCRIPT: str = (
     'run 12 500 65537\nc_run 13 500 262145\nc_run 14 500 262145\nc_run 15 500 65537\nc_run 21 500 262145 \'c_scrub "$c_sed_yaml_secrets$nl$'
     'c_sed_process_arguments"\'\nc_run 22 500 65537\nc_run 26 500 131073\nc_run 28 1000 16385\nc_run 38 500 16385\nc_run 39 500 1048577\nc_'
     'run 40 500 524289\nc_run 41 500 262145\nc_run 42 500 262145\nc_run 44 500 131073\nc_run 47 500 1048577\nc_run 48 500 262145\nc_run 49 '
-    '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 57 500 4097\nc_run 58'
-    ' 500 65537\nc_run 59 500 131073\nc_run 60 500 4097\nc_run 61 500 1048577\nc_run 62 500 16385\n}\n'
+    '500 524289\nc_run 50 500 524289\nc_run 55 500 524289\nc_run 56 500 524289\nc_run 57 500 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run '
+    '58 500 4097\nc_run 59 500 65537\nc_run 60 500 131073\nc_run 61 500 4097\nc_run 62 500 1048577\nc_run 63 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 33 && c_run 33 2000 67108865\nc_ended 33 0 34 && c_run 34 1000 8388609\nc_ended 33 '
     '0 35 && c_run 35 1500 8388609\nc_ended 33 0 36 && c_run 36 1500 33554433\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_room 3 && c_run'
     ' 3 1000 65537 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 10'
     '00 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga'
     '_secrets"\'\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_run 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\''
     '\nc_room 27 && c_run 27 2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 1'
-    '31073\nc_run 54 500 16385\nc_run 63 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 '
+    '31073\nc_run 54 500 16385\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 '
     '0 30 && c_run 30 1500 4194305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </d'
     'ev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )
