@@ -10,6 +10,7 @@ action_groups:
     - midonet_facts
     - nsdb_info
     - ping_info
+    - reachability_info
     - topology_info
     - tunnel_zone_info
     - zookeeper_info

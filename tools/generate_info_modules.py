@@ -251,7 +251,7 @@ def files() -> dict[Path, str]:
     path = PLUGINS / "modules" / f"{EVERYTHING}.py"
     found[path] = _between(path, 'RETURN = r"""\n', '"""\n', everything())
     path = ROOT / "meta" / "runtime.yml"
-    group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, EVERYTHING]))
+    group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, EVERYTHING, "reachability_info"]))
     found[path] = _between(path, "  info:\n", "  run:\n", group)
     path = ROOT / "docs" / "ad-hoc.md"
     found[path] = _between(path, "<!-- modules, by tools/generate_info_modules.py -->\n", "<!-- end -->\n", _table())

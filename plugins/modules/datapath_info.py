@@ -11,7 +11,8 @@ author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
-  - Runs C(mm-dpctl), a Java program, and returns the datapath with its ports and counters.
+  - Returns the datapath with its ports and counters. The host's Python asks the kernel; if it cannot, C(mm-dpctl), a Java program, is
+    run.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:

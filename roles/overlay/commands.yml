@@ -4,13 +4,13 @@ commands:
   - id: overlay.datapath
     describes: >-
       The kernel datapath with its ports and counters, and flow totals per tunnel peer. Totals are skipped above 100,000 flows.
+      Python asks the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [1, 2]
     command:
-      legacy: show_datapath --show-dp --dump-dp
-      v5: show_datapath 'datapath --show' 'datapath --dump'
+      legacy: run_python "$(include read_datapath.py)" show 2>/dev/null || show_datapath --show-dp --dump-dp
+      v5: run_python "$(include read_datapath.py)" show 2>/dev/null || show_datapath 'datapath --show' 'datapath --dump'
     lane: slow
-    java: true
     timeout: 25
     cap: 1048576
     redact: java_tool
@@ -18,7 +18,7 @@ commands:
   - id: overlay.upcalls
     describes: The user features of the kernel datapaths, which decide where upcalls go. Needs Python 2.7 or 3 on the host.
     groups: [compute, gateway]
-    command: run_python "$(include datapath_features.py)"
+    command: run_python "$(include read_datapath.py)" features
     timeout: 10
     cap: 16384
     redact: table

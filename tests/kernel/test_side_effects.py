@@ -29,7 +29,8 @@ pytestmark = [
 ]
 
 READS = [command for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"]
-MODULES = ["midonet_facts", *sorted(path.stem for path in ROOT.glob("plugins/modules/*_info.py"))]
+# reachability_info fails without an API, and runs only commands that topology_info runs too.
+MODULES = ["midonet_facts", *sorted({path.stem for path in ROOT.glob("plugins/modules/*_info.py")} - {"reachability_info"})]
 MODULE_ARGUMENTS = {"midonet_facts": {"gather_subset": ["datapath", "upcalls", "sockets"]}, "ping_info": {"peers": ["192.0.2.12"]}}
 CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "merge", "plan"}
 NO_MODULE = "the openvswitch kernel module is not loaded"
@@ -51,6 +52,7 @@ PARAMETERS = {
     "tunnel_peers": SILENT_PEER,
     "zookeeper_peers": "192.0.2.10:3888",
     "zookeeper_servers": "192.0.2.10:2181",
+    **{name: "none" for command in READS if command.id == "topology.way" for name in command.needs},
 }
 
 
@@ -144,6 +146,40 @@ def test_guarded_tools_run_once_their_modules_are_loaded(guest: Guest) -> None:
     assert "# these are all rules" in outputs["underlay.firewall"].stdout
     # The probes run meanwhile, and tracepath has a socket of its own.
     assert 6677 in [socket["port"] for socket in found["sockets"]]
+
+
+FLOWS = {
+    "in_port(1),eth(),eth_type(0x88b5)": "set(tunnel(tun_id=0x5,src=192.0.2.11,dst=192.0.2.12,ttl=64,flags(key))),0,9",
+    "in_port(1),eth(),eth_type(0x88b6)": "",
+    "tunnel(tun_id=0x7,src=192.0.2.21,dst=192.0.2.11,ttl=64,flags(key)),in_port(0),eth(),eth_type(0x88b5)": "1",
+}
+SEND = """
+import socket
+vm = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+for ether_type, size, count in ((0x88B5, 1400, 3), (0x88B6, 100, 2)):
+    for _ in range(count):
+        vm.sendto((bytes([2] * 12) + ether_type.to_bytes(2, "big")).ljust(size, b"x"), ("vm", 0))
+"""
+
+
+def test_the_kernel_is_read_without_java(guest: Guest) -> None:
+    """Open vSwitch's own tool installs the flows, and is the independent reader of the counters."""
+    start_agent(guest)
+    for match, actions in FLOWS.items():
+        guest.run(f"ovs-dpctl add-flow midonet '{match}' '{actions}'")
+    guest.run("python3 -S -", stdin=SEND)
+    guest.run("rm /usr/bin/mm-dpctl")
+    outputs = collect(guest, [command for command in READS if command.id == "overlay.datapath"])
+
+    _head, *totals = outputs["overlay.datapath"].stdout.partition("### tunnels\n")[2].splitlines()
+    without_times = [" ".join(line.split()[:8]) for line in totals]
+    assert without_times == ["192.0.2.12 to 1 3 4200 3 1400 0", "192.0.2.21 from 1 0 0 0 0 0", "port 1 drops 2", "port 9 gone 3"]
+    datapath = facts_of(outputs)["datapath"]
+    shown = guest.run("ovs-dpctl -s show")
+    assert [(port["number"], port["name"]) for port in datapath["ports"]] == [(0, "midonet"), (1, "tap4f3f2898-69")]
+    assert f"hit:{datapath['hits']} missed:{datapath['misses']} lost:{datapath['lost']}" in shown
+    assert f"flows: {datapath['flows']}" in shown
+    assert f"RX packets:{datapath['ports'][1]['rx_packets']} " in shown
 
 
 def test_the_firewall_fallbacks_load_nothing(guest: Guest) -> None:

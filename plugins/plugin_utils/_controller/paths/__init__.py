@@ -19,7 +19,7 @@ from __future__ import annotations
 
 from . import tools
 from .causes import explained
-from .ends import End, NotFound, find, has_site, inventory_name, names_by_id, needs_search
+from .ends import End, NotFound, all_vms, find, has_site, inventory_name, names_by_id, needs_search
 from .expected import basic_answers, further_params, way_params
 from .firewall import with_tunnel_rule
 from .follow import follow
@@ -37,6 +37,7 @@ __all__ = [
     "Service",
     "Site",
     "Verdict",
+    "all_vms",
     "basic_answers",
     "explained",
     "find",

@@ -85,6 +85,11 @@ def find(topology: Topology, asked: str) -> End:
     return _without_port(asked, "outside", [_outside_address(topology, asked, knows_vms=bool(machines))])
 
 
+def all_vms(topology: Topology) -> list[End]:
+    """An end for each port that find() knows."""
+    return _Machines(topology).all()
+
+
 def has_site(end: End) -> bool:
     """Whether its packets can be seen on a tap or an uplink."""
     return end["kind"] in ("vm", "outside")

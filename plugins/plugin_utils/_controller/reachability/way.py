@@ -79,7 +79,7 @@ def further_params(topology: VirtualTopology, questions: Sequence[Question]) -> 
         "way_dhcp_bridges": _words(ids("dhcp")),
         "way_balancers": "yes" if "load_balancers" in wanted else "no",
         "way_chains": _words([*ids("rules"), *_port_chains(ports), *router_chains]),
-        "way_skipped_chains": _words(chain for chain in topology.chain_names if topology.was_read(f"/chains/{chain}/rules")),
+        "way_skipped_chains": _words(filter(topology.has_rules_of, topology.chain_names)),
     }
 
 

@@ -112,6 +112,9 @@ class VirtualTopology:
     def lists_read(self) -> int:
         return len(self._complete)
 
+    def has_rules_of(self, chain: str | None) -> bool:
+        return self.was_read(f"/chains/{chain}/rules")
+
     def _require(self, path: str, what: str) -> None:
         if not self.was_read(path):
             raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)
@@ -233,7 +236,7 @@ class VirtualTopology:
 
     def is_missing(self, chain: str) -> bool:
         """Whether a chain is known not to exist. One that was made after the list was read has rules, and is not."""
-        return self.was_read("/chains") and chain not in self.chain_names and not self.was_read(f"/chains/{chain}/rules")
+        return self.was_read("/chains") and chain not in self.chain_names and not self.has_rules_of(chain)
 
     def filters_of(self, device: str) -> list[str]:
         """The chains of a bridge or router itself."""
@@ -275,7 +278,7 @@ class VirtualTopology:
             return []
         names = []
         for chain, direction in ((port["in_filter"], "EGRESS"), (port["out_filter"], "INGRESS")):
-            if not chain or self.was_read(f"/chains/{chain}/rules"):
+            if not chain or self.has_rules_of(chain):
                 continue
             groups = neutron_port["security_groups"] or ()
             names += [f"OS_SG_{group}_{direction}" for group in groups if not self.chain_for(f"OS_SG_{direction}", group)]

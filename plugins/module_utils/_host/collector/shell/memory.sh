@@ -21,11 +21,17 @@ c_memory() {
   done </proc/meminfo
 }
 
-#:: c_room
-# c_room NUMBER: test for enough memory to start a JVM; if not, skip the command.
-c_room() {
+#:: c_has_room
+# c_has_room: test for enough memory to start a JVM.
+c_has_room() {
   c_memory
-  [ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ] || {
+  [ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ]
+}
+
+#:: c_room
+# c_room NUMBER: c_has_room, or else skip the command.
+c_room() {
+  c_has_room || {
     c_mark skip "$1" $((c_free / 1000)) >&3
     return 1
   }

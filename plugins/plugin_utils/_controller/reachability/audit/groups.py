@@ -57,7 +57,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     topology = cloud.topology
     for rule in security_groups.rules_of(topology, group):
         chain = _chain_of(topology, group, rule["direction"])
-        if chain is None or any(made["id"] == rule["id"] for made in topology.rules(chain)):
+        if not topology.has_rules_of(chain) or any(made["id"] == rule["id"] for made in topology.rules(str(chain))):
             continue
         wanted = security_groups.describe(topology, rule)
         text = f"rule {rule['id']} of {names.group(topology, group)} ({wanted}) exists in Neutron, but MidoNet does not enforce it"
@@ -71,8 +71,8 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     if topology.neutron["security_group_rules"] is None:
         return
     wanted = {rule["id"] for rule in security_groups.rules_of(topology, group)}
-    for chain in filter(None, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
-        for rule in topology.rules(chain):
+    for chain in filter(topology.has_rules_of, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
+        for rule in topology.rules(str(chain)):
             if rule["id"] in wanted or rule["fragments"] == "nonheader":
                 continue
             kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE

@@ -1,4 +1,4 @@
-"""The program that reads datapath features: kernel replies that tests/kernel cannot provoke, and hosts with an old Python or none."""
+"""The program that reads the datapaths: kernel replies that tests/kernel cannot provoke, and hosts with an old Python or none."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import shutil
 import struct
 from pathlib import Path
 
-import datapath_features
 import pytest
+import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
@@ -52,13 +52,13 @@ class Kernel:
 
 def test_a_dump_in_several_replies_from_an_old_kernel() -> None:
     kernel = Kernel(datapath(b"midonet"), datapath(b"\xff\x1b", attribute(5, struct.pack("=I", 11))), done())
-    assert datapath_features.report(kernel) == ["datapath midonet features 0 masks_cache no", "datapath ?? features 11 masks_cache no"]
+    assert read_datapath.features(kernel) == ["datapath midonet features 0 masks_cache no", "datapath ?? features 11 masks_cache no"]
 
 
 @pytest.mark.parametrize("reply", [done(errno.ENODEV), message(2, struct.pack("=i", -errno.EPERM)), datapath(b"midonet")[:-3], bytes(16)])
 def test_a_failed_dump_is_not_an_empty_one(reply: bytes, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    monkeypatch.setattr(datapath_features.socket, "socket", lambda *_arguments: Kernel(reply))
-    assert datapath_features.main() == 1
+    monkeypatch.setattr(read_datapath.socket, "socket", lambda *_arguments: Kernel(reply))
+    assert read_datapath.main(read_datapath.features) == 1
     printed = capsys.readouterr()
     assert printed.out == ""
     assert printed.err.startswith("cannot read the datapaths: ")

@@ -1,0 +1,155 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether the virtual topology allows some connections. Runs on an API host, and sends no traffic."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ....module_utils._host.facts.topology import Topology
+from .. import paths, reachability
+from ..paths.expected import Traffic, question
+from ..reachability import Decider, Question, Verdict
+from ..reachability.audit.cloud import Cloud
+from ..simulation import VirtualTopology
+from . import options as public
+from .base import BaseAction, InfoAction
+from .errors import UserError, internal_error_result
+from .info import InfoQuery, QueryRun, validated
+from .query import Query, documented
+
+ARGUMENTS = {
+    "questions": {
+        "type": "list",
+        "elements": "dict",
+        "required": True,
+        "options": {
+            "from": {"type": "str", "required": True},
+            "to": {"type": "str", "required": True},
+            "service": {"type": "str", "default": "icmp"},
+        },
+    }
+}
+
+_ALL = "all"
+_WAY = "topology.way"
+_SEARCH = ("topology.subnets", "topology.machines")
+_UNNEEDED = (
+    *("overlay.hosts", "overlay.tunnel_zones", "overlay.bindings"),
+    *("topology.routers", "topology.host_bindings", "topology.neutron", "topology.rest_details"),
+)
+# Each call follows the packets one unexpected turn further.
+_MOST_CALLS = 4
+_DEFAULT_REQUESTS = 1500
+
+
+class _Asked(NamedTuple):
+    """One entry of the option, with a question for each source."""
+
+    given: Mapping[str, str]
+    questions: list[Question]
+
+
+class ActionModule(InfoAction):
+    """reachability_info."""
+
+    def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        arguments = validated(self, "reachability_info", arguments, ARGUMENTS)
+        query = Query(arguments["query"], documented("reachability_info")) if arguments["query"] else None
+        result = answer(self, arguments, task_vars)
+        if query is None or "unreachable" in result:
+            return result
+        return query.result(result)
+
+
+def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Result of the module. Raises UserError for an unknown end or service, and if the API returns no ports."""
+    options = public.read(task_vars, action.template, ("midonet_replay", "midonet_api_requests"))
+    # A record cannot be asked for more, so all that it has is used.
+    later = () if options["replay"] else (*_SEARCH, "topology.rules")
+    run = QueryRun(action, task_vars, InfoQuery(("topology",), leaves_out=_UNNEEDED), named=True)
+    first = run.ask_first_round(later)
+    if first.state in ("not_reached", "failed"):
+        return internal_error_result(first.reason)
+
+    def read_topology() -> VirtualTopology:
+        facts = run.build_facts(first)
+        if not facts["topology"] or facts["topology"]["all_ports"] is None:
+            raise UserError(f"the API returned no virtual ports ({facts['about']['topology']['reason']})")
+        return VirtualTopology(facts["topology"])
+
+    topology = read_topology()
+    names = [given[end] for given in arguments["questions"] for end in ("from", "to")]
+    if later and paths.needs_search(topology.facts, names):
+        run.ask_also(_SEARCH)
+        topology = read_topology()
+    asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
+    questions = [one for entry in asked for one in entry.questions]
+    budget = _DEFAULT_REQUESTS if options["api_requests"] is None else options["api_requests"]
+    params = reachability.way_params(topology, questions) if later else None
+    for _call in range(_MOST_CALLS):
+        if params is None or budget <= 0:
+            break
+        known = topology.lists_read
+        run.ask_again(_WAY, {**params, "way_requests": str(min(budget, int(str(params["way_requests"]))))})
+        topology = read_topology()
+        budget -= topology.lists_read - known
+        params = reachability.further_params(topology, questions) if topology.lists_read > known else None
+    decider = Decider(topology)
+    return {"questions": [_answered(topology, decider, entry) for entry in asked]}
+
+
+def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:
+    traffic = Traffic(paths.Service(*public.service(given["service"])))
+    if traffic.is_assumed:
+        raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
+    destination = _find(topology.facts, given["to"])
+    if given["from"] == _ALL:
+        running = {port["id"] for port in Cloud(topology).running} - {destination["port"]}
+        sources = [end for end in paths.all_vms(topology.facts) if end["port"] in running]
+    else:
+        sources = [_find(topology.facts, given["from"])]
+    return [question(topology, source, destination, traffic) for source in sources]
+
+
+def _find(facts: Topology, name: str) -> paths.End:
+    try:
+        return paths.find(facts, name)
+    except paths.NotFound as error:
+        raise UserError(str(error)) from None
+
+
+def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dict[str, Any]:
+    answers = sorted((_answer(topology, decider, one) for one in asked.questions), key=lambda answer: answer["source"])
+
+    def sources(verdicts: Sequence[Verdict]) -> list[str]:
+        return [answer["source"] for answer in answers if Verdict(answer["verdict"]) in verdicts]
+
+    return {
+        **asked.given,
+        "reaching": sources([Verdict.REACHES]),
+        "blocked": sources([Verdict.BLOCKED]),
+        "undecided": sources([Verdict.DEPENDS, Verdict.UNKNOWN]),
+        "answers": answers,
+    }
+
+
+def _answer(topology: VirtualTopology, decider: Decider, asked: Question) -> dict[str, Any]:
+    answer = reachability.ask(topology, asked, decider=decider)
+    narration = reachability.narrate(topology, answer.journey)
+    decision = answer.journey.decision if answer.verdict is not Verdict.UNKNOWN else None
+    return {
+        "source": asked.source.label,
+        "port": asked.source.port,
+        "verdict": answer.verdict.value,
+        "summary": answer.summary,
+        "conditions": list(answer.journey.conditions),
+        "decision": decision and {**decision.subject._asdict(), "text": decision.text, "fix": decision.fix, "is_fault": decision.is_fault},
+        "request": [_step(line) for line in narration.request],
+        "reply": [_step(line) for line in narration.reply],
+    }
+
+
+def _step(line: reachability.Line) -> dict[str, str]:
+    return {"device": str(line.device), "text": line.text, "headers": line.headers}

@@ -1,0 +1,259 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the kernel's datapaths without Java. The collector sends this program to hosts, which may only have Python 2.7.
+
+features  the user features of every datapath
+show      the datapath "midonet" in the layout of `mm-dpctl datapath --show`, and its flows summed as tunnel_flows.awk sums them
+
+It only sends generic netlink dumps, which change nothing and need no privileges. The numbers are those of linux/openvswitch.h.
+"""
+
+from __future__ import absolute_import, division, print_function
+
+import os
+import socket
+import struct
+import sys
+from collections import Counter, defaultdict, namedtuple
+
+NETLINK_GENERIC = 16
+REQUEST_DUMP = 0x301
+MESSAGE_ERROR = 2
+MESSAGE_DONE = 3
+COMMAND_GET = 3
+
+CONTROLLER = 16
+FAMILY_ID = 1
+FAMILY_NAME = 2
+
+DATAPATH_NAME = 1
+DATAPATH_STATS = 3
+DATAPATH_MEGAFLOW_STATS = 4
+DATAPATH_USER_FEATURES = 5
+DATAPATH_MASKS_CACHE = 7
+
+PORT_NUMBER = 1
+PORT_TYPE = 2
+PORT_NAME = 3
+PORT_STATS = 6
+PORT_TYPES = {1: "NetDev", 2: "Internal", 3: "Gre", 4: "VXLan"}
+PORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
+# Their tunnels lead to no agent.
+OTHER_TUNNEL_PORTS = ("tnvxlan-vtep", "tnvxlan-recirc", "tnvxlan-fip64")
+
+FLOW_KEY = 1
+FLOW_ACTIONS = 2
+FLOW_STATS = 3
+FLOW_USED = 5
+FLOW_MASK = 7
+KEY_IN_PORT = 3
+KEY_TUNNEL = 16
+TUNNEL_SOURCE = 1
+TUNNEL_DESTINATION = 2
+ACTION_OUTPUT = 1
+ACTION_SET = 3
+
+MOST_FLOWS = 100000
+LARGE_PACKET_BYTES = 1200
+
+MESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence, sender
+GENERIC_HEADER = struct.Struct("=BBH")  # command, version, reserved
+ATTRIBUTE_HEADER = struct.Struct("=HH")  # length, type
+TYPE_BITS = 0x3FFF  # the other two are flags
+EVERY_DATAPATH = struct.pack("=i", 0)
+
+Port = namedtuple("Port", "number name type counters")
+# source: the tunnel peer that it comes from, or None; peers: those that it goes to
+Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms")
+
+
+def records(data, header):
+    """Yield the type and payload of each message or attribute."""
+    offset = 0
+    while offset < len(data):
+        length, kind = header.unpack_from(data, offset)[:2]
+        if length < header.size or offset + length > len(data):
+            raise ValueError("the kernel's reply is malformed")
+        yield kind & TYPE_BITS, data[offset + header.size : offset + length]
+        offset += (length + 3) & ~3
+
+
+def raise_if_failed(payload):
+    """Raise the error of a final message. A dump that fails reports it in MESSAGE_DONE."""
+    code = -struct.unpack_from("=i", payload)[0]
+    if code:
+        raise OSError(code, os.strerror(code))
+
+
+def attributes(data):
+    return dict(records(data, ATTRIBUTE_HEADER))
+
+
+def dump(channel, family, family_header=b""):
+    """Yield the family's own header and the attributes of every object of a family."""
+    body = GENERIC_HEADER.pack(COMMAND_GET, 2, 0) + family_header
+    channel.send(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)
+    while True:
+        for kind, payload in records(channel.recv(65536), MESSAGE_HEADER):
+            if kind in (MESSAGE_DONE, MESSAGE_ERROR):
+                raise_if_failed(payload)
+                return
+            yield payload[GENERIC_HEADER.size : len(body)], attributes(payload[len(body) :])
+
+
+def number(value):
+    return struct.unpack("=I", value)[0]
+
+
+def printable(name):
+    return "".join(chr(byte) if 32 < byte < 127 else "?" for byte in bytearray(name.rstrip(b"\0")))
+
+
+def family_ids(channel):
+    """By name. Asking for a family by its name would load the module, so all are listed."""
+    return {printable(family[FAMILY_NAME]): struct.unpack("=H", family[FAMILY_ID])[0] for _header, family in dump(channel, CONTROLLER)}
+
+
+def describe(datapath):
+    """One line for a datapath. Kernels before 3.14 have no user features."""
+    user_features = number(datapath.get(DATAPATH_USER_FEATURES, b"\0\0\0\0"))
+    masks_cache = "yes" if DATAPATH_MASKS_CACHE in datapath else "no"
+    return "datapath %s features %d masks_cache %s" % (printable(datapath[DATAPATH_NAME]), user_features, masks_cache)
+
+
+def features(channel):
+    """The lines to print."""
+    family = family_ids(channel).get("ovs_datapath")
+    if family is None:
+        return ["no module"]
+    return [describe(datapath) for _index, datapath in dump(channel, family, EVERY_DATAPATH)] or ["no datapath"]
+
+
+def show(channel):
+    """The lines to print. Raises KeyError without the module or the datapath."""
+    families = family_ids(channel)
+    datapaths = dump(channel, families["ovs_datapath"], EVERY_DATAPATH)
+    index, datapath = {printable(listed[DATAPATH_NAME]): (header, listed) for header, listed in datapaths}["midonet"]
+    hits, misses, lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
+    ports = sorted(read_port(port) for _index, port in dump(channel, families["ovs_vport"], index))
+    lines = [
+        "Name: midonet",
+        "Index: %d" % number(index),
+        "Supports megaflows: %s" % ("yes" if DATAPATH_MEGAFLOW_STATS in datapath else "no"),
+        "Stats:",
+        "  Flows  %d" % flow_count,
+        "  Hits   %d" % hits,
+        "  Lost   %d" % lost,
+        "  Misses %d" % misses,
+    ]
+    lines += [describe_port(port) for port in ports]
+    lines.append("### tunnels")
+    if not 0 < flow_count <= MOST_FLOWS:
+        return lines + ["0 of %d flows at 0" % flow_count]
+    # Read the clock first, so that any later use counts as current.
+    now = uptime_centiseconds()
+    flows = read_flows(dump(channel, families["ovs_flow"], index), ports)
+    return lines + totals(flows, ports, now)
+
+
+def read_port(port):
+    kind = number(port[PORT_TYPE])
+    counters = struct.unpack_from("=8Q", port[PORT_STATS])
+    return Port(number(port[PORT_NUMBER]), printable(port[PORT_NAME]), PORT_TYPES.get(kind, "Type%d" % kind), counters)
+
+
+def describe_port(port):
+    counters = ", ".join("%s=%d" % counter for counter in zip(PORT_COUNTERS, port.counters))
+    return "Port #%d '%s' %s Stats{%s}" % (port.number, port.name, port.type, counters)
+
+
+def uptime_centiseconds():
+    """Python 2.7 has no monotonic clock."""
+    with open("/proc/uptime") as uptime:  # noqa: PTH123  # nor pathlib
+        return int(uptime.read().split()[0].replace(".", ""))
+
+
+def read_flows(dumped, ports):
+    """Yield each flow once. A table that grows during a dump repeats some."""
+    other_tunnels = {port.number for port in ports if port.name in OTHER_TUNNEL_PORTS}
+    seen = set()
+    for _index, flow in dumped:
+        identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))
+        if identity not in seen:
+            seen.add(identity)
+            yield read_flow(flow, other_tunnels)
+
+
+def read_flow(flow, other_tunnels):
+    """A flow that was never hit has neither counters nor a time."""
+    key = attributes(flow[FLOW_KEY])
+    peers = set()
+    out_ports = set()
+    target = None
+    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):
+        if kind == ACTION_SET:
+            target = tunnel_address(attributes(action), TUNNEL_DESTINATION) or target
+        elif kind == ACTION_OUTPUT:
+            out_ports.add(number(action))
+            if target and number(action) not in other_tunnels:
+                peers.add(target)
+            target = None
+    packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)
+    used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0
+    in_port = number(key[KEY_IN_PORT]) if KEY_IN_PORT in key else None
+    return Flow(in_port, tunnel_address(key, TUNNEL_SOURCE), peers, out_ports, not flow[FLOW_ACTIONS], packets, size, used_ms)
+
+
+def tunnel_address(key, end):
+    address = attributes(key.get(KEY_TUNNEL, b"")).get(end)
+    return socket.inet_ntoa(address) if address and number(address) else None
+
+
+def totals(flows, ports, now):
+    """The lines that parsers/tunnel_flows.py reads."""
+    existing = {port.number for port in ports}
+    by_peer = defaultdict(Counter)
+    lost = Counter()
+    count = 0
+    for flow in flows:
+        count += 1
+        if flow.source:
+            add(by_peer[flow.source + " from"], flow)
+        elif flow.drops and flow.packets and flow.in_port is not None:
+            lost["%d drops" % flow.in_port] += flow.packets
+        for peer in flow.peers:
+            add(by_peer[peer + " to"], flow)
+        for port in flow.out_ports - existing:
+            lost["%d gone" % port] += flow.packets
+    columns = ("flows", "packets", "bytes", "large", "mean", "dropped", "used_ms")
+    lines = ["%d of %d flows at %d" % (count, count, now)]
+    lines += [" ".join([peer] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]
+    return lines + ["port %s %d" % loss for loss in sorted(lost.items())]
+
+
+def add(total, flow):
+    mean_bytes = flow.bytes / flow.packets if flow.packets else 0
+    total["flows"] += 1
+    total["packets"] += flow.packets
+    total["bytes"] += flow.bytes
+    total["mean"] = max(total["mean"], mean_bytes)
+    total["used_ms"] = max(total["used_ms"], flow.used_ms)
+    if mean_bytes >= LARGE_PACKET_BYTES:
+        total["large"] += flow.packets
+    if flow.drops:
+        total["dropped"] += flow.packets
+
+
+def main(report):
+    """Print all of a report, or else one line on standard error. Returns the exit code."""
+    try:
+        lines = report(socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC))
+    except (EnvironmentError, KeyError, ValueError, struct.error) as error:
+        sys.stderr.write("cannot read the datapaths: %s\n" % error)
+        return 1
+    sys.stdout.write("\n".join(lines) + "\n")
+    return 0
+
+
+if __name__ == "__main__":
+    raise SystemExit(main(show if sys.argv[1:] == ["show"] else features))
