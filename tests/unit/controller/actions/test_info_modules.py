@@ -356,7 +356,7 @@ def test_examples_are_tasks_and_the_first_asks(name):
 def test_the_group_holds_all_modules_that_ask():
     groups = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text())["action_groups"]
     asks = {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py") if "attributes.actiongroup_info" in path.read_text()}
-    assert set(groups["info"]) == asks == {*MODULES, "midonet_facts"}
+    assert set(groups["info"]) == asks == {*MODULES, "midonet_facts", "reachability_info"}
 
 
 def test_what_to_do_about_flows_without_python():
