@@ -70,7 +70,6 @@ MEANINGS = {
         "connections may break when a VM migrates or the agent restarts",
         "Check the Cassandra servers in the agent's settings, and that they are reachable",
         routine=True,
-        tolerable=True,
     ),
     "chain_missing": Meaning("a rule jumps to a chain that does not exist", "Remove the rule, or create the chain again", routine=True),
     "interface_mtu_unknown": Meaning(
