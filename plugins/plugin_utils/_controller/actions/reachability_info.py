@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import chain
 from typing import Any, NamedTuple
 
 from ....module_utils._host.facts.topology import Topology
@@ -12,9 +13,11 @@ from .. import paths, reachability
 from ..paths.expected import Traffic, question
 from ..reachability import Decider, Question, Verdict
 from ..reachability.audit.cloud import Cloud
+from ..reachability.way import REQUESTS_PER_QUESTION, Params
 from ..simulation import VirtualTopology
 from . import options as public
 from .base import BaseAction, InfoAction
+from .collect import HostAnswer
 from .errors import UserError, internal_error_result
 from .info import InfoQuery, QueryRun, validated
 from .query import Query, documented
@@ -66,38 +69,54 @@ class ActionModule(InfoAction):
 def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Result of the module. Raises UserError for an unknown end or service, and if the API returns no ports."""
     options = public.read(task_vars, action.template, ("midonet_replay", "midonet_api_requests"))
-    # A record cannot be asked for more, so all that it has is used.
-    later = () if options["replay"] else (*_SEARCH, "topology.rules")
+    is_live = not options["replay"]
     run = QueryRun(action, task_vars, InfoQuery(("topology",), leaves_out=_UNNEEDED), named=True)
-    first = run.ask_first_round(later)
+    # A record cannot be asked for more, so all that it has is used.
+    first = run.ask_first_round(later=(*_SEARCH, "topology.rules") if is_live else ())
     if first.state in ("not_reached", "failed"):
         return internal_error_result(first.reason)
+    api = _Api(run, first)
+    names = [given[end] for given in arguments["questions"] for end in ("from", "to")]
+    if is_live and paths.needs_search(api.topology.facts, names):
+        api.search_for_vms()
+    asked = [_Asked(given, _questions(api.topology, given)) for given in arguments["questions"]]
+    if is_live:
+        budget = _DEFAULT_REQUESTS if options["api_requests"] is None else options["api_requests"]
+        api.read_way(list(chain.from_iterable(entry.questions for entry in asked)), budget)
+    decider = Decider(api.topology)
+    return {"questions": [_answered(api.topology, decider, entry) for entry in asked]}
 
-    def read_topology() -> VirtualTopology:
-        facts = run.build_facts(first)
+
+class _Api:
+    """The topology as far as it was read, and the calls that read more of it."""
+
+    def __init__(self, run: QueryRun, first: HostAnswer) -> None:
+        self._run = run
+        self._first = first
+        self.topology = self._read()
+
+    def _read(self) -> VirtualTopology:
+        facts = self._run.build_facts(self._first)
         if not facts["topology"] or facts["topology"]["all_ports"] is None:
             raise UserError(f"the API returned no virtual ports ({facts['about']['topology']['reason']})")
         return VirtualTopology(facts["topology"])
 
-    topology = read_topology()
-    names = [given[end] for given in arguments["questions"] for end in ("from", "to")]
-    if later and paths.needs_search(topology.facts, names):
-        run.ask_also(_SEARCH)
-        topology = read_topology()
-    asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
-    questions = [one for entry in asked for one in entry.questions]
-    budget = _DEFAULT_REQUESTS if options["api_requests"] is None else options["api_requests"]
-    params = reachability.way_params(topology, questions) if later else None
-    for _call in range(_MOST_CALLS):
-        if params is None or budget <= 0:
-            break
-        known = topology.lists_read
-        run.ask_again(_WAY, {**params, "way_requests": str(min(budget, int(str(params["way_requests"]))))})
-        topology = read_topology()
-        budget -= topology.lists_read - known
-        params = reachability.further_params(topology, questions) if topology.lists_read > known else None
-    decider = Decider(topology)
-    return {"questions": [_answered(topology, decider, entry) for entry in asked]}
+    def search_for_vms(self) -> None:
+        self._run.ask_also(_SEARCH)
+        self.topology = self._read()
+
+    def read_way(self, questions: Sequence[Question], budget: int) -> None:
+        params: Params | None = reachability.way_params(self.topology, questions)
+        for _call in range(_MOST_CALLS):
+            if params is None or budget <= 0:
+                return
+            known = self.topology.lists_read
+            self._run.ask_again(_WAY, {**params, "way_requests": str(min(budget, REQUESTS_PER_QUESTION * len(questions)))})
+            self.topology = self._read()
+            if self.topology.lists_read == known:
+                return
+            budget -= self.topology.lists_read - known
+            params = reachability.further_params(self.topology, questions)
 
 
 def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:

@@ -1,0 +1,182 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: midonet
+short_description: The hosts of a MidoNet cloud, from its REST API
+author:
+  - the MidoNet diagnostics authors (!UNKNOWN)
+version_added: 1.0.0
+description:
+  - Fills the groups that the collection's playbooks use. A host with an uplink is in C(gateway). One with VMs, or without an uplink, is in
+    C(compute). The host in O(api_url) is in C(api).
+  - The groups C(zookeeper) and C(cassandra) come from the agents' central configuration, which only MidoNet 5.x serves. Add whatever is
+    missing with a second inventory.
+  - Each host gets the variables C(nsdb_host_id), C(nsdb_alive) and C(nsdb_addresses). The first two are null for a server
+    without an agent.
+  - The file's name must end in C(midonet.yml) or C(midonet.yaml).
+  - The API is down in some of the outages that you will want to diagnose. Enable the cache with C(cache_timeout=0), or keep a copy of the
+    inventory with C(ansible-inventory --list --yaml).
+options:
+  plugin:
+    description: The name of this plugin.
+    type: str
+    required: true
+    choices: [midonet.diagnostics.midonet]
+  api_url:
+    description: The API's URL, such as C(http://controller:8181/midonet-api). Defaults to the one in O(midonetrc).
+    type: str
+    env: [{name: MIDO_API_URL}]
+  username:
+    description: An administrator's name in Keystone. Without one, here or in O(midonetrc), no login is attempted.
+    type: str
+    env: [{name: MIDO_USER}]
+  password:
+    description: The password. It is never stored in the cache or in variables.
+    type: str
+    env: [{name: MIDO_PASSWORD}]
+  project:
+    description: The Keystone project to log in to.
+    type: str
+    env: [{name: MIDO_PROJECT_ID}]
+  midonetrc:
+    description: The settings file of C(midonet-cli) on the controller. It supplies the four options above where they are not set.
+    type: path
+    default: ~/.midonetrc
+  connect_by:
+    description:
+      - With V(address), C(ansible_host) is the host's address that is most like that of the API, which is usually the one on the management
+        network. With V(name) it is not set, so that DNS and your SSH configuration apply.
+    type: str
+    choices: [address, name]
+    default: address
+  validate_certs:
+    description: Whether to verify the API's TLS certificate.
+    type: bool
+    default: true
+  timeout:
+    description: Seconds to wait for each answer of the API.
+    type: int
+    default: 20
+extends_documentation_fragment:
+  - ansible.builtin.constructed
+  - ansible.builtin.inventory_cache
+"""
+
+EXAMPLES = r"""
+# cloud.midonet.yml, with the URL and the credentials from ~/.midonetrc
+plugin: midonet.diagnostics.midonet
+
+---
+# The password comes from MIDO_PASSWORD. The cache keeps the inventory for the day when the API is down.
+plugin: midonet.diagnostics.midonet
+api_url: http://controller:8181/midonet-api
+username: admin
+project: admin
+cache: true
+cache_plugin: ansible.builtin.jsonfile
+cache_connection: ~/.cache/midonet-inventory
+cache_timeout: 0
+compose:
+  ansible_user: "'operator'"
+groups:
+  dead_agents: nsdb_alive is false
+"""
+
+import configparser
+import socket
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleParserError
+from ansible.module_utils.urls import ConnectionError as TlsError
+from ansible.module_utils.urls import open_url
+from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
+
+from ..plugin_utils._controller.inventory.client import ApiError, Client, Credentials
+from ..plugin_utils._controller.inventory.hosts import Host, discover
+
+# By option, its name in .midonetrc.
+_RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
+
+
+class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]  # Ansible has no types
+    """midonet.diagnostics.midonet."""
+
+    NAME = "midonet.diagnostics.midonet"
+
+    def verify_file(self, path: str) -> bool:
+        return bool(super().verify_file(path)) and path.endswith(("midonet.yml", "midonet.yaml"))
+
+    def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
+        super().parse(inventory, loader, path, cache)
+        self._read_config_data(path)
+        key = self.get_cache_key(path)
+        hosts = self._cache.get(key) if self.get_option("cache") and cache else None
+        if hosts is None:
+            hosts = self._ask_api()
+            if self.get_option("cache"):
+                self._cache[key] = hosts
+        for host in hosts:
+            self._add(host)
+
+    def _ask_api(self) -> list[Host]:
+        settings = self._settings()
+        if not settings["api_url"]:
+            raise AnsibleParserError(f"api_url is not set, and {self.get_option('midonetrc')} does not have it either")
+        try:
+            client = Client(settings["api_url"], self._send)
+            if settings["username"]:
+                client.log_in(Credentials(settings["username"], settings["password"], settings["project"]))
+            return discover(client, _resolve)
+        except ApiError as error:
+            raise AnsibleParserError(str(error)) from None
+
+    def _settings(self) -> dict[str, str]:
+        path = self.get_option("midonetrc")
+        rc = configparser.ConfigParser(interpolation=None)
+        try:
+            rc.read(path, encoding="utf-8")
+        except (configparser.Error, UnicodeError):
+            # The error would quote the line, which may hold the password.
+            raise AnsibleParserError(f"{path} is not a valid settings file") from None
+        return {option: str(self.get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
+
+    def _send(self, method: str, url: str, headers: Mapping[str, str]) -> bytes:
+        try:
+            # A redirect would take the token to another server.
+            response = open_url(
+                url,
+                data=b"" if method == "POST" else None,
+                method=method,
+                headers=dict(headers),
+                timeout=self.get_option("timeout"),
+                validate_certs=self.get_option("validate_certs"),
+                follow_redirects="none",
+                use_netrc=False,
+            )
+        except TlsError as error:
+            raise ApiError(f"{url} does not answer: {error}") from None
+        return bytes(response.read())
+
+    def _add(self, host: Host) -> None:
+        name = host["name"]
+        for group in host["groups"]:
+            self.inventory.add_host(name, self.inventory.add_group(group))
+        variables: dict[str, Any] = {"nsdb_host_id": host["id"], "nsdb_alive": host["alive"], "nsdb_addresses": host["addresses"]}
+        if host["address"] and self.get_option("connect_by") == "address":
+            variables["ansible_host"] = host["address"]
+        for variable, value in variables.items():
+            self.inventory.set_variable(name, variable, value)
+        strict = self.get_option("strict")
+        self._set_composite_vars(self.get_option("compose"), variables, name, strict=strict)
+        self._add_host_to_composed_groups(self.get_option("groups"), variables, name, strict=strict)
+        self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, name, strict=strict)
+
+
+def _resolve(name: str) -> list[str]:
+    try:
+        return socket.gethostbyname_ex(name)[2]
+    except (OSError, UnicodeError):
+        return []

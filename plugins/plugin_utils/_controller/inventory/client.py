@@ -1,0 +1,109 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A client for MidoNet's REST API of either generation, with Keystone or without. It only reads."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from http.client import HTTPException
+from typing import Any
+from urllib.error import HTTPError
+from urllib.parse import urlsplit
+
+# Sends a request (method, URL, headers) and returns the body. Raises HTTPError for an error status, and OSError without an answer.
+Send = Callable[[str, str, Mapping[str, str]], bytes]
+
+_REFUSED = (401, 403)
+_NOT_FOUND = 404
+_NOT_ACCEPTABLE = 406
+_UNAVAILABLE = 503
+
+
+class ApiError(Exception):
+    """One line that says what to check. It never contains the password, the token, or anything that the API said."""
+
+    def __init__(self, message: str, status: int | None = None) -> None:
+        super().__init__(message)
+        self.status = status
+
+
+@dataclass(frozen=True)
+class Credentials:
+    username: str
+    password: str = field(repr=False)
+    project: str = ""
+
+
+class Client:
+    """Raises ApiError."""
+
+    def __init__(self, url: str, send: Send) -> None:
+        if not re.fullmatch(r"https?://[^/@\s]+(/\S*)?", url):
+            raise ApiError("api_url must look like http://controller:8181/midonet-api, without a user or password in it")
+        self.url = url.rstrip("/")
+        self._send = send
+        self._token = ""
+
+    @property
+    def server(self) -> str:
+        """The name or address in the URL."""
+        return urlsplit(self.url).hostname or ""
+
+    def log_in(self, credentials: Credentials) -> None:
+        basic = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
+        headers = {"Authorization": f"Basic {basic}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
+        try:
+            answer = self._decoded("/login", self._request("POST", "/login", headers))
+        except ApiError as error:
+            if error.status in _REFUSED:
+                raise ApiError(f"{self.url} refused the login of {credentials.username}: check password and project") from None
+            raise
+        token = answer.get("key") if isinstance(answer, dict) else None
+        if not isinstance(token, str) or not token.isprintable():
+            raise ApiError(f"{self.url}/login returned no token")
+        self._token = token
+
+    def objects(self, path: str, *media_types: str) -> list[dict[str, Any]]:
+        """A list. Media types are tried newest first and one at a time, because 5.x rejects a list of them."""
+        for media_type in media_types:
+            try:
+                listed = self._decoded(path, self.text(path, f"application/vnd.org.midonet.collection.{media_type}+json"))
+            except ApiError as error:
+                if error.status == _NOT_ACCEPTABLE:
+                    continue
+                raise
+            if isinstance(listed, list) and all(isinstance(entry, dict) for entry in listed):
+                return listed
+        raise ApiError(f"{self.url}{path} is not a list of a known MidoNet release")
+
+    def text(self, path: str, accept: str) -> str:
+        """The body at a path."""
+        return self._request("GET", path, {"X-Auth-Token": self._token, "Accept": accept})
+
+    def _request(self, method: str, path: str, headers: Mapping[str, str]) -> str:
+        try:
+            return self._send(method, self.url + path, headers).decode(errors="replace")
+        except HTTPError as error:
+            raise ApiError(f"{self.url}{path} answered {error.code}{_hint(error.code)}", error.code) from None
+        except (OSError, HTTPException) as error:
+            raise ApiError(f"{self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
+
+    def _decoded(self, path: str, body: str) -> Any:
+        try:
+            return json.loads(body)
+        except (ValueError, RecursionError):
+            raise ApiError(f"{self.url}{path} did not return JSON: is this MidoNet's API?") from None
+
+
+def _hint(status: int) -> str:
+    if status in _REFUSED:
+        return ": it needs the username and password of an administrator"
+    if status == _NOT_FOUND:
+        return ": api_url usually ends in /midonet-api"
+    if status == _UNAVAILABLE:
+        return ": it cannot reach ZooKeeper or Keystone"
+    return ""

@@ -1,0 +1,126 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Sort the hosts that the API knows into the five groups, and choose an address for each."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
+from typing import Any, TypedDict
+
+from .client import ApiError, Client
+
+# The addresses of a name; empty if it has none.
+Resolve = Callable[[str], list[str]]
+
+# A name is chosen by whoever runs an agent. Anything else could be read as a pattern, a template or an option of ssh.
+_PLAIN_NAME = re.compile(r"\w[\w.-]*", re.ASCII)
+# By group: where the central configuration lists its servers.
+_SERVER_SETTINGS = {"zookeeper": ("zookeeper", "zookeeper_hosts"), "cassandra": ("cassandra", "servers")}
+
+
+class Host(TypedDict):
+    """Plain data, so that it can be cached. A server without an agent has no ID."""
+
+    name: str
+    groups: list[str]
+    address: str | None
+    id: str | None
+    alive: bool | None
+    addresses: list[str]
+
+
+def discover(client: Client, resolve: Resolve) -> list[Host]:
+    """Agents first, then the servers that are none of them. Raises ApiError."""
+    agents = client.objects("/hosts", "Host-v3", "Host-v2")
+    ports = client.objects("/ports", "Port-v3", "Port-v2")
+    near = next(iter(resolve(client.server)), None)
+    hosts = _agents(agents, ports, near)
+    servers = {"api": [client.server], **_configured_servers(client, hosts)}
+    for group, names in servers.items():
+        for name in names:
+            _server(hosts, name, resolve)["groups"].append(group)
+    return hosts
+
+
+def _agents(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]], near: str | None) -> list[Host]:
+    with_uplink = {str(port.get("hostId")) for port in ports if _is_uplink(port)}
+    with_vms = {str(port.get("hostId")) for port in ports if "Bridge" in str(port.get("type"))}
+    hosts: dict[str, Host] = {}
+    # A host that was reinstalled is listed twice under one name. The entry that is alive comes last, and wins.
+    for agent in sorted(agents, key=lambda agent: agent.get("alive") is True):
+        host_id = str(agent.get("id"))
+        name = next((text for text in (str(agent.get("name") or ""), host_id) if _PLAIN_NAME.fullmatch(text)), None)
+        if name is None:
+            continue
+        groups = ["gateway"] if host_id in with_uplink else []
+        if host_id in with_vms or not groups:
+            groups.append("compute")
+        addresses = _usable(agent.get("addresses"))
+        address = max(addresses, key=lambda own: _shared_bits(own, near), default=None)
+        hosts[name] = Host(name=name, groups=groups, address=address, id=host_id, alive=agent.get("alive") is True, addresses=addresses)
+    return sorted(hosts.values(), key=lambda host: host["name"])
+
+
+def _is_uplink(port: Mapping[str, Any]) -> bool:
+    """The port of a service container is a bound router port too."""
+    return "Router" in str(port.get("type")) and bool(port.get("hostId")) and not port.get("serviceContainerId")
+
+
+def _usable(listed: object) -> list[str]:
+    """IPv4 addresses that another host could connect to. Up to 2015.06 they begin with a slash."""
+    usable = []
+    for text in listed if isinstance(listed, list) else ():
+        with suppress(ValueError):
+            address = ipaddress.IPv4Address(str(text).lstrip("/"))
+            if not address.is_loopback and not address.is_link_local:
+                usable.append(str(address))
+    return usable
+
+
+def _shared_bits(address: str, other: str | None) -> int:
+    """The address that is most like the API's is most likely on the management network."""
+    with suppress(ValueError):
+        return 32 - (int(ipaddress.IPv4Address(address)) ^ int(ipaddress.IPv4Address(other))).bit_length()
+    return 0
+
+
+def _configured_servers(client: Client, hosts: list[Host]) -> dict[str, list[str]]:
+    """By group, the servers in an agent's central configuration. Only 5.x serves it, and nothing else of it is kept."""
+    agent = max(hosts, key=lambda host: bool(host["alive"]), default=None)
+    if agent is None or not _PLAIN_NAME.fullmatch(str(agent["id"])):
+        return {}
+    try:
+        settings = client.text(f"/conf/runtime/{agent['id']}", "text/plain")
+    except ApiError as error:
+        if error.status is None:
+            raise
+        return {}
+    return {group: _server_names(_setting(settings, *path)) for group, path in _SERVER_SETTINGS.items()}
+
+
+def _setting(settings: str, section: str, key: str) -> str:
+    """The text is laid out like JSON, with four spaces for each level, but it has HOCON's ${references} for some values."""
+    _before, _heading, rest = settings.partition(f'\n    "{section}" : {{')
+    block = rest.partition("\n    }")[0]
+    match = re.search(rf'^ {{8}}"{key}" : "([^"]*)"', block, re.MULTILINE)
+    return match[1] if match else ""
+
+
+def _server_names(setting: str) -> list[str]:
+    """Of "a:2181,b:2181". Loopback is the default of a setting that nobody has made."""
+    names = [server.strip().partition(":")[0] for server in setting.split(",")]
+    is_loopback = re.compile(r"localhost|127\.[\d.]+").fullmatch
+    return [name for name in dict.fromkeys(names) if _PLAIN_NAME.fullmatch(name) and not is_loopback(name)]
+
+
+def _server(hosts: list[Host], name: str, resolve: Resolve) -> Host:
+    """The host that has this name or address. It is added if there is none."""
+    addresses = resolve(name)
+    for host in hosts:
+        if host["name"] == name or not set(addresses).isdisjoint(host["addresses"]):
+            return host
+    hosts.append(Host(name=name, groups=[], address=None, id=None, alive=None, addresses=addresses))
+    return hosts[-1]
