@@ -113,7 +113,11 @@ checks:
     remedy: >-
       Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent. A heap dump in /var/log/midolman shows what filled the
       heap.
-    proof: {output: agent.log, line: OutOfMemoryError}
+    proof:
+      run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
+      look_for: the kind of memory that ran out
+      output: agent.log
+      line: OutOfMemoryError
 
   - id: agent.host_id.unique
     label: duplicate host IDs
@@ -128,7 +132,11 @@ checks:
       On the clone only (port bindings follow the ID), stop the agent and move /etc/midonet_host_id.properties or /etc/midolman/host_uuid.properties
       aside. Start the agent and add the new ID to the tunnel zone.
     unknown_reason: the host ID file was not read
-    proof: {output: agent.host_id, line: '{key}'}
+    proof:
+      run: grep -H host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
+      look_for: the same ID as on the other host
+      output: agent.host_id
+      line: '{key}'
 
   - id: agent.config.zk_hosts
     label: wrong ZooKeeper lists
@@ -156,7 +164,11 @@ checks:
         text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}, and restart the agent.
       - "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
-    proof: {output: agent.config, line: ^\s*(zookeeper_hosts|root_key)}
+    proof:
+      run: grep -E 'zookeeper_hosts|root_key' /etc/midolman/midolman.conf
+      look_for: other servers or another key than on a healthy agent
+      output: agent.config
+      line: ^\s*(zookeeper_hosts|root_key)
 
   - id: agent.config.files
     label: missing agent files
@@ -204,7 +216,11 @@ checks:
       - when: not same_release and upgrading
         text: "Finish the upgrade: install {server_version} on the remaining agents, and restart them one at a time."
       - "Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the agent."
-    proof: {output: agent.packages, line: midolman}
+    proof:
+      run: dpkg-query -W midolman || rpm -q midolman
+      look_for: another version than on the other agents
+      output: agent.packages
+      line: midolman
 
   - id: agent.bindings.unique
     label: ports bound twice
@@ -227,7 +243,12 @@ checks:
     remedy: >-
       Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
       midonet-cli if that host is gone.
-    proof: {module: host_bindings_info, group: api, output: overlay.bindings, line: '{key}'}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: the host and interface that it is bound to
+      group: api
+      output: overlay.bindings
+      line: '{key}'
 
   - id: agent.bindings.agree
     label: bindings missing from hosts
@@ -246,7 +267,11 @@ checks:
     remedy:
       fail: Run `mm-ctl --bind-port {key} {interface}` on {host}.
       warn: If {stale_on} no longer has the interface, remove the old binding with midonet-cli (host ID binding delete).
-    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: the host and interface that it is bound to
+      group: api
+      output: overlay.bindings
 
   - id: agent.bindings.port_active
     label: inactive ports
@@ -265,7 +290,11 @@ checks:
     remedy: >-
       Search /var/log/midolman/midolman.log on {host} for {interface}, then bind it again: `mm-ctl --bind-port {key} {interface}`. If that doesn't
       help, restart the agent.
-    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: plugged no
+      group: api
+      output: overlay.bindings
 
   - id: agent.metadata.enabled
     label: metadata switched off
@@ -415,4 +444,8 @@ checks:
       - >-
         Read /var/log/midolman/midolman.log on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof: {output: agent.log, line: '{message}'}
+    proof:
+      run: grep -h -E 'WARN|ERROR' /var/log/midolman/midolman.log | tail -n 20
+      look_for: the same message, again and again
+      output: agent.log
+      line: '{message}'

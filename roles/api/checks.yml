@@ -15,7 +15,10 @@ checks:
     log: api
     message: the API server (midonet-cluster or Tomcat) is not running on {host}
     remedy: Read the server's log on {host}, then run `service midonet-cluster start` (before 5.0, start Tomcat).
-    proof: {output: agent.processes}
+    proof:
+      run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
+      look_for: stopped
+      output: agent.processes
 
   - id: api.config.files
     label: missing API files
@@ -33,6 +36,9 @@ checks:
     message: "{host} has neither /etc/midonet/midonet.conf (5.x) nor /usr/share/midonet-api/WEB-INF/web.xml (earlier versions)"
     remedy: Restore the file on {host} from a backup, or reinstall midonet-cluster (midonet-api before 5.0), then start the server.
     unknown_reason: a configuration directory is not readable
+    proof:
+      run: ls -l {name}
+      look_for: a missing or unreadable file
 
   - id: api.http
     label: API errors
@@ -51,7 +57,11 @@ checks:
     log: api
     message: the API on {host} {trouble}
     remedy: Read the API log on {host} (/var/log/midonet-cluster, or catalina.out before 5.0). If ZooKeeper is down, start it first, then restart the API.
-    proof: {output: api.http, line: '^HTTP/\S+ [45]|^curl:'}
+    proof:
+      run: curl -sS -i -m 10 http://localhost:8181/midonet-api/ || curl -sS -i -m 10 http://localhost:8080/midonet-api/
+      look_for: no answer, or a status of 500 or more
+      output: api.http
+      line: '^HTTP/\S+ [45]|^curl:'
 
   - id: api.same_cloud
     label: API of another cloud
@@ -141,6 +151,9 @@ checks:
       warn: >-
         Configure Keystone authentication on {host} (cluster.auth.provider_class in mn-conf, or web.xml before 5.0). Check first that Neutron has
         valid credentials.
+    proof:
+      run: midonet-cli -e list host
+      look_for: a refused login
 
   - id: api.log.errors
     label: API log errors
@@ -162,4 +175,8 @@ checks:
       - >-
         Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
-    proof: {output: api.log, line: '{message}'}
+    proof:
+      run: grep -h -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
+      look_for: the same message, again and again
+      output: api.log
+      line: '{message}'

@@ -30,7 +30,11 @@ checks:
           text: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
         - Bind the uplink on {host} again with mm-ctl --bind-port PORT INTERFACE, where PORT is the port with address {free_ports}.
     unknown_reason: the gateway's port bindings are unknown
-    proof: {module: host_bindings_info, group: api, output: overlay.bindings}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: plugged no
+      group: api
+      output: overlay.bindings
 
   - id: bgp.uplink.forwarding
     label: hosts that do not forward
@@ -98,7 +102,10 @@ checks:
     remedy:
       fail: Search the agent log on {host} for RoutingHandler. The agent creates the namespace once the uplink is up and active.
       warn: A leftover namespace is harmless. The next restart of the agent on {host} removes it.
-    proof: {output: bgp.namespaces}
+    proof:
+      run: ip netns list
+      look_for: no namespace for the uplink
+      output: bgp.namespaces
 
   - id: bgp.log.errors
     label: BGP log errors
@@ -147,7 +154,10 @@ checks:
           Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. Check first that another gateway
           can take the traffic.
       - Check that /etc/frr/daemons on {host} has bgpd=yes, then run `systemctl restart frr` (or restart Quagga).
-    proof: {output: bgp.namespaces}
+    proof:
+      run: pgrep -a bgpd || echo stopped
+      look_for: no bgpd for {name}
+      output: bgp.namespaces
 
   - id: bgp.listen
     label: BGP not listening
@@ -168,6 +178,9 @@ checks:
         text: Find the reason in the daemon's log ({namespace} on {host}). Restarting the agent also restarts the daemon.
       - Find the reason in the daemon's log ({namespace} on {host}).
     unknown_reason: the namespace's listening ports were not read
+    proof:
+      run: ip netns exec {name} ss -ltn
+      look_for: no listener on port 179
 
   - id: bgp.ns.link
     label: BGP links down
@@ -190,7 +203,11 @@ checks:
       - when: len(links_down) == 1
         text: Run `ip netns exec {namespace} ip link set {links_down} up` on {host}, or restart the agent to recreate the interface.
       - Restart the agent on {host} to recreate the interfaces in {namespace}. Check first that another gateway can take the traffic.
-    proof: {output: bgp.links, line: '^\d+: {links_down}'}
+    proof:
+      run: ip netns exec {name} ip link
+      look_for: an interface that is DOWN
+      output: bgp.links
+      line: '^\d+: {links_down}'
 
   - id: bgp.peer.address
     label: BGP peers outside the subnet
@@ -204,7 +221,11 @@ checks:
     message: "BGP peer {address} lies outside the networks of {namespace} ({own_networks}), and the agent only peers with direct neighbours"
     remedy: Correct the peer's address, or the address and prefix length of the router's uplink port, in the API. The cabling of {host} is not at fault.
     unknown_reason: the addresses in the namespace were not read
-    proof: {output: bgp.addresses, line: 'inet '}
+    proof:
+      run: ip -all netns exec ip -4 addr
+      look_for: no subnet that holds {name}
+      output: bgp.addresses
+      line: 'inet '
 
   - id: bgp.neigh
     label: BGP peers not answering ARP
@@ -226,7 +247,11 @@ checks:
         text: "Check the uplink from {host} to router {address}: cable, VLAN and port binding."
       - "Check the uplink from {host} to router {address}: cable and VLAN."
     unknown_reason: the neighbour table of the namespace was not read
-    proof: {output: bgp.neighbours, line: '^{name}'}
+    proof:
+      run: ip -all netns exec ip neigh show {name}
+      look_for: FAILED or INCOMPLETE
+      output: bgp.neighbours
+      line: ^{name}
 
   - id: bgp.config
     label: BGP misconfigured
@@ -309,7 +334,9 @@ checks:
             port 179.
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
       warn: Check again in two minutes.
-    proof: {line: '^{name}'}
+    proof:
+      look_for: the state and last reset of {name}
+      line: ^{name}
 
   - id: bgp.session.stable
     label: flapping BGP sessions
@@ -343,7 +370,9 @@ checks:
       fail: Read the daemon's log ({namespace} on {host}). Expired hold timers point to a lossy uplink; resets by the peer point to router {address}.
       warn: Read the daemon's log ({namespace} on {host}) and check again in ten minutes.
     unknown_reason: the daemon did not report how often the session was lost
-    proof: {line: '^{name}'}
+    proof:
+      look_for: the uptime and drops of {name}
+      line: ^{name}
 
   - id: bgp.prefixes
     label: unexpected prefix counts
@@ -375,7 +404,9 @@ checks:
         - when: policy_blocked
           text: Give neighbour {address} (AS {remote_as}) inbound and outbound route maps on {host}, or set no bgp ebgp-requires-policy.
         - Check what router {address} (AS {remote_as}) announces to {host}.
-    proof: {line: '^{name}'}
+    proof:
+      look_for: the number of prefixes from {name}
+      line: ^{name}
 
   - id: bgp.routes.advertised
     label: networks not announced
@@ -451,3 +482,5 @@ checks:
         - "none of the {gateways} gateways has an established BGP session: no traffic gets in or out"
       warn: there is no established BGP session on {without}; all external traffic goes through {working}
     remedy: Restore the BGP sessions on {without}.
+    proof:
+      look_for: sessions that are not established

@@ -41,6 +41,9 @@ checks:
     message: "{host} has no {name} in /etc/cassandra or /etc/cassandra/conf"
     remedy: Restore {name} on {host} from another node, set this node's listen_address and rpc_address, then start Cassandra.
     unknown_reason: a configuration directory is not readable
+    proof:
+      run: ls -l {name}
+      look_for: a missing or unreadable file
 
   - id: cassandra.native_port
     label: CQL unavailable
@@ -63,7 +66,11 @@ checks:
     remedy: >-
       Check in system.log on {host} whether it is still starting. If not, run `nodetool enablebinary` and set start_native_transport to true in
       cassandra.yaml.
-    proof: {output: cassandra.config, line: '^start_native_transport: *false'}
+    proof:
+      run: ss -ltn sport = :9042
+      look_for: no listener
+      output: cassandra.config
+      line: '^start_native_transport: *false'
 
   - id: cassandra.ring
     label: Cassandra ring degraded
@@ -114,7 +121,11 @@ checks:
         Read /var/log/cassandra/system.log on {host} around that time. FSWriteError points to the disk; dropped messages point to overload or to
         other nodes.
     unknown_reason: the log was not read
-    proof: {output: cassandra.log, line: '{message}'}
+    proof:
+      run: grep -h -E 'WARN|ERROR' /var/log/cassandra/system.log | tail -n 20
+      look_for: the same message, again and again
+      output: cassandra.log
+      line: '{message}'
 
   - id: cassandra.config.cluster
     label: Cassandra misconfigured
@@ -140,7 +151,11 @@ checks:
         address. Then restart Cassandra.
       warn: Give {host} the same seeds as the other nodes, then restart Cassandra.
     unknown_reason: cluster_name and seeds were not found in cassandra.yaml
-    proof: {output: cassandra.config, line: ^(cluster_name|listen_address|rpc_address)}
+    proof:
+      run: grep -rhE 'cluster_name:|seeds:|_address:' /etc/cassandra --include=cassandra.yaml
+      look_for: other values than on the other servers
+      output: cassandra.config
+      line: ^(cluster_name|listen_address|rpc_address)
 
   - id: cassandra.disk
     label: Cassandra disk full

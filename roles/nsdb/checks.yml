@@ -50,6 +50,9 @@ checks:
     log: agent
     message: no process on {host} is connected to ZooKeeper
     remedy: If the process is running and the servers accept connections, search its log for session errors and check the quorum.
+    proof:
+      run: ss -tn state established dport = :2181
+      look_for: no connection
 
   - id: nsdb.events.expired
     label: unstable NSDB sessions

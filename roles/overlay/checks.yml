@@ -16,7 +16,11 @@ checks:
         text: there is no tunnel zone
       - there is no GRE or VXLAN tunnel zone
     remedy: Create a tunnel zone of type vxlan and add every agent host to it with its tunnel address.
-    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
+    proof:
+      run: midonet-cli -e list tunnel-zone
+      look_for: no tunnel zone
+      group: api
+      output: overlay.tunnel_zones
 
   - id: overlay.zone.member
     label: zone membership problems
@@ -35,7 +39,11 @@ checks:
       fail: Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
       warn: Keep {host} only in the zone that its peers use.
     unknown_reason: the host's ID in NSDB is unknown
-    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
+    proof:
+      run: for zone in $(midonet-cli -e list tunnel-zone | cut -d' ' -f2); do midonet-cli -e tunnel-zone $zone list member; done
+      look_for: no member {key}
+      group: api
+      output: overlay.tunnel_zones
 
   - id: overlay.zone.shared
     label: split tunnel zones
@@ -75,7 +83,12 @@ checks:
         - zone {zone_name} lists {address} for {same_address} members, including {host}
       warn: "{address} on {host} is in a subnet of its own; most members of zone {zone_name} are in {common_subnet}"
     remedy: Correct the address of {host} in tunnel zone {zone_name}.
-    proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api, line: '{name}'}
+    proof:
+      run: midonet-cli -e tunnel-zone {key} list member
+      look_for: the member with the address {name}
+      group: api
+      output: overlay.tunnel_zones
+      line: '{name}'
 
   - id: overlay.vtep.connected
     label: hardware VTEPs disconnected
@@ -90,7 +103,12 @@ checks:
     remedy: >-
       Check that the OVSDB server of the switch is running and accepts connections from the API hosts on {address}:{port}, and that the VXLAN
       gateway service is enabled (cluster.vxgw.enabled in mn-conf).
-    proof: {module: topology_info, group: api, output: topology.rest, line: connectionState}
+    proof:
+      run: midonet-cli -e list vtep
+      look_for: the connection state of {name}
+      group: api
+      output: topology.rest
+      line: connectionState
 
   - id: overlay.mtu.dhcp
     label: VM MTU too large
@@ -129,7 +147,12 @@ checks:
           to the tunnel zone.
       - Run `service midolman start` on {host}. If the agent is already running, check its connection to ZooKeeper.
     unknown_reason: the host's ID in NSDB is unknown
-    proof: {module: host_bindings_info, output: overlay.hosts, group: api, line: '{key}'}
+    proof:
+      run: midonet-cli -e host {key} show
+      look_for: alive false
+      group: api
+      output: overlay.hosts
+      line: '{key}'
 
   - id: overlay.datapath.exists
     label: missing datapaths
@@ -150,6 +173,9 @@ checks:
       - when: facts.agent.running
         text: Restart the agent on {host} (`service midolman restart`). It creates the datapath only at startup.
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
+    proof:
+      run: ip -d link show midonet
+      look_for: no such device
 
   - id: overlay.datapath.base_ports
     label: missing tunnel ports
@@ -163,6 +189,9 @@ checks:
     fails_when: not present
     message: "the datapath of {host} has no port {name}, which carries {zone_type} tunnels"
     remedy: Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: no port {name}
 
   - id: overlay.datapath.upcalls
     label: per-CPU upcalls
@@ -194,6 +223,9 @@ checks:
     warns_when: delta.lost > 0
     message: "{delta.lost} of {delta.misses} packets for the agent were lost in {delta.seconds:.0f} s"
     remedy: The agent on {host} is overloaded. Check its CPU usage and look for a VM that opens a large number of connections.
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: Lost, growing from one call to the next
 
   - id: overlay.datapath.flows
     label: full flow tables
@@ -207,6 +239,9 @@ checks:
     warns_when: flows >= limit('overlay_datapath_flows_warn_ratio') * max_flow_count
     message: "{flows} flows are installed; the limit is {max_flow_count}"
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: Flows, near max_flow_count
 
   - id: overlay.datapath.messages
     label: datapath errors
@@ -241,6 +276,9 @@ checks:
     fails_when: not in_datapath
     message: "{interface} is bound to virtual port {key}, but is not in the datapath on {host}"
     remedy: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: no port {name}
 
   - id: overlay.tunnel.udp_port
     label: wrong tunnel ports
@@ -256,7 +294,11 @@ checks:
         text: the agent uses UDP port {overlay_udp_port} for both tunnels and hardware VTEPs; most agents use {common_overlay_udp_port} for tunnels
       - the agent uses UDP port {overlay_udp_port} for tunnels, but most others use {common_overlay_udp_port}
     remedy: Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf), then restart its agent.
-    proof: {module: midonet_facts -a gather_subset=agent, output: agent.settings, line: vxlan_overlay_udp_port}
+    proof:
+      run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
+      look_for: another port than on the other agents
+      output: agent.settings
+      line: vxlan_overlay_udp_port
 
   - id: overlay.tunnel.errors
     label: tunnel errors
@@ -272,7 +314,10 @@ checks:
     fails_when: delta.rx_errors + delta.tx_errors > 0
     message: "{name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
-    proof: {line: '{name}'}
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: errors of {name}, growing from one call to the next
+      line: '{name}'
 
   - id: overlay.tunnel.dropped
     label: tunnel drops
@@ -292,7 +337,10 @@ checks:
       {name} dropped {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
       {delta.tx_packets} out)
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
-    proof: {line: '{name}'}
+    proof:
+      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      look_for: drops of {name}, growing from one call to the next
+      line: '{name}'
 
   - id: overlay.tunnel.traffic
     label: one-way tunnels
@@ -344,6 +392,9 @@ checks:
         - >-
           Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
       warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
+    proof:
+      run: timeout 10 tcpdump -n -i any -c 20 host {name} and not tcp
+      look_for: packets that leave, and none that come back
 
   - id: overlay.tunnel.large
     label: large tunnel packets lost
@@ -362,6 +413,9 @@ checks:
     message: >-
       {host} sent {sent_large} large tunnel packets to {peer}, which received only small ones (at most {received_largest_bytes} bytes on average)
     remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them.
+    proof:
+      run: timeout 10 tcpdump -n -i any -c 20 host {name} and greater 1200
+      look_for: large packets that leave here, and that the same command misses at {name}
 
   - id: overlay.tunnel.destination
     label: tunnels to the wrong host

@@ -18,7 +18,12 @@ checks:
       info: "router {name}, with ports on {hosts}, has no AS number: it does not speak BGP"
     remedy:
       fail: Unless it was disabled on purpose, run `midonet-cli -e router {key} set state up` on an API host.
-    proof: {output: topology.routers, line: 'router {key} name'}
+    proof:
+      run: midonet-cli -e router {key} show
+      look_for: state down
+      group: api
+      output: topology.routers
+      line: router {key} name
 
   - id: topology.router.routes
     label: routes not installed
@@ -35,6 +40,10 @@ checks:
     remedy: >-
       Search the agent log on {learnt_by} for RoutingHandler and max_bgp_peer_routes. Restarting the agent reinstalls the routes, but drops the
       session. As a workaround, add a static default route to router {key}.
+    proof:
+      run: midonet-cli -e router {key} list route
+      look_for: no route to 0.0.0.0/0
+      group: api
 
   - id: topology.port.admin
     label: disabled ports
@@ -48,7 +57,12 @@ checks:
     fails_when: not admin_up
     message: port {address} of router {router}, bound to {interface} on {host}, is administratively down
     remedy: Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
-    proof: {output: topology.routers, line: 'port {key}'}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: state down
+      group: api
+      output: topology.routers
+      line: port {key}
 
   - id: topology.port.vm_admin
     label: VMs on disabled ports
@@ -86,7 +100,12 @@ checks:
     remedy: >-
       Check first where Nova expects the VM (openstack server show). If on {host}, run `mm-ctl --bind-port {key} {interface}` there. Otherwise stop
       the leftover VM.
-    proof: {module: host_bindings_info, output: overlay.bindings, line: '{key}'}
+    proof:
+      run: midonet-cli -e port {key} show
+      look_for: the host that it is bound to
+      group: api
+      output: overlay.bindings
+      line: '{key}'
 
   - id: topology.sg.chains
     label: missing chains
@@ -96,10 +115,10 @@ checks:
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind == 'missing_chain'
-    fails_when: problem != '' and vm_count > 0
+    fails_when: problem != '' and len(vm_ports) > 0
     info_when: problem != ''
     message: &with_vms
-      - when: vm_count > 0
+      - when: len(vm_ports) > 0
         text: "{problem} (VMs: {vms})"
       - "{problem}"
     remedy: "{fix:remedy}"
@@ -112,9 +131,10 @@ checks:
     guide: [G26, G27]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
+    none_reason: MidoNet's copy of Neutron's objects was not read, or there is none
     where: kind in ['not_made', 'too_open']
-    fails_when: problem != '' and vm_count > 0 and kind == 'not_made'
-    warns_when: problem != '' and vm_count > 0
+    fails_when: problem != '' and len(vm_ports) > 0 and kind == 'not_made'
+    warns_when: problem != '' and len(vm_ports) > 0
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
@@ -129,7 +149,7 @@ checks:
     subject: {kind: object, name: name, key: key}
     where: kind == 'disabled'
     # Only a warning, because somebody may have meant it.
-    warns_when: problem != '' and vm_count > 0
+    warns_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
     proof: {output: topology.rest, line: '{key}'}
@@ -141,8 +161,8 @@ checks:
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['dead_end', 'choice']
-    warns_when: problem != '' and vm_count > 0 and kind == 'dead_end'
-    info_when: problem != '' and vm_count > 0
+    warns_when: problem != '' and len(vm_ports) > 0 and kind == 'dead_end'
+    info_when: problem != '' and len(vm_ports) > 0
     message: *with_vms
     remedy: "{fix:remedy}"
     proof: {output: topology.rules, line: '{key}'}

@@ -610,7 +610,11 @@ checks:
           Let the VMs' metadata requests in on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -i metadata -j ACCEPT`. Don't
           disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
-    proof: {module: firewall_info, output: underlay.firewall, line: '{rule}'}
+    proof:
+      run: iptables-save -c || nft list ruleset
+      look_for: the rule that is quoted above, with a growing counter
+      output: underlay.firewall
+      line: '{rule}'
 
   - id: underlay.ipsec.policy
     label: IPsec policies on tunnels
@@ -646,7 +650,11 @@ checks:
     remedy: >-
       Review the denials with `ausearch -m AVC -ts recent` on {host} and allow what the program needs (audit2allow, or restorecon for a mislabelled
       file). Don't disable SELinux.
-    proof: {module: midonet_facts -a gather_subset=security, output: underlay.security, line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'}
+    proof:
+      run: 'grep -h ''avc: *denied'' /var/log/audit/audit.log | tail -n 10'
+      look_for: recent denials
+      output: underlay.security
+      line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
 
   - id: underlay.access.apparmor
     label: AppArmor denials
@@ -664,7 +672,11 @@ checks:
     remedy: >-
       Allow what the program needs in its profile on {host} (/etc/apparmor.d, then apparmor_parser -r). A VM's tap must be listed in its libvirt
       profile. Don't disable AppArmor.
-    proof: {module: midonet_facts -a gather_subset=security, output: underlay.kernel_log, line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'}
+    proof:
+      run: dmesg -T | grep apparmor= | tail -n 10
+      look_for: recent denials
+      output: underlay.kernel_log
+      line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
 
   - id: underlay.kernel.ovs_loaded
     label: module not loaded
@@ -913,7 +925,11 @@ checks:
         - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
       warn: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
     unknown_reason: no time daemon reported its sources
-    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: '^\^\?|\.INIT\.'}
+    proof:
+      run: chronyc -n sources || ntpq -pn
+      look_for: no source that answers
+      output: underlay.time_daemon
+      line: ^\^\?|\.INIT\.
 
   - id: underlay.time.synced
     label: clocks not synchronised
@@ -947,7 +963,11 @@ checks:
           least three.
       - Check the time servers configured on {host}, and that it can reach them on UDP port 123.
     unknown_reason: no time daemon reported whether the clock is synchronised
-    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: 'Not synchronised|synchronized: no|^\^?x'}
+    proof:
+      run: chronyc -n tracking || ntpq -pn
+      look_for: no selected source
+      output: underlay.time_daemon
+      line: 'Not synchronised|synchronized: no|^\^?x'
 
   - id: underlay.time.offset
     label: clock offsets
@@ -963,7 +983,11 @@ checks:
     message: "the clock is {offset_s:.3f} s off its source {source}"
     remedy: Step the clock on {host} with `chronyc makestep`, or restart ntpd. A large step can expire ZooKeeper sessions, so do one host at a time.
     unknown_reason: no time daemon reported the offset
-    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon, line: ^System time|^\*}
+    proof:
+      run: chronyc -n tracking || ntpq -pn
+      look_for: the offset
+      output: underlay.time_daemon
+      line: ^System time|^\*
 
   - id: underlay.time.fleet
     label: clock skew
@@ -980,7 +1004,10 @@ checks:
       - the clock is {apart_s:.2f} s behind the fleet's median (±{error_s:.2f} s)
     remedy: Give {host} the same time sources as the other hosts, then step its clock. A large step can expire ZooKeeper sessions, so do one host at a time.
     unknown_reason: there is no other clock to compare with
-    proof: {module: midonet_facts -a gather_subset=clock, output: underlay.time_daemon}
+    proof:
+      run: date -u
+      look_for: another time than on the other hosts
+      output: underlay.time_daemon
 
   - id: underlay.time.timezone
     label: time zone mismatches

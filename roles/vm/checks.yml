@@ -70,4 +70,7 @@ checks:
     fails_when: not in_datapath
     message: "{interface} on {host} is not in the datapath: virtual port {key} gets no traffic"
     remedy: Search the agent log on {host} for {interface}.
-    proof: {module: datapath_info, output: overlay.datapath}
+    proof:
+      run: ip -d link show {name}
+      look_for: no master midonet
+      output: overlay.datapath

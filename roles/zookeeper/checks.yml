@@ -33,7 +33,10 @@ checks:
     message: "{host} has no {name} in /etc/zookeeper/conf, /etc/zookeeper or /opt/zookeeper/conf"
     remedy: Restore {name} on {host} from another server, check the myid file in its dataDir, then start ZooKeeper.
     unknown_reason: a configuration directory is not readable
-    proof: {output: zookeeper.config}
+    proof:
+      run: ls -l {name}
+      look_for: a missing or unreadable file
+      output: zookeeper.config
 
   - id: zookeeper.ruok
     label: ZooKeeper unresponsive
@@ -57,7 +60,10 @@ checks:
     log: zookeeper
     remedy:
       fail: Read the ZooKeeper log on {host}, then run `service zookeeper restart`.
-    proof: {output: zookeeper.ruok}
+    proof:
+      run: echo ruok | nc -w 3 localhost 2181
+      look_for: no imok
+      output: zookeeper.ruok
 
   - id: zookeeper.mode
     label: ZooKeeper not serving
@@ -79,7 +85,10 @@ checks:
         - ZooKeeper is not serving requests
       warn: ZooKeeper on {host} is read-only
     remedy: If other servers are serving, compare zoo.cfg and myid on {host} with theirs and check ports 2888 and 3888. If none is, restore the quorum first.
-    proof: {line: not currently serving|^Mode}
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: 'no line Mode: leader or Mode: follower'
+      line: not currently serving|^Mode
 
   - id: zookeeper.separate
     label: separate ZooKeeper databases
@@ -93,7 +102,10 @@ checks:
     remedy: >-
       Back up every dataDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone} and set each myid.
       Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first.
-    proof: {line: '^Mode: standalone'}
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: 'Mode: standalone'
+      line: '^Mode: standalone'
 
   - id: zookeeper.sessions
     label: sessions refused
@@ -140,6 +152,9 @@ checks:
           text: Bring back {down} first. A quorum needs {quorum_needed} servers that can reach each other.
         - Compare zoo.cfg on {serving}. A quorum needs {quorum_needed} servers that can reach each other and agree on one leader.
       warn: Bring {down} back before another server fails.
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: not currently serving requests
 
   - id: zookeeper.config.ensemble
     label: ensemble misconfigured
@@ -170,7 +185,11 @@ checks:
           Make the server lines in zoo.cfg on {host} match the others and set myid to its own line's number. Restart one server at a time. With
           reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
       warn: Add or remove one voting server.
-    proof: {output: zookeeper.config, line: ^server\.|^\d+$}
+    proof:
+      run: grep -h '^server' /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg
+      look_for: another list than on the other servers
+      output: zookeeper.config
+      line: ^server\.|^\d+$
 
   - id: zookeeper.peer_ports
     label: election ports unreachable
@@ -224,7 +243,10 @@ checks:
     warns_when: outstanding >= limit('zookeeper_outstanding_warn') and outstanding_again >= limit('zookeeper_outstanding_warn')
     message: ZooKeeper on {host} had {outstanding} requests outstanding, and {outstanding_again} at the second sample
     remedy: Check the transaction log disk and garbage collection on {host}, then look for a busy client in the output of cons.
-    proof: {line: ^Outstanding}
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: Outstanding
+      line: ^Outstanding
 
   - id: zookeeper.clients_present
     label: agents not connected
@@ -258,7 +280,10 @@ checks:
     warns_when: latency_ms.avg >= limit('zookeeper_latency_warn_ms')
     message: "requests take {latency_ms.avg:g} ms on average"
     remedy: Check the transaction log disk (fsync warnings in the ZooKeeper log) and garbage collection on {host}.
-    proof: {line: ^Latency}
+    proof:
+      run: echo srvr | nc -w 3 localhost 2181
+      look_for: Latency
+      line: ^Latency
 
   - id: zookeeper.connections
     label: clients at the connection limit
@@ -287,7 +312,11 @@ checks:
         Find the program that opens them on {client} (`ss -tnp`) and stop it. If they are needed, raise maxClientCnxns in zoo.cfg and restart the
         servers one at a time.
       - Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.
-    proof: {output: zookeeper.cons, line: '/{client}:'}
+    proof:
+      run: echo cons | nc -w 3 localhost 2181
+      look_for: many connections from {key}
+      output: zookeeper.cons
+      line: '/{client}:'
 
   - id: zookeeper.open_files
     label: exhausted file descriptors
@@ -345,7 +374,11 @@ checks:
         Read /var/log/zookeeper on {host} around that time. "Cannot open channel" points to another server or the network, disk errors to
         dataDir or dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
-    proof: {output: zookeeper.log, line: '{message}'}
+    proof:
+      run: grep -h -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log | tail -n 20
+      look_for: the same message, again and again
+      output: zookeeper.log
+      line: '{message}'
 
   - id: zookeeper.disk
     label: ZooKeeper disk full

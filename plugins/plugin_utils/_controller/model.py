@@ -9,7 +9,7 @@ types. PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 import traceback
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
@@ -157,6 +157,22 @@ class Difference:
 Certainty = Literal["direct evidence", "inferred", "possible"]
 
 
+# The value by which a finding names the ports of the VMs that it hurts. Unlike other lists, it is kept whole.
+HURT_PORTS = "vm_ports"
+
+
+class Vm(NamedTuple):
+    """A VM whose port is bound to a host. host: its inventory name, or empty."""
+
+    port: str
+    name: str
+    host: str
+    interface: str
+    network_id: str
+    network: str
+    floating_ips: Sequence[str]
+
+
 @dataclass(frozen=True)
 class Cause:
     """A root cause: one or more grouped findings, and their symptoms.
@@ -173,6 +189,7 @@ class Cause:
     remedy: str = ""
     folded: str = ""  # the rule that made one cause of several findings, empty when there is one
     group: str = ""  # what the grouped findings share: a rack, a server, a configuration value
+    unproven: bool = False  # it is predicted to break traffic, and no measurement confirms that
     differences: tuple[Difference, ...] = ()  # what sets the suspected hosts apart, where the cause may only be an effect
 
     @property

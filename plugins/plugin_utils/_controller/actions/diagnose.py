@@ -87,7 +87,7 @@ def _host_to_blame(diagnosis: Mapping[str, Any], play_hosts: Collection[str]) ->
 def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
     """The hosts that a verdict is about, those at fault first."""
     for cause in diagnosis["causes"]:
-        yield from sorted(hosts_at_fault(cause["findings"]))
+        yield from sorted(hosts_at_fault(cause))
     for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"]):
         yield from group["hosts"]
     for cause in diagnosis["causes"]:

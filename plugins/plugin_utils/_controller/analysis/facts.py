@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -14,7 +14,8 @@ from typing import Any
 
 from .. import fleet
 from ..checks import Check
-from ..model import crash_text
+from ..fleet.topology.vms import bound_vms
+from ..model import Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..speed.batches import batches
@@ -33,11 +34,13 @@ class HostOverview:
     known    by host: "groups", "state", "reason", "labels", "uid", and the commands without an answer ("missing")
     crashes  one line for each subsystem whose facts crashed our own code
     unread   what could not be read of the record
+    vms      the fields of each model.Vm
     """
 
     known: dict[str, dict[str, Any]]
     crashes: list[str]
     unread: list[str]
+    vms: Sequence[Sequence[Any]]
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -90,7 +93,14 @@ class LoadedFacts:
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
-        return HostOverview(known, list(self._crashes()), record.problems)
+        return HostOverview(known, list(self._crashes()), record.problems, self._vms())
+
+    def _vms(self) -> list[Vm]:
+        try:
+            return bound_vms(self.hosts)
+        except Exception as error:  # the causes hold without them
+            self.errors.append(f"listing the VMs: {crash_text(error)}")
+            return []
 
     def _crashes(self) -> Iterator[str]:
         for host in self.hosts:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import causes
-from ..model import STATUSES, Finding, crash_text
+from ..model import STATUSES, Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
 from ..record.untrusted import as_dict, as_list, as_text
@@ -92,6 +92,7 @@ def gather_material(record: Record) -> Material:
         findings=[*results.findings, *results.sightings_of(silent)],
         counts=results.counts_by_layer(rules),
         causes=root_causes,
+        vms=[Vm(*fields) for fields in overview.vms],
         waived=roots.waived,
         unconfirmed=roots.unconfirmed,
         asserts=results.asserts,

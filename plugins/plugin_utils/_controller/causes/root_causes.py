@@ -280,7 +280,10 @@ class _Analysis:
     # ---- causes
 
     def _ranked(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
-        return tuple(sorted(map(self._cause, groups), key=self._urgency))
+        return tuple(sorted(map(self._with_proof, map(self._cause, groups)), key=self._urgency))
+
+    def _with_proof(self, cause: Cause) -> Cause:
+        return replace(cause, unproven=all(self._is_unproven(root, cause.symptoms) for root in cause.findings))
 
     def _cause(self, group: FindingGroup) -> Cause:
         symptoms = self._symptoms_of(group)
@@ -320,12 +323,11 @@ class _Analysis:
 
     def _urgency(self, cause: Cause) -> tuple[object, ...]:
         """A sort key that puts the most urgent cause first."""
-        is_unproven = all(self._is_unproven(root, cause.symptoms) for root in cause.findings)
         findings = [*cause.findings, *(symptom.finding for symptom in cause.symptoms)]
         ports = set(chain.from_iterable(map(ports_of, findings)))
         impact = (1 + len(cause.symptoms)) * (1 + len(ports))
         return (
-            is_unproven or not cause.fails,
+            cause.unproven or not cause.fails,
             cause.certainty == "possible",
             -impact,
             min(LAYERS.index(root.layer) for root in cause.findings),

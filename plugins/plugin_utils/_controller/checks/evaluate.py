@@ -13,7 +13,7 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from ..model import CONSEQUENCE, Evidence, Finding, Status, Subject, duration
+from ..model import CONSEQUENCE, HURT_PORTS, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .escalation import with_escalation
@@ -372,7 +372,7 @@ def _values(frame: Frame) -> dict[str, Any]:
         elif isinstance(value, (list, tuple)):
             is_nested = any(isinstance(element, (dict, list)) for element in value)
             if not is_nested:
-                values[path] = list(value[:_LONGEST_LIST])
+                values[path] = list(value if path == HURT_PORTS else value[:_LONGEST_LIST])
         elif not isinstance(value, Mapping):
             values[path] = value
     return values

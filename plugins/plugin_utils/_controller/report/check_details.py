@@ -19,8 +19,9 @@ class Proof(NamedTuple):
     """How to show that a check failed. Empty fields do not apply."""
 
     run: str = ""  # a read-only command for the host of the finding
+    look_for: str = ""  # what the output shows while the fault lasts
     module: str = "midonet_facts"  # the module that shows the data, where there is no command
-    group: str = "compute"  # where to run the module for a finding without a host; "api" always applies
+    group: str = "compute"  # where to prove a finding without a host; "api" always applies
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote
     line: str = ""  # pattern for the lines to mark

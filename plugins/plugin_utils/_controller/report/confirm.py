@@ -100,15 +100,23 @@ def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str]) -> l
 
 def _proof(finding: Mapping[str, Any], login: str, members: Mapping[str, str]) -> str:
     proof, host = proof_of(finding["check"]), finding["subject"]["host"]
-    command = _command(proof.run, {**finding["values"], "name": finding["subject"]["name"]})
-    if command and host:
-        return on_host(command, host, login)
     if proof.group == "api" or not host:
         host = members.get(proof.group, "")
+    command = _filled_in(proof.run, finding)
+    if command:
+        return on_host(command, host, login)
     return f"ansible {host} {login} -m midonet.diagnostics.{proof.module}" if _HOST.fullmatch(host) else ""
 
 
-def _command(command: str, values: dict[str, Any]) -> str:
+def look_for(cause: Mapping[str, Any]) -> str:
+    """What the first proof shows while the fault lasts; may be empty."""
+    finding = cause["findings"][0]
+    return _filled_in(proof_of(finding["check"]).look_for, finding)
+
+
+def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
+    """Empty if a value is missing, or is not a plain word."""
+    values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
     safe = all(_WORD.fullmatch(str(values.get(word) or "")) for word in re.findall(r"{(\w+)}", command))

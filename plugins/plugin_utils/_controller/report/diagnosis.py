@@ -12,10 +12,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 
-from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom
+from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom, Vm
 from ..texts import t
 from . import verdict
-from .confirm import on_host, prove, rerun, trace
+from .confirm import look_for, on_host, prove, rerun, trace
+from .impact import Cloud
 from .plain import hosts as host_list
 from .plain import natural, natural_order
 from .types import (
@@ -73,6 +74,7 @@ class Material:
     findings     at least those of every check that did not pass everywhere
     counts       status counts by layer and check; computed from `findings` if empty
     asserts      the assertion of each evaluated check, by ID
+    vms          the VMs of the cloud
     waived       waived causes; their symptoms are waived too
     unconfirmed  failures that are not counted as causes
     tool_errors  internal errors, one line each
@@ -90,6 +92,7 @@ class Material:
     findings: Iterable[Finding]
     counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
     causes: Sequence[Cause] = ()
+    vms: Sequence[Vm] = ()
     waived: Sequence[Cause] = ()
     unconfirmed: Sequence[Finding] = ()
     asserts: Mapping[str, str] = field(default_factory=dict)
@@ -362,19 +365,34 @@ def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Fin
 def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCause], list[CauseEntry]]:
     """Causes that failed, and those that only warn; a failure that no cause covers becomes a cause of its own."""
     shown = _not_waived(material.causes)
-    failed = [_cause(cause) for cause in shown if cause.fails]
+    failed = [cause for cause in shown if cause.fails]
     warned = [_cause(cause) for cause in shown if not cause.fails]
     covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
     for finding in _without(index.of("fail"), covered):
         title = f"{finding.subject}: {finding.message}"
-        failed.append(_cause(Cause(title, (finding,), remedy=finding.remedy)))
+        failed.append(Cause(title, (finding,), remedy=finding.remedy))
+    return _numbered(failed, material), warned
+
+
+def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
+    """Those that hurt the most VMs come first, but a doubtful cause never precedes a certain one."""
+    cloud = Cloud(material.vms, (host.name for host in material.hosts if "gateway" in host.groups))
+    with_impact = [(cause, cloud.impact(cause)) for cause in causes]
+    with_impact.sort(key=lambda entry: (entry[0].unproven, entry[0].certainty == "possible", -entry[1]["vm_count"]))
+    entries = [(_cause(cause), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
-    numbered: list[NumberedCause] = [
-        {"number": number, "prove": prove(cause, material.login, members), "confirm": [recheck], **cause}
-        for number, cause in enumerate(failed, start=1)
+    return [
+        {
+            "number": number,
+            "impact": impact,
+            "prove": prove(cause, material.login, members),
+            "look_for": look_for(cause),
+            "confirm": [recheck],
+            **cause,
+        }
+        for number, (cause, impact) in enumerate(entries, start=1)
     ]
-    return numbered, warned
 
 
 def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
@@ -471,8 +489,8 @@ def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequen
 
 
 def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
-    """The screen has room for few warnings. Those about a virtual port come first: they say why one VM has no network."""
-    is_about_virtual_port = group["findings"][0]["subject"]["kind"] == "port" and group["layer"] == "topology"
+    """The screen has room for few warnings. Those about the virtual topology come first: they say why VMs have no network."""
+    is_about_virtual_port = group["findings"][0]["subject"]["kind"] in ("port", "object") and group["layer"] == "topology"
     return not is_about_virtual_port, LAYERS.index(group["layer"]), group["check"]
 
 

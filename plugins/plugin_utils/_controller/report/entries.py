@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..model import Finding
+from ..texts import t
 
 FindingKey = tuple[str, ...]
 
@@ -32,3 +33,11 @@ def symptoms_of(cause: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
 def silent_hosts(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     """The hosts that gave no usable answer."""
     return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial"]
+
+
+def impact_of(cause: Mapping[str, Any]) -> str:
+    """Who lies behind a cause, in one line; empty if nobody is known to."""
+    impact = cause["impact"]
+    if not impact["vm_count"]:
+        return ""
+    return t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])

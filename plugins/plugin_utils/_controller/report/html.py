@@ -21,7 +21,7 @@ from ..model import LAYERS, STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, verdict
-from .entries import entry_key, symptoms_of
+from .entries import entry_key, impact_of, symptoms_of
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, with_commands
 from .quotes import Quote, key_lines, quotes_of
@@ -102,6 +102,7 @@ def _render(name: str, **values: Any) -> str:
     environment.optimized = False  # optimising takes longer than it saves on one page
     environment.filters.update(plain=plain, perhaps_from=perhaps_from, label=label, words=value_text, moment=moment, url=_url)
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
+    environment.filters.update(impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES, layers=LAYERS)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..texts import count, t
+from .entries import impact_of
 from .pictures import hosts_at_fault
 from .plain import hosts, moment, plain, with_commands
 from .quotes import Quote, key_lines
@@ -62,6 +63,8 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
 
 def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
     yield from (t("ticket.prove", command=_code(command)) for command in cause["prove"])
+    if cause["prove"] and cause["look_for"]:
+        yield t("ticket.look_for", what=_text(cause["look_for"]))
     if cause["remedy"]:
         yield _fix(cause["remedy"])
     yield from (t("ticket.confirm", command=_code(command)) for command in cause["confirm"])
@@ -69,7 +72,9 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
     if evidence:
         host, lines = evidence
         yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))
-    at_fault = hosts_at_fault(cause["findings"])
+    if impact := impact_of(cause):
+        yield t("ticket.impact", impact=impact)
+    at_fault = hosts_at_fault(cause)
     if at_fault:
         yield t("ticket.hosts", hosts=_text(hosts(at_fault, 12)))
     if cause["explains"]["findings"]:

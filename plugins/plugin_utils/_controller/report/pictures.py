@@ -13,11 +13,13 @@ from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
-from .entries import silent_hosts
+from .entries import silent_hosts, symptoms_of
 from .plain import natural
 
 # States of a host and of a tunnel, worst first.
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
+# Causes that are grouped by these rules lie in a switch or router.
+_FAULTS_BETWEEN_HOSTS = ("partition", "path")
 TUNNEL_STATES = ("lost", "narrow", "slow", "fine", "untested")
 
 # The state of a tunnel when this check fails between its ends.
@@ -131,8 +133,8 @@ def host_states(diagnosis: Mapping[str, Any]) -> dict[str, str]:
     at_fault: set[str] = set()
     affected: set[str] = set()
     for cause in diagnosis["causes"]:
-        at_fault.update(hosts_at_fault(cause["findings"]))
-        affected.update(_hosts(cause["findings"]), cause["explains"]["hosts"])
+        at_fault.update(hosts_at_fault(cause))
+        affected.update(_hosts(cause["findings"]), _suffering_hosts(cause))
     mark("cause", at_fault)
     mark("silent", (entry["host"] for entry in silent_hosts(diagnosis)))
     mark("affected", affected)
@@ -147,8 +149,17 @@ def _hosts(findings: Iterable[Mapping[str, Any]]) -> set[str]:
     return {finding["subject"]["host"] for finding in findings} - {""}
 
 
-def hosts_at_fault(findings: Sequence[Mapping[str, Any]]) -> set[str]:
-    """The hosts that findings blame. For pairs, these are the hosts that most of the pairs have in common."""
+def _suffering_hosts(cause: Mapping[str, Any]) -> set[str]:
+    """Not the hosts that only happened to probe a faulty one."""
+    own_symptoms = [finding for finding in symptoms_of(cause) if not finding["subject"]["peer"]]
+    return _hosts(own_symptoms).union(cause["impact"]["hosts"])
+
+
+def hosts_at_fault(cause: Mapping[str, Any]) -> set[str]:
+    """The hosts that a cause blames. For pairs, these are the hosts that most of the pairs have in common."""
+    if cause["folded"] in _FAULTS_BETWEEN_HOSTS:
+        return set()
+    findings = cause["findings"]
     blamed = set()
     pairs = []
     for finding in findings:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Terminal report for the operator on call. PRIVATE to the collection: may change without notice.
 
-It shows coverage, causes and fixes, gaps, and next steps, and fits on one screen for any fleet size.
+It shows coverage, causes and fixes, gaps, and next steps, and its length does not grow with the fleet.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ..texts import count, t
-from .entries import silent_hosts
+from .entries import impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, perhaps_from, plain, shorten, width_of, wrap
 from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
-_SHORT_CAUSES = 6  # causes with title and remedy; those after them get one line for all
+_SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
 _FACTS = {1: 6, 2: 4}  # direct facts per cause, by the number of causes
 _FEWEST_FACTS = 2
 # Addresses are masked so that hosts with the same error are grouped.
@@ -83,7 +83,7 @@ class _Screen(Page):
             self.put("    ", plain(verdict["scope"]).capitalize() + ".", "dim")
         for gap in verdict["not_checked"][:_GAPS]:
             self.put("    ", plain(gap["text"]), most=2)
-            self.fix(gap["fix"], most=2)
+            self.fix(gap["fix"])
 
     def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
         self._title(cause, keep_certainty=True)
@@ -94,23 +94,35 @@ class _Screen(Page):
             self.put("      ", t("screen.more_facts", n=len(facts) - most_facts), "dim")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
             self.put("    ?   ", perhaps_from(suspect), "yellow", most=2)
-        if cause["explains"]["findings"]:
+        has_room = most_facts > _FEWEST_FACTS
+        self._impact(cause)
+        if cause["explains"]["findings"] and has_room:
             self._explains(cause)
+        elif cause["explains"]["findings"]:
+            self.put("    ", _symptom_count(cause), "dim", most=1)
         for difference in cause["differences"]:
             text = t("cause.differs", host=difference["host"], difference=difference["text"])
             self.put("      ", plain(text), "dim", most=1)
-        has_room = most_facts > _FEWEST_FACTS
-        if has_room and cause["prove"]:
-            self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
-        self.fix(cause["remedy"], most=5 if has_room else 2)
+        self._advice(cause)
 
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
         self._title(cause, keep_certainty=False)
         if cause["may_follow_from"]:
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0]), "yellow", most=1)
-        if cause["explains"]["findings"]:
-            self.put("    ", _symptom_count(cause), "dim", most=1)
-        self.fix(cause["remedy"], most=1)
+        self._impact(cause)
+        self._advice(cause)
+
+    def _impact(self, cause: Mapping[str, Any]) -> None:
+        if impact := impact_of(cause):
+            self.put("    ", impact, most=1)
+
+    def _advice(self, cause: Mapping[str, Any]) -> None:
+        """Never shortened, however many causes there are."""
+        if cause["prove"]:
+            self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
+            if cause["look_for"]:
+                self.put("          ", t("cause.look_for", what=plain(cause["look_for"])), "dim")
+        self.fix(cause["remedy"])
 
     def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
         """With keep_certainty, the title is wrapped early if needed, so that the certainty fits on the first line."""

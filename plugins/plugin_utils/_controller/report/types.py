@@ -213,9 +213,29 @@ class CauseEntry(TypedDict):
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
+class HurtVm(TypedDict):
+    name: Annotated[str, "The name of its port in Neutron, or else its address or interface."]
+    port: Annotated[str, "UUID of its port."]
+    host: Annotated[str, "Inventory name of its host; empty if that is not in the inventory."]
+    network: Annotated[str, "The name of its network."]
+    floating_ips: Annotated[list[str], "Its floating IPs."]
+
+
+class Impact(TypedDict):
+    """Who lies behind a cause. The counts are 0 if the API listed no ports."""
+
+    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway, the VMs with a floating IP."]
+    network_count: Annotated[int, "Their networks."]
+    floating_ip_count: Annotated[int, "Their floating IPs."]
+    hosts: Annotated[list[str], "Their hosts."]
+    vms: Annotated[list[HurtVm], "The first 1,000 of them."]
+
+
 class NumberedCause(CauseEntry):
-    number: Annotated[int, "Its rank, starting at 1."]
+    number: Annotated[int, "Its rank, starting at 1. Causes with more VMs behind them come first."]
+    impact: Annotated[Impact, "Who lies behind it."]
     prove: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
+    look_for: Annotated[str, "What the first of these commands shows while the fault lasts; may be empty."]
     confirm: Annotated[list[str], "Commands that show whether it is fixed, ready to paste where the run was started."]
 
 

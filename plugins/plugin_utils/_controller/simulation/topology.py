@@ -39,6 +39,7 @@ __all__ = [
     "group_by",
     "is_active",
     "is_bound",
+    "is_neutrons_own",
     "may_use",
 ]
 
@@ -76,6 +77,11 @@ def is_bound(port: Port) -> bool:
 def is_active(port: Port) -> bool:
     """Whether a port is bound, and not known to be inactive. Not all releases tell."""
     return is_bound(port) and port["active"] is not False
+
+
+def is_neutrons_own(port: NeutronPort | None) -> bool:
+    """Whether a port belongs to DHCP, a router or a load balancer rather than to a VM."""
+    return port is not None and str(port["kind"]).startswith(("network:", "neutron:"))
 
 
 def may_use(port: NeutronPort, address: str) -> bool:

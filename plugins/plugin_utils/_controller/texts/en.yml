@@ -22,6 +22,9 @@ nouns:
   more value: ["# more value", "# more values"]
   more warning: ["# more warning", "# more warnings"]
   new cause: ["# new cause", "# new causes"]
+  VM: ["# VM", "# VMs"]
+  network: ["# network", "# networks"]
+  floating IP: ["# floating IP", "# floating IPs"]
   other: ["# other", "# others"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
@@ -99,6 +102,10 @@ progress:
   interrupted: "interrupted: diagnosing what was collected; press Ctrl-C again to quit"
 
 cause:
+  impact:
+    - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
+    - "affects {vms:VM} on {networks:network}"
+  look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   differs: "{host} stands out: {difference}"
   unchecked:
@@ -222,6 +229,7 @@ recheck:
   same: nothing changed
 
 page:
+  vm: ["{name} on {host}, network {network}", "{name}, network {network}"]
   no_symptoms: no symptoms found
   tool_failed: Internal errors
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.
@@ -673,6 +681,8 @@ ticket:
   coverage: "{n:host}, {complete} with a complete answer"
   more_causes: "{n:more cause} in report.html."
   prove: "**Prove:** {command}"
+  look_for: "**Look for** {what}"
+  impact: "**Impact:** {impact}"
   fix: "**Fix:** {fix}"
   confirm: "**Confirm:** {command}"
   evidence: "**Evidence** on {host}: {line}"

@@ -21,9 +21,8 @@ class TopologyProblem(TypedDict):
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
     fix: Annotated[str, "What to do about it."]
-    vm_count: Annotated[int, "Running VMs that it hurts (count)."]
+    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
     vms: Annotated[str, "The first of them, as a phrase."]
-    hosts: Annotated[list[str], "Inventory names of their hosts."]
     reason: Annotated[str | None, "Why it is unknown."]
 
 
@@ -58,32 +57,38 @@ def build(fleet: Fleet) -> Lists:
 
 def _entries(fleet: Fleet, topology: VirtualTopology) -> list[TopologyProblem]:
     problems = audit.problems(topology)
-    entries = [_entry(fleet, topology, problem) for problem in problems]
-    found = {problem.kind for problem in problems}
-    unread = [path for path in ("/ports", "/chains") if not topology.was_read(path)]
-    reason = fleet.topology_reason or f"the API's list {' and '.join(unread)} is missing or incomplete"
-    return entries + [_no_problem(kind.value, reason if unread else None) for kind in audit.Kind if kind not in found]
+    entries = [_entry(topology, problem) for problem in problems]
+    clear = set(audit.Kind) - {problem.kind for problem in problems}
+    if not topology.neutron_ports and topology.was_read("/ports"):
+        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN}  # there is nothing to compare with
+    reason = _why_unknown(fleet, topology)
+    return entries + [_no_problem(kind.value, reason) for kind in audit.Kind if kind in clear]
 
 
-def _entry(fleet: Fleet, topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem:
+def _why_unknown(fleet: Fleet, topology: VirtualTopology) -> str | None:
+    has_filters = any(port["in_filter"] or port["out_filter"] for port in topology.ports.values())
+    needed = ("/ports", "/chains") if has_filters else ("/ports",)
+    unread = next((path for path in needed if not topology.was_read(path)), None)
+    return unread and (fleet.topology_reason or f"the API's list {unread} is missing or incomplete")
+
+
+def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem:
     vms = list(dict.fromkeys(problem.vms))
-    hosts = {fleet.member(topology.ports[vm]["host_id"] or "") for vm in vms}
     return TopologyProblem(
         kind=problem.kind.value,
         name=str(problem.subject),
         key=problem.subject.id,
         problem=problem.text,
         fix=problem.fix,
-        vm_count=len(vms),
+        vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
-        hosts=sorted(hosts - {""}),
         reason=None,
     )
 
 
 def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
     problem = None if why_unknown else ""
-    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", vm_count=0, vms="", hosts=[], reason=why_unknown)
+    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", vm_ports=[], vms="", reason=why_unknown)
 
 
 def _coverage(topology: VirtualTopology) -> TopologyCoverage:

@@ -10,7 +10,7 @@ from enum import Enum
 from functools import cached_property
 
 from ...simulation.packet import contains
-from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_active, may_use
+from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_active, is_neutrons_own, may_use
 from ..names import Named
 
 
@@ -55,9 +55,7 @@ class Cloud:
         self.static_nat: dict[str, set[tuple[str, str | None, str]]] = {}  # by router; a cache
 
     def _has_running_vm(self, port: Port) -> bool:
-        neutron_port = self.topology.neutron_ports.get(port["id"])
-        is_neutrons_own = neutron_port is not None and str(neutron_port["kind"]).startswith(("network:", "neutron:"))
-        return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own
+        return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own(self.topology.neutron_ports.get(port["id"]))
 
     def among(self, port_ids: Iterable[str | None]) -> list[str]:
         """Those of these ports that have a running VM."""
