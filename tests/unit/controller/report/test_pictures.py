@@ -45,7 +45,12 @@ def test_each_host_has_its_worst_state() -> None:
 
 def test_of_lossy_pairs_the_host_where_they_meet_is_at_fault() -> None:
     found = [probe(host, "compute9", status="fail") for host in ("compute1", "compute2", "compute3")]
-    assert hosts_at_fault(entries(*found)["findings"]) == {"compute9"}
+    assert hosts_at_fault(entries(*found)) == {"compute9"}
+
+
+def test_hosts_behind_a_faulty_router_are_not_at_fault() -> None:
+    found = [probe(host, "compute9", status="fail") for host in ("compute1", "compute2", "compute3")]
+    assert hosts_at_fault({**entries(*found), "folded": "partition"}) == set()
 
 
 def test_hosts_stand_by_rack_the_worst_first() -> None:
@@ -125,8 +130,7 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
         ([finding("underlay.link.carrier", "a", name="eth1; reboot")], ["ansible a -i x -m midonet.diagnostics.midonet_facts"]),
         ([finding("underlay.link.carrier", "a", name="-h")], ["ansible a -i x -m midonet.diagnostics.midonet_facts"]),
         ([finding("underlay.link.carrier", "a b", name="eth1")], []),
-        ([finding("zookeeper.quorum")], ["ansible zk1 -i x -m midonet.diagnostics.zookeeper_info"]),
-        ([finding("overlay.zone.member", host) for host in "abcd"], ["ansible api1 -i x -m midonet.diagnostics.tunnel_zone_info"]),
+        ([finding("zookeeper.quorum")], ["ansible zk1 -i x -m raw -a 'echo srvr | nc -w 3 localhost 2181'"]),
         (
             [
                 finding(
@@ -141,6 +145,13 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
 )  # fmt: skip
 def test_a_command_proves_the_cause(found, commands) -> None:
     assert prove(entries(*found), "-i x", {"zookeeper": "zk1", "api": "api1"}) == commands
+
+
+def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
+    found = [finding("overlay.zone.member", host) for host in "abcd"]
+    (command,) = prove(entries(*found), "-i x", {"api": "api1"})
+    assert command.startswith("ansible api1 -i x -m raw -a ")
+    assert "list member" in command
 
 
 def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:

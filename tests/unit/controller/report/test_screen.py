@@ -75,7 +75,7 @@ def test_golden(name: str, material: Material, width: int) -> None:
     assert drawn == path.read_text("utf-8")
 
 
-def of_size(number: int, causes: int = 3) -> Material:
+def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> Material:
     """`number` hosts, each broken in its own way, folded into `causes`."""
     names = [f"rack{index % 7}-compute{index}.example.net" for index in range(number)]
     roots = [
@@ -90,7 +90,7 @@ def of_size(number: int, causes: int = 3) -> Material:
             f"{len(root)} hosts have lost their link, and more words",
             tuple(root),
             symptoms(effect, "underlay.link.carrier"),
-            remedy="plug in " * 40,
+            remedy=remedy,
         )
         for root, effect in zip(roots, effects, strict=True)
         if root
@@ -111,6 +111,14 @@ def test_it_stays_a_screen(number: int, causes: int) -> None:
         lines = screen(made, width, report=REPORT).splitlines()
         assert len(lines) <= (45 if causes <= 3 else 60)
         assert max(map(width_of, without_paths("\n".join(lines)))) <= width
+
+
+@pytest.mark.parametrize("causes", [1, 3, 5])
+def test_every_cause_keeps_its_proof_and_its_whole_fix(causes: int) -> None:
+    remedy = "plug in " * 40 + "the cable"
+    words = " ".join(screen(diagnosis(of_size(10, causes, remedy)), 80, report=REPORT).split())
+    assert words.count(remedy) == causes
+    assert words.count("ip -s link show eth0") == causes
 
 
 @pytest.mark.parametrize("colour", [False, True])
