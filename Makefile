@@ -2,7 +2,7 @@
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11, 3.12 or 3.13); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
-# ARGS=…     more arguments for ansible-playbook (demo) or pytest (units)
+# ARGS=…     more arguments for ansible-playbook (demo, diagnose) or pytest (units)
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -51,6 +51,12 @@ setup: .venv/.run ## create .venv with the pinned ansible-core, and link this tr
 
 demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH, no network)
 	@tools/demo.sh $(ARGS)
+
+INVENTORY ?= inventories/cloud.midonet.yml
+
+.PHONY: diagnose
+diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/inventory.md)
+	@.venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
 demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=gateway-agent-killed; without it, list them)
