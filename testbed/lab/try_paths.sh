@@ -41,7 +41,7 @@ more=
 pings $to
 try never-left '10.0.0.41 sends nothing|but none to' compute1 'vm iptables -I OUTPUT -j DROP' 'vm iptables -F'
 try port-down 'port 10.0.0.44 of network network is administratively down' compute1 "$(nsdb "$port" state=down)" "$restore"
-try port-unbound 'not bound' compute4 "$(nsdb drop bindings 'interface=$tap')" "$restore"
+try port-unbound 'not bound to any host. $' compute4 "$(nsdb drop bindings 'interface=$tap')" "$restore"
 try network-down 'network network is administratively down' compute1 "$(nsdb network down)" "$restore"
 to=dhcp try dhcp 'gives 10.0.0.41 its address by DHCP'
 try wrong-host 'to compute3, but' compute1 "$fdb 172.16.2.43" "$fdb 172.16.2.44"

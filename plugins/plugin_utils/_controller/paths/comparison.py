@@ -8,18 +8,20 @@ from dataclasses import replace
 
 from ..reachability import Decision
 from . import drops, taps
-from .direction import Direction
+from .direction import Dependency, Direction
 from .expected import Simulation
 from .faults import broken
 from .phrases import Text, phrase
-from .places import ROUTING_CHECKS, TAPS, Loss, Place
+from .places import TAPS, Loss, Place
 from .verdict import Verdict, unknown
 from .walk import API, Walk, all_seen, missed, unchecked_among
 
+# Faults of a host that show in the topology too.
+_REFLECTED = (*TAPS, Place.NO_AGENT, Place.AGENT_GONE, Place.NO_AGENT_THERE, Place.NOT_ANNOUNCED)
 # Losses that the topology cannot cause, and that are therefore a fault of their own.
-_INDEPENDENT = (*TAPS, Place.TAP_FILTER, Place.WRONG_ADDRESS, Place.NO_AGENT, Place.AGENT_GONE, Place.TOO_LARGE, Place.LOSSY)
+_INDEPENDENT = (*_REFLECTED, Place.TAP_FILTER, Place.WRONG_ADDRESS, Place.TOO_LARGE, Place.LOSSY)
 # These are too, if flows show the packets entering the tunnel.
-_IN_THE_TUNNEL = (Place.NOT_SENT, Place.LOST_BETWEEN, Place.NO_AGENT_THERE)
+_IN_THE_TUNNEL = (Place.NOT_SENT, Place.LOST_BETWEEN)
 # Flows that forward packets elsewhere than to the receiver do not contradict a topology that stops them.
 _ASTRAY = (Place.DETOUR, Place.WRONG_HOST)
 
@@ -59,9 +61,9 @@ def _stopped(measured: Verdict, direction: Direction, simulation: Simulation, de
 
 
 def _is_same_fault(measured: Verdict, direction: Direction, decision: Decision) -> bool:
-    """Whether the hosts show in more detail what the topology knows as a port that is unbound or not active."""
-    enabled_ports = [site.end["port"] for site in (direction.sender, direction.receiver) if site.end["admin_up"] is not False]
-    return measured.place in TAPS and decision.subject.id in enabled_ports
+    """Whether the hosts show in more detail what the topology knows as a port that is not active, or a route that is not learnt."""
+    dependency = direction.hosts_behind(decision)
+    return dependency is not None and measured.place in _REFLECTED and not set(dependency.hosts).isdisjoint(measured.hosts)
 
 
 def _passes(measured: Verdict, direction: Direction, simulation: Simulation) -> bool:
@@ -88,16 +90,16 @@ def _blocked(measured: Verdict, direction: Direction, simulation: Simulation, de
     has_own_service = direction.receiver.end["kind"] in ("dhcp", "metadata")
     if simulation.is_filtered and simulation.traffic.is_assumed and not has_own_service:
         fault += (phrase("trace_answer.assumed", traffic=str(simulation.traffic.simulated)),)
-    gateways = direction.gateways_behind(decision)
+    dependency = direction.hosts_behind(decision) or Dependency((direction.sender.where,), ())
     return Verdict(
         outcome="broken" if simulation.is_certain or decision.is_fault else "unknown",
         answer=fault,
         hops=tuple(hop for hop in measured.hops if hop.seen),
-        hosts=gateways or (direction.sender.where,),
+        hosts=dependency.hosts,
         place=Place.BLOCKED,
         fault=fault,
         fix=decision.fix,
-        checks=ROUTING_CHECKS if gateways else (),
+        checks=dependency.checks,
     )
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import itemgetter
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from ....module_utils._host.facts.path_flows import PathFlow
 from ....module_utils._host.facts.topology import Port, Topology
@@ -18,6 +18,7 @@ from .expected import Simulation, Simulator, Traffic
 from .flows import FEW, LARGE, SOME, Flows, any_shared, forwarding, in_use, packets_in, protocols_in
 from .networks import Subnet, held_by, holds, subnets_of
 from .packets import Packet
+from .places import AGENT_CHECKS, ROUTING_CHECKS
 from .services import ANY, ICMP, Service, Way
 from .sites import Site
 from .tools import Results
@@ -28,6 +29,13 @@ MacField = Literal["from_mac", "to_mac"]
 
 # Multicast, broadcast, DHCP and the metadata service: not the outside.
 _LOCAL_NETWORKS = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
+
+
+class Dependency(NamedTuple):
+    """Hosts, and the prefixes of the checks that can fail there."""
+
+    hosts: tuple[str, ...]
+    checks: tuple[str, ...]
 
 
 @dataclass(frozen=True, eq=False)
@@ -233,11 +241,15 @@ class Direction:
         floating = [address for address in destinations if address in self.receiver.end["floating"]]
         return Traffic(service, dialled=next(iter(floating or destinations), "") if self.way == "there" else "")
 
-    def gateways_behind(self, decision: Decision | None) -> tuple[str, ...]:
-        """If an edge router stops traffic with the outside, the gateways on which its routes and uplinks depend."""
-        if decision is None or not (self.sender.outside or self.receiver.outside):
-            return ()
-        return self.context.gateways_of(decision.subject.id)
+    def hosts_behind(self, decision: Decision | None) -> Dependency | None:
+        """Where to look further if the topology only reflects the state of hosts: a port that is not active, or learnt routes."""
+        if decision is None:
+            return None
+        for site in (self.sender, self.receiver):
+            if site.is_unplugged and site.end["port"] == decision.subject.id:
+                return Dependency((site.where,), AGENT_CHECKS)
+        gateways = self.context.gateways_of(decision.subject.id)
+        return Dependency(gateways, ROUTING_CHECKS) if gateways and (self.sender.outside or self.receiver.outside) else None
 
     # Pings that leave no flow
 

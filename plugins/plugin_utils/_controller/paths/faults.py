@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from . import edge
-from .direction import Direction
+from .direction import Dependency, Direction
 from .flows import SMALL, forwarding, largest_in
 from .phrases import Text, phrase
-from .places import MTU_CHECKS, MUTE, ROUTING_CHECKS, Loss, Place
+from .places import MTU_CHECKS, MUTE, Loss, Place
 from .sites import Site
 from .tools import can_probe
 from .verdict import Verdict
@@ -40,6 +40,11 @@ class _Fault:
         """The site that the wording calls a, and the other one."""
         sender, receiver = self.direction.sender, self.direction.receiver
         return (receiver, sender) if self.loss.at_receiver else (sender, receiver)
+
+    @property
+    def dependency(self) -> Dependency | None:
+        simulation = self.loss.simulation
+        return self.direction.hosts_behind(simulation.decision) if simulation else None
 
     @property
     def why_unchecked(self) -> Text:
@@ -125,19 +130,14 @@ def _hosts(fault: _Fault) -> tuple[str, ...]:
     a, b = fault.sites
     if fault.place.is_between_hosts:
         return tuple(dict.fromkeys([a.where, b.where]))
-    if gateways := _edge_gateways(fault):
-        return gateways
+    if fault.dependency:
+        return fault.dependency.hosts
     if fault.place is Place.WRONG_MAC:
         return (a.where,)
     # Routes are learnt on the gateway, wherever packets end for want of them.
     if fault.place in (Place.REFUSED, Place.NO_PREFIXES):
         return (b.where,)
     return (fault.hops[-1].host,)
-
-
-def _edge_gateways(fault: _Fault) -> tuple[str, ...]:
-    simulation = fault.loss.simulation
-    return fault.direction.gateways_behind(simulation.decision) if simulation else ()
 
 
 def _lead(fault: _Fault, reached: bool) -> Iterator[Text]:
@@ -206,8 +206,8 @@ def _nat_hints(fault: _Fault) -> Iterator[Text]:
 def _checks(fault: _Fault) -> tuple[str, ...]:
     """Prefixes of the checks whose failures can explain the place. An exact fix means that the reason is known already."""
     place = fault.place
-    if _edge_gateways(fault):
-        return ROUTING_CHECKS
+    if fault.dependency:
+        return fault.dependency.checks
     checks = [] if fault.loss.fix else _checks_of_place(fault)
     if place is Place.TAP_DROPS and not fault.loss.reason:
         checks.append("agent.process")

@@ -64,6 +64,11 @@ class Site:
     def has_no_agent(self) -> bool:
         return self.end["alive"] is False
 
+    @property
+    def is_unplugged(self) -> bool:
+        """Whether its port is enabled, and yet not bound or not active."""
+        return self.end["admin_up"] is not False and (not self.end["host_id"] or self.end["active"] is False)
+
     # Interfaces
 
     @cached_property

@@ -21,7 +21,7 @@ from ..simulation.packet import (
     MalformedAddress,
 )
 from ..simulation.router import UNKNOWN_MAC, is_plugged
-from ..simulation.topology import NotSimulated, Port, VirtualTopology, may_use
+from ..simulation.topology import NotSimulated, Port, VirtualTopology, is_bound, may_use
 from . import names
 from .decision import Decider, Decision
 from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks
@@ -189,7 +189,8 @@ class _Exchange:
     def _unresolved(self, arp: Outcome, neighbour: str) -> Journey:
         goal = self.question.destination
         was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.endings[0].reason is Reason.NO_OTHER_PORT
-        if not was_flooded or any(ending.port == goal.port for ending in arp.endings if neighbour == goal.address):
+        is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.endings])
+        if not was_flooded or is_for_goal:
             return self._failed(arp, None, arp.conditions)
         if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
             return _unknown(f"the API does not tell who answers ARP for {neighbour}", arp)
@@ -290,12 +291,21 @@ class _Exchange:
         mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
         return Journey(Verdict.BLOCKED, request, reply, arrival, self.decider.astray([request, reply], source, mismatch), conditions)
 
+    def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
+        """Whether the goal's network floods a packet, which leaves out the goal's port because that is not bound."""
+        port = self.topology.ports.get(goal.port or "")
+        if port is None or is_bound(port):
+            return False
+        return any(step.kind is StepKind.FLOOD and step.device == port["device"] for step in outcome.steps)
+
     def _failed(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> Journey:
         """The journey whose last packet did not reach its end."""
         outcomes = [request, reply] if reply else [request]
         goal = self.question.source if reply else self.question.destination
         endings = outcomes[-1].endings
         ending = next((ending for ending in endings if goal.port and ending.port == goal.port), endings[0])
+        if self._misses_unbound(outcomes[-1], goal):
+            ending = Ending(Fate.DROPPED, ending.packet, ending.device, goal.port, Reason.PORT_UNPLUGGED)
         if ending.fate is Fate.NOT_SIMULATED:
             return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
         if ending.fate is Fate.DROPPED:

@@ -176,6 +176,34 @@ def test_a_fault_of_a_host_is_named_beside_one_of_the_topology() -> None:
     assert re.search("second fault: .*router r-alpha is administratively down", path["answer"])
 
 
+def with_port_of_db1(**fields: Any) -> Topology:
+    """As a port is that has lost its host: the MAC table no longer has it."""
+    bodies = recorded_cloud.listings()
+    next(port for port in bodies["/ports"] if port["id"] == uuid("port:db1")).update(fields)
+    bodies[f"/bridges/{uuid('net:alpha-db')}/mac_table"] = []
+    return recorded_cloud.topology_of(bodies).facts
+
+
+def test_an_unbound_port_is_one_fault() -> None:
+    topology = with_port_of_db1(hostId=None, interfaceName=None, active=False)
+    path = follow(topology, {}, *((paths.find(topology, name), None) for name in ("web1", "db1")), POSTGRES)
+    assert path["answer"] == "The port of db1 is not bound to any host."
+    assert path["simulation"]["decided_by"]["id"] == uuid("port:db1")
+
+
+@pytest.mark.parametrize("change", [drop_flow, no_traffic])
+def test_the_host_is_asked_why_a_port_is_not_active(change: Callable[[Any], None]) -> None:
+    topology = with_port_of_db1(active=False)
+    ends = [paths.find(topology, name) for name in ("web1", "db1")]
+    facts = connection(topology, ends, 5432)
+    change(facts)
+    subject = {"kind": "host", "host": "c2", "peer": "", "name": "", "key": ""}
+    cause = {"findings": [{"check": "agent.process.midolman", "subject": subject}]}
+    verdict, causes = paths.explained(paths.follow(topology, facts, (ends[0], "c1"), (ends[1], "c2"), POSTGRES), ends, [cause])
+    assert "port db1 is not active" in paths.worded(verdict)["answer"]
+    assert causes == [cause]
+
+
 def test_running_agents_may_not_have_noticed_a_deleted_chain() -> None:
     path = trace(variant="chain-deleted")
     assert path["outcome"] == "unknown"
