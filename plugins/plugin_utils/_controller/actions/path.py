@@ -163,7 +163,8 @@ class ActionModule(FleetAction):
         ends = [end for end, _host in ends_with_hosts]
         source, destination = ends
         service = _service(options)
-        tool_results = {host: paths.tools.read(record.outputs(host), ends, paths.names_by_id(topology)) for host in facts}
+        names = paths.names_by_id(topology)
+        tool_results = {host: paths.tools.read(record.outputs(host), ends, names) for host in facts}
 
         verdict = paths.follow(topology, facts, start, goal, service, tool_results, link_rule)
         if record.manifest.get("probe") and not paths.tools.can_probe(source, destination, service):

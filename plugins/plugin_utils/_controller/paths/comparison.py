@@ -36,7 +36,7 @@ def held_against_topology(measured: Verdict, direction: Direction) -> Verdict:
     elif simulation.reaches:
         verdict = _delivered(measured, simulation)
     else:
-        verdict = _with_disabled_port(measured, direction)
+        verdict = _with_disabled_port(_with_untested_filters(measured, direction, simulation), direction)
     return replace(verdict, simulation=simulation)
 
 
@@ -107,6 +107,15 @@ def _beside(measured: Verdict, direction: Direction, blocked: Verdict) -> Verdic
     """The topology's verdict in place of the measured one, or after it if that is a fault of its own."""
     is_lost_in_tunnel = measured.place in _IN_THE_TUNNEL and bool(direction.sent)
     return measured.with_second(blocked) if measured.place in _INDEPENDENT or is_lost_in_tunnel else blocked
+
+
+def _with_untested_filters(measured: Verdict, direction: Direction, simulation: Simulation) -> Verdict:
+    """Probes pass security groups as replies, so without the simulation nothing has tested these."""
+    is_filtered = direction.sender.end["filtered"] or direction.receiver.end["filtered"]
+    if measured.outcome == "works" and direction.context.probed and is_filtered:
+        untested = phrase("trace_answer.filters_untested", summary=simulation.answer.summary)
+        return replace(measured.adding(untested), outcome="unknown", checks=())
+    return measured
 
 
 def _with_disabled_port(measured: Verdict, direction: Direction) -> Verdict:

@@ -319,6 +319,7 @@ trace_answer:
   blocked: 'The virtual topology stops this traffic: {summary}.'
   may_block: 'The virtual topology may stop this traffic: {summary}.'
   not_simulated: 'Nothing is known to be broken, but {summary}.'
+  filters_untested: 'Probes do not test security groups, and {summary}.'
   assumed: '{traffic} was simulated because no other traffic was named or seen; name yours, as in -e midonet_service=tcp/22.'
   delivers: The virtual topology delivers {traffic} and its replies.
   drop_flow_agrees: The virtual topology says so, and the drop flow is there.

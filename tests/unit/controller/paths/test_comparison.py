@@ -142,6 +142,13 @@ def test_probes_do_not_hide_a_refusing_group() -> None:
     assert (path["outcome"], path["kind"]) == ("broken", "blocked")
 
 
+def test_probes_prove_nothing_about_groups_that_were_not_read() -> None:
+    topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/rules" not in path}).facts
+    start, goal = (paths.find(topology, name) for name in ("web1", "db1"))
+    path = follow(topology, connection(topology, [start, goal], 22), (start, "c1"), (goal, "c2"), SSH, {"c1": results("probe", "")})
+    assert (path["outcome"], "was not simulated" in path["answer"]) == ("unknown", True)
+
+
 def test_a_rule_that_only_neutron_has_is_never_said_to_let_traffic_in() -> None:
     path = trace(drop_flow, paths.Service(6, 80), "rule-missing", ("external", "web1"))
     assert path["simulation"]["is_fault"]
