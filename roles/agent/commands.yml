@@ -46,22 +46,11 @@ commands:
 
   - id: agent.settings
     describes: >-
-      The effective settings from NSDB. If the host ID file is missing, only the default template is read, because mn-conf would create
-      the file.
+      The effective settings from NSDB. Python reads them from ZooKeeper; only if that fails is mn-conf started. If the host ID file is
+      missing, only the default template is read, because mn-conf would create the file.
     groups: [compute, gateway, api]
-    command: |
-      command -v mn-conf >/dev/null 2>&1 || exit 127
-      which=default
-      for file in /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties; do
-        [ ! -s "$file" ] || which=local
-      done
-      section "$which"
-      if [ "$which" = local ]
-      then mn-conf dump -h local
-      else mn-conf dump -t default
-      fi | grep -v _description
+    script: settings.sh
     lane: slow
-    java: true
     timeout: 10
     cap: 65536
     redact: config

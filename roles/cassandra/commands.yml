@@ -38,13 +38,15 @@ commands:
     redact: java_tool
 
   - id: cassandra.nodetool_details
-    describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they run one at a time.
+    describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they only run together if there is memory.
     groups: [cassandra]
     command: |
-      for word in info tpstats describecluster; do
-        section "$word"
-        nodetool "$word"
-      done
+      command -v nodetool >/dev/null || { echo 'command not found: nodetool' >&2; exit 127; }
+      query() { section "$1"; nodetool "$1"; }
+      if c_has_room 3
+      then together 'query info' 'query tpstats' 'query describecluster'
+      else query info; query tpstats; query describecluster
+      fi
     lane: slow
     java: true
     timeout: 20

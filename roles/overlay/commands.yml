@@ -7,9 +7,9 @@ commands:
       Python asks the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [1, 2]
-    command:
-      legacy: run_python "$(include read_datapath.py)" show 2>/dev/null || show_datapath --show-dp --dump-dp
-      v5: run_python "$(include read_datapath.py)" show 2>/dev/null || show_datapath 'datapath --show' 'datapath --dump'
+    command: |
+      run_python "$(include read_datapath.py)" show 2>/dev/null ||
+        c_either 'show_datapath --show-dp --dump-dp' 'show_datapath "datapath --show" "datapath --dump"'
     lane: slow
     timeout: 25
     cap: 1048576

@@ -177,8 +177,9 @@ commands:
     needs: [tunnel_address, tunnel_peers]
     command: |
       keep_ping_passive
+      choose_ping_interval
       for peer in $tunnel_peers; do
-        probe "$peer" ping -n -q -c 20 -i 0.2 -W 1 -I "$tunnel_address" "$peer" || {
+        probe "$peer" ping -n -q -c 20 -i "$ping_interval" -W 1 -I "$tunnel_address" "$peer" || {
           for _ in 1 2 3; do probe "$peer again" ping -n -q -c 2 -i 0.2 -W 1 -I "$tunnel_address" "$peer" & done
           link=$(ip -4 route get "$peer" | sed -n '/ via /!s/.* dev \([^ ]*\).*/\1/p')
           [ -z "$link" ] || ! command -v arping >/dev/null || probe "$peer arping" arping -c 2 -w 2 -I "$link" "$peer"
@@ -220,10 +221,11 @@ commands:
     needs: [server_addresses, server_payload]
     command: |
       keep_ping_passive
+      choose_ping_interval
       for peer in $server_addresses; do
         {
-          probe "$peer" ping -n -q -M do -s "$server_payload" -c 20 -i 0.2 -W 1 "$peer" ||
-            probe "$peer small" ping -n -q -c 20 -i 0.2 -W 1 "$peer"
+          probe "$peer" ping -n -q -M do -s "$server_payload" -c 20 -i "$ping_interval" -W 1 "$peer" ||
+            probe "$peer small" ping -n -q -c 20 -i "$ping_interval" -W 1 "$peer"
         } &
       done
       wait

@@ -49,8 +49,7 @@ def rendered(value):
     return value if bare else json.dumps(value)
 
 
-def dump(flat, generation="v5"):
-    """`mn-conf dump`: {dotted key: value} as a tree. 2015.06 precedes each key with its origin."""
+def _tree(flat):
     tree = {}
     for name, value in flat.items():
         *way, last = name.split(".")
@@ -58,6 +57,19 @@ def dump(flat, generation="v5"):
         for word in way:
             place = place.setdefault(word, {})
         place[last] = value
+    return tree
+
+
+def stored(flat, generation):
+    """{dotted key: value} as MidoNet keeps it in ZooKeeper. 2015.06 stores what the dump of 5.x prints."""
+    if generation == "legacy":
+        return dump(flat)
+    return json.dumps(_tree(flat), indent=4, separators=(",", " : "), sort_keys=True) + "\n"
+
+
+def dump(flat, generation="v5"):
+    """`mn-conf dump`: {dotted key: value} as a tree. 2015.06 precedes each key with its origin."""
+    tree = _tree(flat)
     if not tree:
         return "{}\n\n"
     lines = []

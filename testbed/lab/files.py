@@ -148,6 +148,8 @@ def configure(host: Host, base: Path) -> None:
     layer.write("/etc/chrony/chrony.conf", _chrony(host))
     for tool in TOOLS.get(host.role, ()):
         layer.link(f"/usr/bin/{tool}", f"/opt/lab/{tool}")
+    if host.role in ("gateway", "compute"):
+        layer.link("/usr/local/bin/python3", "/opt/lab/python3")
     if packages := _packages(host):
         layer.write("/var/lib/dpkg/status", (base / "var/lib/dpkg/status").read_text() + packages)
     if host.role in CONFIGURE:

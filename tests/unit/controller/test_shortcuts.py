@@ -6,6 +6,7 @@ import random
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
@@ -63,7 +64,7 @@ def test_streamed_json_lists_read_the_same(monkeypatch: pytest.MonkeyPatch) -> N
     assert any(len(list(_json.each_object(one))) > 1 for one in lists)
     texts = list(with_damage(lists * 5))
     quickly = list(map(rest_ports.parse, texts))
-    monkeypatch.setattr(_json, "each_object", lambda _text: ())
+    monkeypatch.setattr(_json, "each_object", Mock(side_effect=ValueError))
     assert list(map(rest_ports.parse, texts)) == quickly
 
 

@@ -866,6 +866,7 @@
 - {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.translation, host: a1, item: topology.neutron_copy, at: "", expect: fail, says: "has a gateway in Neutron, but no port", text: "### /neutron/routers\nHTTP/1.1 200 OK\n\n[{\"id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002\",\"gw_port_id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009\"}]\n", and: &linked [{host: a1, item: topology.rest, regex: ['(### /ports\n[^\[]*\[)', '\1{"type":"Router","id":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009","adminStateUp":true,"deviceId":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002"},{"type":"Router","id":"7","peerId":"8","adminStateUp":true,"deviceId":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002"},{"type":"Bridge","id":"8","peerId":"7","adminStateUp":true,"deviceId":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001"},']}]}
+- {check: topology.translation, host: a1, item: topology.neutron_copy, at: "", expect: pass, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"device_owner\":\"network:dhcp\"}]\n", and: *linked}
 - {check: topology.translation, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.disabled, host: a1, item: topology.rest, at: "", expect: warn, says: "network tenant-net is administratively down", replace: ['"name":"tenant-net","adminStateUp":true', '"name":"tenant-net","adminStateUp":false']}

@@ -30,5 +30,6 @@ def test_without_the_earlier_one_there_is_no_condition():
 
 
 def test_every_command_that_starts_java_checks_the_memory():
-    java = re.compile(r"\b(?:mm-[a-z]+|mn-conf|nodetool|show_datapath|path_flows) ")
-    assert [one.id for one in COMMANDS.values() if java.search(" ".join(one.commands.values())) and not one.java] == []
+    java = re.compile(r"\b(?:mm-[a-z]+|mn-conf|nodetool|path_flows) ")
+    texts = {command.id: " ".join(command.commands.values()) for command in COMMANDS.values() if not command.java}
+    assert [name for name, text in texts.items() if java.search(text) and "require_room_for " not in text] == []

@@ -16,10 +16,7 @@ show_datapath() {
     echo 'the openvswitch kernel module is not loaded' >&2
     return 1
   fi
-  if ! c_has_room; then
-    echo "the kernel could not be asked directly, and $((c_free / 1000)) MB of available memory are too little to start mm-dpctl" >&2
-    return 75
-  fi
+  require_room_for mm-dpctl || return
   c_text=$(mm-dpctl --timeout 5 $1 midonet)
   c_code=$?
   [ -z "$c_text" ] || printf '%s\n' "$c_text"

@@ -47,6 +47,14 @@ probe() {
   return "$c_code"
 }
 
+#:: choose_ping_interval
+# choose_ping_interval: set ping_interval, in seconds. Old releases of ping let only root go below 0.2.
+choose_ping_interval() {
+  ping_interval=0.2
+  # shellcheck disable=SC2034  # for the command
+  [ "$(id -u)" != 0 ] || ping_interval=0.05
+}
+
 #:: together
 # together COMMAND…: run the commands concurrently and print their output in order.
 together() {

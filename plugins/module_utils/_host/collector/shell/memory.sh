@@ -22,10 +22,10 @@ c_memory() {
 }
 
 #:: c_has_room
-# c_has_room: test for enough memory to start a JVM.
+# c_has_room [COUNT]: test for enough memory to start a JVM, or so many.
 c_has_room() {
   c_memory
-  [ "$c_free" = 0 ] || [ "$c_free" -ge 300000 ]
+  [ "$c_free" = 0 ] || [ "$c_free" -ge $((300000 * ${1:-1})) ]
 }
 
 #:: c_room
@@ -35,4 +35,12 @@ c_room() {
     c_mark skip "$1" $((c_free / 1000)) >&3
     return 1
   }
+}
+
+#:: require_room_for
+# require_room_for TOOL: c_has_room, or else say why the Java tool is not started and return 75.
+require_room_for() {
+  c_has_room && return
+  echo "$((c_free / 1000)) MB of available memory are too little to start $1" >&2
+  return 75
 }
