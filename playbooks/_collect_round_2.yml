@@ -1,5 +1,5 @@
 ---
-# Run the commands that depend on other hosts, and read the counters again.
+# Run the commands that depend on other hosts, and read the counters again. A run that watches does so first.
 
 - name: Plan round 2
   hosts: localhost:all
@@ -21,6 +21,20 @@
     - name: End the play after the first host
       ansible.builtin.meta: end_play
       when: midonet_planned is success or midonet_planned.record | mandatory('round 2 could not be planned, for the reason above')
+
+- name: Watch
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['watched'] | default([]) or '!all' }}"
+  gather_facts: false
+  any_errors_fatal: false
+  tags: [always]
+  tasks:
+    - name: Sample paths, links and sessions
+      midonet.diagnostics.collect:
+        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
+        watch: true
+      ignore_errors: true
+      register: midonet_watched
+      ignore_unreachable: true
 
 - name: Collect, round 2
   hosts: "{{ midonet_run_hosts | default(midonet_api_group | default('api') ~ ':' ~ midonet_zookeeper_group | default('zookeeper') ~ ':' ~

@@ -3,7 +3,8 @@
 #
 #   ansible-playbook midonet.diagnostics.recheck -i INVENTORY --become -e midonet_record=records/2026-11-22T03-14-07
 #
-# Writes a new record that reuses the data of all other hosts. Exits with 0 if no cause is left.
+# Writes a new record that reuses the data of all other hosts. Exits with 0 if no cause is left. If a cause was a rate or a loss,
+# the hosts are watched first (midonet_minutes).
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml

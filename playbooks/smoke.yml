@@ -1,7 +1,7 @@
 ---
 # After a deployment: one round of commands, every layer checked, JUnit and an exit code.
 #
-#   ansible-playbook midonet.diagnostics.smoke -i INVENTORY
+#   ansible-playbook midonet.diagnostics.smoke -i INVENTORY [-e midonet_wait=300]
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml
@@ -9,6 +9,21 @@
 
 - name: Collect, round 1
   ansible.builtin.import_playbook: _collect_round_1.yml
+
+- name: Wait
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['awaited'] | default([]) or '!all' }}"
+  gather_facts: false
+  any_errors_fatal: false
+  strategy: linear
+  tags: [always]
+  vars:
+    midonet_run_record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
+  tasks:
+    - name: Ask again until the cloud is healthy or the time is up
+      ansible.builtin.include_tasks:
+        file: tasks/ask_again.yml
+        apply: {tags: [always]}
+      loop: "{{ range(hostvars['localhost']['ansible_facts']['midonet_run']['attempts']) | list }}"
 
 - name: Check all layers
   ansible.builtin.import_playbook: _check_layers.yml

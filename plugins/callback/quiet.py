@@ -16,8 +16,8 @@ description:
     banners and no recap.
   - During collection, a counter shows how many hosts have answered and which ones the run is waiting for. Without a terminal it is
     printed every ten seconds.
-  - Ctrl-C ends C(troubleshoot), C(smoke) and C(recheck) with the diagnosis of what was collected so far, and exit code 2.
-    A second Ctrl-C ends the run at once.
+  - Ctrl-C ends C(troubleshoot), C(smoke), C(watch) and C(recheck) with the diagnosis of what was collected so far, and exit
+    code 2. A second Ctrl-C ends the run at once.
   - With C(-v) the results of all tasks are printed too, as JSON, one line each.
 requirements:
   - set as standard output callback in the configuration, V(stdout_callback=midonet.diagnostics.quiet)
@@ -88,9 +88,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._end_play()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
+        if _runs(task, "collect") and task.args.get("again"):
+            return  # a run that waits prints its own lines
         if _runs(task, "collect") and self._run:
             if self._progress is None:
-                self._progress = Progress(self._run["hosts"], self._run["deadline"])
+                self._progress = Progress(self._run["hosts"], self._run["watch_s" if task.args.get("watch") else "deadline"])
             self._progress.asked(host.get_name(), time.monotonic())
         elif _runs(task, "diagnose", "verdict"):
             self._run = {}
@@ -98,9 +100,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def v2_runner_on_ok(self, result: Any) -> None:
         data, host, task = self._receive(result)
-        if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather"):
+        if _runs(task, "record") and data.get("kind") in ("troubleshoot", "smoke", "recheck", "gather", "watch"):
             self._begin_run(dict(data))
-        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked"):
+        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked") and not task.args.get("again"):
             self._states[data["state"]] += 1
         if data.get("verdict"):
             colour = "green" if data["verdict"] == "healthy" else "yellow"

@@ -30,6 +30,7 @@ options:
     type: str
   kind:
     description: The playbook that is running. V(locate) and V(trace) leave out slow commands that say nothing about a VM's traffic.
+      V(watch) leaves out those that start a JVM.
     type: str
   params:
     description: Values for the parameters of O(commands), overriding the record's plan.
@@ -39,6 +40,14 @@ options:
     type: list
     elements: str
     default: []
+  watch:
+    description: Instead of running a round, watch the host for as long as the record's plan says.
+    type: bool
+    default: false
+  again:
+    description: Replace the host's earlier answer.
+    type: bool
+    default: false
   problem:
     description: The reason why there is no record. If set, the task ends the play for its host with this message.
     type: str

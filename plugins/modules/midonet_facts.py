@@ -915,6 +915,26 @@ ansible_facts:
             sent: {description: 'Number of pings sent: full-size ones, or small ones if those all failed.', type: int}
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
+        watch:
+          description: What the playbook watch sampled once a second.
+          type: list
+          elements: dict
+          contains:
+            kind: {description: 'What it is: path, link, process, zookeeper, quorum, session or bgp.', type: str}
+            name: {description: 'The address, interface or program; empty if the host has only one of the kind.', type: str}
+            start_s: {description: 'When sampling began, in seconds since 1970 by the controller''s clock.', type: float}
+            end_s: {description: 'When it ended, likewise.', type: float}
+            samples: {description: Number of samples that gave a result., type: int}
+            bad_samples: {description: Number of those that were bad., type: int}
+            episodes:
+              description: When it was bad.
+              type: list
+              elements: dict
+              contains:
+                start_s: {description: 'When it began, in seconds since 1970 by the controller''s clock.', type: float}
+                end_s: {description: 'When it ended, likewise.', type: float}
+                samples: {description: Number of bad samples in it., type: int}
+                state: {description: 'How it began: lost, down, silent, not_serving, stopped or gone.', type: str}
         about: {description: 'How complete each subsystem''s data is, as in RV(midonet.diagnostics.datapath_info#module:about).',
           type: dict}
       sample:

@@ -23,12 +23,13 @@ options:
       - V(merge) combines O(records), which can be directories or tar archives. If a host is in several, the most complete answer wins,
         then the latest.
       - V(plan) chooses the peers and servers that each host probes in round 2.
+      - V(wait) diagnoses the answers so far of a run with C(midonet_wait), pauses, and returns the hosts to query again.
       - V(close) marks the run as finished.
     type: str
-    choices: [open, reopen, recheck, merge, plan, close]
+    choices: [open, reopen, recheck, merge, plan, wait, close]
     default: open
   record:
-    description: The record to plan or to close.
+    description: The record to plan, wait for or close.
     type: path
   records:
     description: The records to merge. Defaults to the variable C(midonet_records).
@@ -38,7 +39,7 @@ options:
   kind:
     description: The kind of run; V(role) for a role used alone, V(plan) to print what would be run.
     type: str
-    choices: [troubleshoot, smoke, gather, plan, role, locate, trace]
+    choices: [troubleshoot, smoke, watch, gather, plan, role, locate, trace]
     default: troubleshoot
   roles:
     description: The roles whose checks are evaluated. By default, the run's options decide.
@@ -91,6 +92,17 @@ deadline:
   returned: when a record was opened to ask hosts
   type: float
   sample: 30
+watch_s:
+  description: Seconds for which each host will be watched; 0 without a watch.
+  returned: when a record was opened to ask hosts
+  type: int
+  sample: 600
+ask:
+  description: The hosts to query again; empty when the cloud is healthy or the time is up.
+  returned: with O(state=wait)
+  type: list
+  elements: str
+  sample: [compute2]
 problem:
   description: Why it could not be opened, in one line. Pass it to M(midonet.diagnostics.collect), which then fails the play.
   returned: when it could not be opened and the task runs once for all hosts

@@ -67,6 +67,7 @@ checks:
     label: agents restarting
     asserts: The agent is not in a restart loop.
     layer: simulation
+    rate: true
     effect: true
     guide: [G22]
     groups: [compute, gateway]

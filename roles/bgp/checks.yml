@@ -67,6 +67,7 @@ checks:
     label: no traffic from outside
     asserts: When packets leave by the uplinks, others come back.
     layer: topology
+    rate: true
     effect: true
     subjects: fleet.outside
     subject: {kind: outside}
@@ -342,6 +343,7 @@ checks:
     label: flapping BGP sessions
     asserts: The BGP session is stable.
     layer: topology
+    rate: true
     effect: true
     guide: [G42]
     subjects: fleet.bgp_peers
@@ -484,3 +486,23 @@ checks:
     remedy: Restore the BGP sessions on {without}.
     proof:
       look_for: sessions that are not established
+
+  - id: bgp.watch.session
+    label: BGP sessions that drop
+    asserts: BGP sessions stay up throughout a watch.
+    layer: topology
+    rate: true
+    essential: true
+    subjects: fleet.watched
+    subject: {kind: peer, name: name, key: name}
+    where: kind == 'bgp'
+    none_reason: no BGP session was up during the watch
+    skip_when: not ever_good
+    skip_reason: the session was never up, which is a state that other checks report
+    fails_when: times > 0
+    message: "The BGP session of {host} with {name} drops {pattern}{meanwhile}"
+    remedy:
+      - when: "'link' in alongside"
+        text: A link went down at the same moments. Check it first.
+      - Read the reason for the last reset on {host} and on the router {name}, and that router's log for those times.
+    proof: {output: underlay.watch}

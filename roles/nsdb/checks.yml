@@ -58,6 +58,7 @@ checks:
     label: unstable NSDB sessions
     asserts: The ZooKeeper session is stable.
     layer: simulation
+    rate: true
     effect: true
     guide: [G54]
     groups: [compute, gateway, api]
@@ -92,3 +93,24 @@ checks:
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: *unconnected
     proof: {output: nsdb.cassandra_connect, line: '{result}'}
+
+  - id: nsdb.watch.session
+    label: ZooKeeper connections that drop
+    asserts: Clients stay connected to ZooKeeper throughout a watch.
+    layer: simulation
+    rate: true
+    essential: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: host}
+    where: kind == 'session'
+    none_reason: no client of ZooKeeper was watched
+    skip_when: not ever_good
+    skip_reason: the host was never connected, which is a state that other checks report
+    fails_when: times > 0
+    message: "{host} loses its connection to ZooKeeper {pattern}{meanwhile}"
+    remedy:
+      - when: "'zookeeper' in alongside or 'quorum' in alongside"
+        text: A ZooKeeper server failed at the same moments. Check it first.
+      - Read the log of the agent or API on {host} for those times, and check for firewalls that reset connections to ZooKeeper.
+    proof: {run: 'ss -tn state established', output: underlay.watch}

@@ -212,6 +212,7 @@ checks:
     label: lost upcalls
     asserts: Packets without a flow reach the agent.
     layer: overlay
+    rate: true
     effect: true
     guide: [G17]
     groups: [compute, gateway]
@@ -304,6 +305,7 @@ checks:
     label: tunnel errors
     asserts: The tunnel port has no errors.
     layer: overlay
+    rate: true
     effect: true
     guide: [G16]
     subjects: fleet.tunnel_ports
@@ -323,6 +325,7 @@ checks:
     label: tunnel drops
     asserts: The tunnel port drops no packets.
     layer: overlay
+    rate: true
     effect: true
     guide: [G16]
     subjects: fleet.tunnel_ports
@@ -346,6 +349,7 @@ checks:
     label: one-way tunnels
     asserts: A host that sends tunnel traffic also receives some.
     layer: overlay
+    rate: true
     effect: true
     guide: [G16]
     subjects: fleet.tunnel_ports
@@ -364,6 +368,7 @@ checks:
     label: broken tunnels
     asserts: Tunnel packets arrive at the host they are sent to.
     layer: overlay
+    rate: true
     effect: true
     guide: [G16]
     subjects: fleet.tunnel_traffic
@@ -400,6 +405,7 @@ checks:
     label: large tunnel packets lost
     asserts: Large tunnel packets arrive as well as small ones.
     layer: overlay
+    rate: true
     effect: true
     guide: [G20]
     subjects: fleet.tunnel_traffic

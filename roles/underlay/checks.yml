@@ -46,6 +46,7 @@ checks:
     label: link errors
     asserts: The error counters of interfaces in use are not rising.
     layer: underlay
+    rate: true
     effect: true
     guide: [G01]
     subjects: fleet.used_links
@@ -64,6 +65,7 @@ checks:
     label: interface drops
     asserts: Interfaces in use drop no packets for lack of buffer space.
     layer: underlay
+    rate: true
     effect: true
     guide: [G01]
     subjects: fleet.used_links
@@ -106,6 +108,7 @@ checks:
     label: flapping links
     asserts: Network cards in use are not flapping.
     layer: underlay
+    rate: true
     guide: [G01]
     subjects: fleet.cards
     subject: {kind: link, name: name}
@@ -193,6 +196,7 @@ checks:
     label: throttled links
     asserts: No queueing discipline impairs or throttles an interface in use.
     layer: underlay
+    rate: true
     subjects: fleet.used_links
     subject: {kind: link, name: name}
     skip_when: known(name) and not known(qdisc)
@@ -409,6 +413,7 @@ checks:
     label: reverse path drops
     asserts: The reverse path filter drops no traffic.
     layer: underlay
+    rate: true
     subjects: facts.stack
     subject: {kind: host}
     skip_when: known(counters) and not known(delta)
@@ -462,6 +467,7 @@ checks:
     label: pings lost
     asserts: Tunnel peers answer pings.
     layer: underlay
+    rate: true
     effect: true
     essential: true
     guide: [G04, G23]
@@ -489,6 +495,7 @@ checks:
     label: slow or lossy paths
     asserts: Pings between tunnel peers show no unusual loss or delay.
     layer: underlay
+    rate: true
     effect: true
     guide: [G04]
     subjects: fleet.tunnel_pairs
@@ -515,6 +522,7 @@ checks:
     label: duplicated packets
     asserts: Each ping between tunnel peers is answered only once.
     layer: underlay
+    rate: true
     effect: true
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
@@ -538,6 +546,7 @@ checks:
     label: lossy paths to servers
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
     layer: underlay
+    rate: true
     effect: true
     guide: [G04]
     subjects: fleet.server_paths
@@ -800,6 +809,7 @@ checks:
     label: reassembly failures
     asserts: Fragmented packets are reassembled.
     layer: underlay
+    rate: true
     effect: true
     subjects: facts.stack
     subject: {kind: host}
@@ -820,6 +830,7 @@ checks:
     label: discarded packets
     asserts: No counter of discarded packets grows beside real traffic.
     layer: underlay
+    rate: true
     effect: true
     subjects: fleet.discards
     subject: {kind: counter, name: counter, key: counter}
@@ -1082,6 +1093,7 @@ checks:
     label: hosts short of CPU
     asserts: The host gets enough CPU time, and no CPU is saturated by packet processing.
     layer: underlay
+    rate: true
     subjects: facts.processors
     subject: {kind: host}
     skip_when: not known(delta)
@@ -1102,6 +1114,7 @@ checks:
     label: busy disks
     asserts: I/O wait is low.
     layer: underlay
+    rate: true
     subjects: facts.processors
     subject: {kind: host}
     skip_when: not known(delta)
@@ -1125,3 +1138,87 @@ checks:
     message: "all {count} CPUs are busy ({delta.user_ratio + delta.system_ratio:.0%})"
     remedy: Find the busy programs on {host} (`top`). Move them away, or reserve CPUs for MidoNet's services.
     proof: {run: vmstat 1 3}
+
+  - id: underlay.watch.link
+    label: links that come and go
+    asserts: Links in use keep their carrier throughout a watch.
+    layer: underlay
+    rate: true
+    essential: true
+    subjects: fleet.watched
+    subject: {kind: link, name: name}
+    where: kind == 'link'
+    none_reason: no link was watched
+    skip_when: not ever_good
+    skip_reason: the link was down throughout, which is a state that other checks report
+    fails_when: times > 0
+    message: "{name} on {host} goes down {pattern}{meanwhile}"
+    remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. If the kernel log shows no lost link, look for a job that resets it.
+    proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
+
+  - id: underlay.watch.host
+    label: hosts that drop off the network
+    asserts: No host loses several others at once during a watch.
+    layer: underlay
+    rate: true
+    essential: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: host}
+    where: kind == 'host'
+    none_reason: no pings were sent during the watch
+    skip_when: not ever_good
+    skip_reason: the host was cut off throughout, which is a state that other checks report
+    fails_when: times > 0
+    message: "{host} drops off the network {pattern}{meanwhile}"
+    remedy:
+      - when: "'link' in alongside"
+        text: A link went down at the same moments. Check it first, then the switch port of {host}.
+      - >-
+        Its links stayed up. Look for what runs on {host} at those times, such as a job that reloads its firewall or network
+        (`systemctl list-timers`, cron), and read the log of its switch port.
+    proof: {run: 'systemctl list-timers --all', output: underlay.watch}
+
+  - id: underlay.watch.path
+    label: paths that come and go
+    asserts: Pings between hosts are answered throughout a watch.
+    layer: underlay
+    rate: true
+    essential: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: pair, name: name, peer: peer}
+    where: kind == 'path'
+    none_reason: no pings were sent during the watch
+    skip_when: not ever_good
+    skip_reason: no ping was answered, which is a state that other checks report
+    fails_when: longest >= limit('underlay_watch_bad_in_a_row') or (times >= 3 and bad_ratio >= limit('underlay_watch_loss_ratio'))
+    message: "{label} are lost {pattern}{meanwhile}"
+    remedy:
+      - when: "'link' in alongside"
+        text: A link went down at the same moments. Check it first, then the switches and routers between {host} and {name}.
+      - Read the logs and counters of the switches and routers between {host} and {name} for those times.
+    proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
+
+  - id: underlay.watch.process
+    label: processes that pause or end
+    asserts: MidoNet's processes and Cassandra keep running throughout a watch.
+    layer: simulation
+    rate: true
+    essential: true
+    subjects: fleet.watched
+    subject: {kind: process, name: name}
+    where: kind == 'process'
+    none_reason: no such process ran during the watch
+    skip_when: not ever_good
+    skip_reason: the process never ran, which is a state that other checks report
+    fails_when: times > 0
+    message:
+      - when: state == 'stopped'
+        text: "{name} on {host} is suspended {pattern}{meanwhile}"
+      - "{name} on {host} ends or restarts: it is gone {pattern}{meanwhile}"
+    remedy:
+      - when: state == 'stopped'
+        text: Find what sends SIGSTOP to {name} on {host}, such as a backup job, a debugger or a CPU limiter.
+      - Read the log of {name} and the kernel log on {host} for those times.
+    proof: {run: 'ps -C java -o pid,stat,lstart', output: underlay.watch}

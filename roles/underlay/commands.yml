@@ -234,6 +234,18 @@ commands:
     cap: 65536
     redact: table
 
+  - id: underlay.watch
+    describes: >-
+      Only in a watch: once a second, a ping to each peer and server, the carrier of the links in use, the state of MidoNet's processes,
+      ZooKeeper's answer to "srvr", and the connections to ZooKeeper and BGP peers.
+    rounds: [3]
+    needs: [watch_seconds, watch_groups, watch_address, watch_peers, watch_servers, watch_links, watch_zookeeper_ports]
+    script: watch.sh
+    priority: normal
+    timeout: 35
+    cap: 131072
+    redact: table
+
   # After the pings, so that the second sample counts what the host dropped of them.
   - id: underlay.activity
     describes: CPU, network stack and carrier change counters, sampled twice.

@@ -42,6 +42,7 @@ checks:
     label: ZooKeeper unresponsive
     asserts: ZooKeeper answers ruok with imok.
     layer: simulation
+    rate: true
     effect: true
     guide: [G43]
     groups: [zookeeper]
@@ -231,6 +232,7 @@ checks:
     label: ZooKeeper backlog
     asserts: ZooKeeper has few outstanding requests.
     layer: simulation
+    rate: true
     effect: true
     guide: [G44]
     groups: [zookeeper]
@@ -269,6 +271,7 @@ checks:
     label: ZooKeeper slow
     asserts: ZooKeeper responds quickly.
     layer: simulation
+    rate: true
     effect: true
     guide: [G44]
     groups: [zookeeper]
@@ -396,3 +399,41 @@ checks:
       - ZooKeeper's data disk {mount} is {used_ratio:.0%} full
     remedy: Purge old snapshots on {host} with `zkCleanup.sh -n 3` (never delete the newest by hand), then start ZooKeeper if it has stopped.
     proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}
+
+  - id: zookeeper.watch.answers
+    label: ZooKeeper servers that pause
+    asserts: ZooKeeper answers within a second throughout a watch.
+    layer: simulation
+    rate: true
+    essential: true
+    subjects: fleet.watched
+    subject: {kind: server}
+    where: kind == 'zookeeper'
+    none_reason: no ZooKeeper server was watched
+    skip_when: not ever_good
+    skip_reason: the server never answered, which is a state that other checks report
+    fails_when: longest >= limit('zookeeper_watch_bad_in_a_row')
+    message: "ZooKeeper on {host} stops answering {pattern}{meanwhile}"
+    remedy: On {host}, look for long garbage collections, slow writes to the transaction log, swapping, snapshots of the machine or restarts at those times.
+    proof: {run: 'grep -iE "fsync|pause|shutdown" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+
+  - id: zookeeper.watch.serving
+    label: ZooKeeper servers that lose the quorum
+    asserts: ZooKeeper stays in its quorum throughout a watch.
+    layer: simulation
+    rate: true
+    essential: true
+    effect: true
+    subjects: fleet.watched
+    subject: {kind: server}
+    where: kind == 'quorum'
+    none_reason: no ZooKeeper server was watched
+    skip_when: not ever_good
+    skip_reason: the server never served, which is a state that other checks report
+    fails_when: times > 0
+    message: "ZooKeeper on {host} stops serving {pattern}{meanwhile}"
+    remedy:
+      - when: "'zookeeper' in alongside"
+        text: A ZooKeeper server stopped answering at the same moments. Check it first.
+      - Read ZooKeeper's log on {host} and on the leader for those times, to see which server left the quorum first.
+    proof: {run: 'grep -E "LOOKING|LEADING|FOLLOWING" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}

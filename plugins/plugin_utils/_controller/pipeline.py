@@ -18,7 +18,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -29,6 +29,7 @@ from .analysis.material import gather_material
 from .analysis.reports import write_reports
 from .analysis.results import certain_causes, results_by_role
 from .analysis.rules import Rules, collection_checks, limits_of, parts_of, roles, roles_of
+from .host_facts import facts_of
 from .model import Finding
 from .record.findings import CheckResults
 from .record.record import Record, RecordError
@@ -39,7 +40,7 @@ from .report.types import Threshold
 from .speed.garbage import without_garbage_collection
 from .speed.json_stream import json_pieces
 
-__all__ = ["Plan", "collection_checks", "compare", "diagnose", "evaluate", "every_finding", "parts_of", "plan", "render", "roles"]
+__all__ = ["Plan", "collection_checks", "compare", "diagnose", "evaluate", "every_finding", "parts_of", "plan", "render", "roles", "seconds_watched"]
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
@@ -50,6 +51,7 @@ class Plan(NamedTuple):
 
     params: Mapping[str, Mapping[str, Any]]
     certain: Sequence[str] = ()
+    watch: Mapping[str, Mapping[str, Any]] | None = None  # like params, if the run watches
 
 
 @without_garbage_collection()
@@ -68,11 +70,14 @@ def plan(record: Record, servers: Record | None = None, prepared: Path | None = 
     facts = LoadedFacts(record, checks, prepared)
     params = {}
     certain = []
+    watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
         params = fleet.plan_whole(facts.hosts)
+        if record.manifest.get("watch_s"):
+            watch = fleet.plan_watch(facts.hosts)
         if checks:
             certain = certain_causes(checks, facts, rules)
-    return Plan(params, certain)
+    return Plan(params, certain, watch)
 
 
 def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -> Plan:
@@ -150,6 +155,16 @@ def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dic
         after.write_json("comparison.json", result)
         after.write_text("comparison.html", comparison_html(result))
     return result
+
+
+def seconds_watched(record: Record, hosts: Iterable[str]) -> int:
+    """For how long all of these hosts were sampled, without the breaks between calls; 0 if one of them was not."""
+
+    def seconds_of(host: str) -> int:
+        all_series = facts_of(record, host)["watch"] or ()
+        return max((series["samples"] for series in all_series), default=0)
+
+    return min(map(seconds_of, hosts), default=0)
 
 
 def _comparison_side(record: Record) -> Side:

@@ -143,3 +143,11 @@ argument_specs:
         default: 0.2
         description: Share of CPU time in I/O wait or steal that can explain a slow service. Ranges from 0 to 1; twice as
           much steal causes a warning. Must be a number.
+      underlay_watch_bad_in_a_row:
+        type: raw
+        default: 2
+        description: During a watch, a path fails if it loses this many pings in a row, one a second. Must be a number.
+      underlay_watch_loss_ratio:
+        type: raw
+        default: 0.02
+        description: It also fails if it loses at least three pings and this share of all. Must be a number.

@@ -28,3 +28,5 @@ zookeeper_log_recent_s: 300
 
 # The session timeout that agents ask for, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s by default.
 zookeeper_session_timeout_ms: 30000
+# During a watch, a server fails if it leaves this many requests in a row unanswered for a second.
+zookeeper_watch_bad_in_a_row: 2

@@ -68,3 +68,8 @@ argument_specs:
         default: 30000
         description: 'The session timeout that agents ask for, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s
           by default. Must be a number.'
+      zookeeper_watch_bad_in_a_row:
+        type: raw
+        default: 2
+        description: During a watch, a server fails if it leaves this many requests in a row unanswered for a second. Must
+          be a number.

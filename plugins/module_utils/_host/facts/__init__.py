@@ -64,6 +64,7 @@ from .stack import Stack
 from .topology import Topology
 from .tunnels import Tunnels
 from .upcalls import Upcalls
+from .watch import Series
 from .zookeeper import Zookeeper
 
 State = Literal["known", "partial", "unknown", "not_applicable"]
@@ -132,6 +133,7 @@ class HostFacts(TypedDict):
     topology: Topology | None
     probes: Probes | None
     server_pings: Annotated[list[ServerPing] | None, "Pings to a sample of the servers, in the second round."]
+    watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 
 
 # Builders by name. Each is imported explicitly above, because Ansible only ships modules that it finds in imports.

@@ -146,6 +146,11 @@ class Evidence:
             return False
         return bool(output.truncated) or output.state in _UNFINISHED
 
+    def rounds_of(self, command_id: str) -> List[int]:
+        """The rounds that have an output of the command, in order."""
+        self.command_ids.add(command_id)
+        return sorted(round_number for item, round_number in self._outputs if item == command_id)
+
     def seconds_between(self, command_id: str) -> Optional[float]:
         """Seconds from a command's first to its second sample by the host's own clock; None when not known or not positive."""
         first = self._outputs.get((command_id, 1))

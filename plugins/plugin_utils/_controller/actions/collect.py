@@ -9,7 +9,9 @@ from __future__ import annotations
 
 import contextlib
 import fnmatch
+import math
 import secrets
+import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
@@ -17,6 +19,7 @@ from typing import Any
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
+from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
 from .. import pipeline
 from ..commands import CommandError, select
 from ..record.names import safe_name
@@ -24,7 +27,7 @@ from ..record.record import AnswerState, Record, RecordError
 from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..speed.prepared import prepare
-from . import common, layers
+from . import common, layers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .errors import UserError, one_line
@@ -104,11 +107,13 @@ class ActionModule(HostAction):
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
         record = Record.for_writing(str(arguments["record"]))
 
-        if round_number > 1:
+        if round_number > 1 or arguments.get("watch"):
             earlier = record.host(host)
             if not earlier.rounds:
                 # It did not answer in round 1: don't wait for its deadline a second time.
                 return _task_result(earlier.state, earlier.reason)
+        if arguments.get("watch"):
+            return self._watch(record, groups, options, task_vars)
 
         params = arguments.get("params") or _planned_params(record, host, round_number)
         commands = self._choose_commands(arguments, options, groups, round_number, params)
@@ -123,12 +128,41 @@ class ActionModule(HostAction):
         if commands or skipped:
             outputs = [*redacted.outputs, *skipped]
             try:
+                if arguments.get("again"):
+                    record.forget_answer(host)
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs, answer.clock, answer.generation)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
         if len(common.play_hosts(task_vars)) > LARGE_FLEET:
             _prepare_facts(record, host, groups, round_number)
         return _task_result(redacted.state, redacted.reason, asked=len(commands), answered=answer.count_finished())
+
+    def _watch(self, record: Record, groups: list[str], options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Watch the host for the planned time, and save each call's answer as soon as it is in."""
+        host = str(task_vars["inventory_hostname"])
+        plan = record.read_json(watch.PLAN_FILE) or {}
+        params = plan.get("hosts", {}).get(host)
+        commands = [command for command in common.commands_of_run(options) if command.id == WATCH_COMMAND]
+        if not params or not commands:
+            return _task_result("complete", "")
+        patient = {**options, "host_deadline": options["host_deadline"] + watch.CALL_S}
+        end = time.monotonic() + plan["seconds"]
+        for round_number in range(watch.FIRST_ROUND, watch.FIRST_ROUND + math.ceil(plan["seconds"] / watch.CALL_S)):
+            started = time.monotonic()
+            seconds = min(watch.CALL_S, math.ceil(end - started))
+            if seconds < 1:
+                break
+            answer = ask(self, task_vars, host, commands, round_number, {**params, "watch_seconds": seconds}, patient)
+            redacted = _redact(answer, commands, options)
+            outputs = redacted.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=redacted.reason or "no answer"),)
+            try:
+                record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs)
+            except RecordError as error:
+                return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=1)
+            if not options["replay"]:  # after a call that failed at once, try again when it would have ended
+                time.sleep(max(0, started + seconds - time.monotonic()))
+        entry = record.host(host)
+        return _task_result(entry.state, entry.reason, asked=1, answered=int(entry.state == "complete"))
 
     def _choose_commands(
         self, arguments: Mapping[str, Any], options: Mapping[str, Any], groups: list[str], round_number: int, params: Mapping[str, Any]
@@ -173,6 +207,8 @@ def _prepare_facts(record: Record, host: str, groups: list[str], round_number: i
 
 def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
+    if kind == "watch":
+        return without_java(commands)
     changes_by_id = _ADAPTED.get(kind)
     if not changes_by_id:
         return commands
@@ -182,6 +218,12 @@ def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
         if changes is not None:
             adapted.append(replace(command, **changes))
     return sorted(adapted, key=lambda command: command.id != "overlay.path")
+
+
+def without_java(commands: list[Command]) -> list[Command]:
+    """The commands that start no JVM, and do not depend on one that does."""
+    left_out = {command.id for command in commands if command.java}
+    return [command for command in commands if left_out.isdisjoint((command.id, command.after))]
 
 
 def spare_the_api(commands: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:

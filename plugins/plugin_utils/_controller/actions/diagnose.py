@@ -70,11 +70,12 @@ class ActionModule(FleetAction):
         }
 
     def _report_fixes(self, record: Record) -> str:
-        """Print the causes fixed since the rechecked record, and return a one-line summary."""
+        """Print the causes that are gone since the rechecked record, and return a one-line summary."""
         before = common.open_record(record.manifest["recheck"]["record"])
         before.manifest["judged_by"] = record.manifest["judged_by"]
-        fixed, changes_line = changes(common.as_user_error(lambda: pipeline.compare(before, record)))
-        self.say("".join(f"{t('word.fixed'):<7} {title}\n" for title in fixed))
+        compared = common.as_user_error(lambda: pipeline.compare(before, record))
+        lines, changes_line = changes(compared, pipeline.seconds_watched(record, record.manifest["recheck"]["hosts"]))
+        self.say("".join(f"{line}\n" for line in lines))
         return changes_line
 
 

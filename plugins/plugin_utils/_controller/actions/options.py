@@ -91,6 +91,16 @@ def _seconds(value: Any) -> float:
     return number
 
 
+def _minutes(value: Any) -> float:
+    try:
+        number = float(_text(value))
+    except ValueError:
+        number = math.nan
+    if not 0.05 <= number <= 120:
+        raise _InvalidValue("a number of minutes from 0.05 to 120")
+    return number
+
+
 def _optional_integer(low: int, high: int, what: str) -> Callable[[Any], int | None]:
     """A reader for a whole number from `low` to `high`; an empty value becomes None."""
 
@@ -191,6 +201,10 @@ OPTIONS: dict[str, Option] = {
         Option("midonet_records", _paths, [], "The records to merge, as directories or tar archives."),
         Option("midonet_before", _path, "", "The earlier record to compare."),
         Option("midonet_after", _path, "", "The later record to compare."),
+        Option("midonet_minutes", _minutes, None, "How long to watch; 10 for watch, and for recheck as long as its causes need."),
+        Option(
+            "midonet_wait", _optional_integer(0, 7200, "a number of seconds"), None, "How long smoke waits for the cloud to be healthy."
+        ),
         Option("midonet_vm", _text, "", "The VM to locate, by address, port, MAC address, tap or name."),
         Option("midonet_from", _text, "", "The source VM of a trace, or external."),
         Option("midonet_to", _text, "", "The destination VM of a trace (see midonet_vm), external, dhcp or metadata."),

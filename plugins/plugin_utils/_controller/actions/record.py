@@ -12,6 +12,7 @@ import json
 import secrets
 import subprocess
 import tempfile
+import time
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timezone
@@ -34,7 +35,7 @@ from ..record.names import safe_name
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
 from ..texts import count, t
-from . import common, display
+from . import common, display, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -64,6 +65,7 @@ class ActionModule(FleetAction):
             "recheck": self._recheck,
             "merge": self._merge,
             "plan": self._plan,
+            "wait": self._wait,
             "close": self._close,
         }
         if state not in states:
@@ -94,6 +96,10 @@ class ActionModule(FleetAction):
         refuse_unused_tools(kind, options, settings.extra_vars)
         if kind in ("locate", "trace"):
             vm_names(kind, options)  # only to validate them
+        timing = _timing(kind, settings, len(hosts), task_vars)
+        if "wait" in timing:
+            # Hosts are asked at different times on purpose.
+            rules["limits"]["report_evidence_apart_s"] = _FOR_EVER_S
 
         now = datetime.now(timezone.utc)
         record_dir = public.record_dir(options["record_dir"])
@@ -104,6 +110,7 @@ class ActionModule(FleetAction):
             "started": _timestamp(now),
             "finished": None,
             **rules,
+            **timing,
             "given": command_line_options(settings.extra_vars),
             "last_healthy": last_healthy(record_dir),
             "left_out": len(hosts_left_out(task_vars, options, hosts)),
@@ -120,7 +127,11 @@ class ActionModule(FleetAction):
         elif kind == "gather":
             host_patterns = hosts if options["slice"] else common.group_names(options).values()
             result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)
-        return {**result, "kind": kind, "deadline": options["host_deadline"]}
+        elif kind == "watch":
+            result["ansible_facts"]["midonet_run"]["watched"] = list(hosts)
+        elif "wait" in timing:
+            result["ansible_facts"]["midonet_run"].update(awaited=list(hosts), attempts=waiting.ATTEMPTS + 1)
+        return {**result, "kind": kind, "deadline": options["host_deadline"], "watch_s": timing.get("watch_s", 0)}
 
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
@@ -151,11 +162,14 @@ class ActionModule(FleetAction):
         before = record_named(settings.options)
         rules = self._rules_for(settings, before)
         before.manifest["judged_by"] = rules
-        affected = recheck.hosts_to_ask(common.as_user_error(lambda: pipeline.diagnose(before)))
+        diagnosis = common.as_user_error(lambda: pipeline.diagnose(before))
+        affected = recheck.hosts_to_ask(diagnosis)
         hosts = sorted(affected & set(hosts_of_run(task_vars, settings.options, settings.extra_vars, arguments)))
         if not hosts:
             why = "none of the affected hosts is in this run" if affected else "it has no causes: run troubleshoot"
             raise UserError(f"there is nothing to recheck in {before.path}: {why}")
+        minutes = settings.options["minutes"]
+        watch_s = round(minutes * 60) if minutes else recheck.seconds_to_watch(diagnosis)
         now = datetime.now(timezone.utc)
         directory = self._with_room(public.record_dir(settings.options["record_dir"]), len(before.hosts()))
         path = free_path(directory, now)
@@ -171,6 +185,7 @@ class ActionModule(FleetAction):
                 "secrets": None,  # new secrets are not numbered yet
                 "given": command_line_options(settings.extra_vars),
                 "recheck": {"record": str(before.path.resolve()), "hosts": hosts},
+                "watch_s": watch_s,
             }
         )
         commands = common.commands_of_run(settings.options)
@@ -180,7 +195,8 @@ class ActionModule(FleetAction):
         self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left_out)))
         result = _result(path, len(hosts))
         result["ansible_facts"]["midonet_run"]["hosts"] = hosts
-        return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"]}
+        result["ansible_facts"]["midonet_run"]["watched"] = hosts if watch_s else []
+        return {**result, "kind": "recheck", "deadline": settings.options["host_deadline"], "watch_s": watch_s}
 
     def _anonymise(self, record: Record, rules: dict[str, Any], directory: Path) -> tuple[Record, dict[str, Any]]:
         """Return an anonymised copy and its rules. The aliases are saved next to it."""
@@ -246,6 +262,8 @@ class ActionModule(FleetAction):
         plan = pipeline.plan(record, servers, common.prepared_facts(1))
         for title in plan.certain[:_MAX_NOTES]:
             self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
+        if plan.watch:
+            self._plan_watch(record, plan.watch, task_vars)
         # A trace only watches, unless probes were asked for.
         only_watches = "path" in record.manifest and not record.manifest.get("probe")
         probes = {} if only_watches else plan.params
@@ -257,6 +275,33 @@ class ActionModule(FleetAction):
                 record.write_json(f"plan/params/{safe_name(host)}.json", params)
                 hosts_with_params += bool(params)
         return {"record": str(record.path), "hosts": hosts_with_params}
+
+    def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]) -> None:
+        """Keep the parameters of the watch, and say how long it will take."""
+        seconds = record.manifest["watch_s"]
+        hosts = len(record.manifest.get("recheck", {}).get("hosts") or record.hosts())
+        common.as_user_error(lambda: record.write_json(watch.PLAN_FILE, {"seconds": seconds, "hosts": params}))
+        turns = watch.turns(hosts, task_vars)
+        self.note(t("watch.turns" if turns > 1 else "watch.plan", n=hosts, seconds=seconds, turns=turns), "watch")
+
+    def _wait(self, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Diagnose the answers so far. Returns the hosts to ask again after a pause: none when all is healthy or the time is up."""
+        record = common.open_record(arguments.get("record"))
+        state = record.manifest["wait"]
+        elapsed_s = round(time.time() - state["since_s"])
+        diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+        hosts = waiting.hosts_to_ask(record, diagnosis)
+        up_s = waiting.times_up(record, diagnosis, state["up_s"], elapsed_s)
+        common.as_user_error(lambda: record.update_manifest({"wait": {**state, "up_s": up_s, "attempts": state["attempts"] + 1}}))
+
+        left_s = state["limit_s"] - elapsed_s
+        if not hosts or left_s <= 0:
+            self.note(t("wait.time_up" if hosts else "wait.healthy", elapsed=elapsed_s, parts=waiting.summary(up_s)), "wait")
+            return {"record": str(record.path), "ask": []}
+        line = t("wait.line", elapsed=elapsed_s, limit=state["limit_s"], hosts=plain.hosts(hosts), reason=waiting.reason(diagnosis))
+        self.note(line, "wait")
+        time.sleep(waiting.pause_s(left_s, state["attempts"]))
+        return {"record": str(record.path), "ask": hosts}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Mark the run as finished in the manifest."""
@@ -272,6 +317,20 @@ class ActionModule(FleetAction):
         if arguments.get("tell"):
             self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
+
+
+def _timing(kind: str, settings: Settings, hosts: int, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """The manifest's entries for a run that watches or waits. Raises UserError if such an option is given to another playbook."""
+    for name, playbooks in (("midonet_minutes", ("watch", "recheck")), ("midonet_wait", ("smoke",))):
+        if name in settings.extra_vars and kind not in playbooks:
+            raise UserError(f"{name} only works with {' and '.join(playbooks)}")
+    options = settings.options
+    if kind == "watch":
+        total_s = round(options["minutes"] * 60) if options["minutes"] else watch.DEFAULT_S
+        return {"watch_s": watch.seconds_per_host(total_s, hosts, task_vars)}
+    if kind == "smoke" and options["wait"]:
+        return {"wait": {"since_s": time.time(), "limit_s": options["wait"], "attempts": 0, "up_s": {}}}
+    return {}
 
 
 def _is_in_default_directory(record: Record) -> bool:

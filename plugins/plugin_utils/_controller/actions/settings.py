@@ -45,7 +45,7 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Mapping[str, Any]) -> l
 
 # Options that select records and only apply to one run.
 _SINGLE_RUN_OPTIONS = (
-    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan")),
+    *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "plan", "minutes", "wait")),
     public.SECRET,
 )
 

@@ -18,6 +18,8 @@ from ..fleet.topology.vms import bound_vms
 from ..model import Vm, crash_text
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
+from ..report import timeline
+from ..report.types import TimelineRow
 from ..speed.batches import batches
 from .rules import Rules, parts_of
 
@@ -35,12 +37,14 @@ class HostOverview:
     crashes  one line for each subsystem whose facts crashed our own code
     unread   what could not be read of the record
     vms      the fields of each model.Vm
+    timeline what came and went during a watch
     """
 
     known: dict[str, dict[str, Any]]
     crashes: list[str]
     unread: list[str]
     vms: Sequence[Sequence[Any]]
+    timeline: list[TimelineRow]
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -93,13 +97,22 @@ class LoadedFacts:
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
         known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
-        return HostOverview(known, list(self._crashes()), record.problems, self._vms())
+        return HostOverview(known, list(self._crashes()), record.problems, self._vms(), self._timeline())
 
     def _vms(self) -> list[Vm]:
         try:
             return bound_vms(self.hosts)
         except Exception as error:  # the causes hold without them
             self.errors.append(f"listing the VMs: {crash_text(error)}")
+            return []
+
+    def _timeline(self) -> list[TimelineRow]:
+        if not any(host.state("watch") in ("known", "partial") for host in self.hosts):
+            return []
+        try:
+            return timeline.rows(fleet.watched(self.hosts))
+        except Exception as error:  # the findings do not depend on it
+            self.errors.append(f"the timeline: {crash_text(error)}")
             return []
 
     def _crashes(self) -> Iterator[str]:

@@ -27,7 +27,7 @@ from .rules import Rules, roles_of
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
-_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather")
+_KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "watch")
 
 
 class _AllResults:
@@ -98,6 +98,7 @@ def gather_material(record: Record) -> Material:
         asserts=results.asserts,
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
+        timeline=overview.timeline,
         uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
     )
     return _with_run_details(material, record, rules)
@@ -155,6 +156,7 @@ def _with_run_details(material: Material, record: Record, rules: Rules) -> Mater
         kind=kind,
         version=as_text(as_dict(manifest.get("tool")).get("version")),
         times=_times(manifest),
+        asked=set(map(as_text, as_list(as_dict(manifest.get("recheck")).get("hosts")))),
     )
 
 

@@ -245,6 +245,80 @@ mechanisms:
       when: [{effect: signature, in: [zookeeper_slow_disk]}]
 
 edges:
+  # What a watch saw. A single sample that falls into an outage fails other checks as well.
+  underlay.watch.link:
+    - explains: [underlay.link.flaps, underlay.link.carrier, underlay.link.admin_up, underlay.link.oper_up, underlay.link.errors, underlay.link.drops]
+      join: same
+      because: The link keeps going down.
+      source: &watch a watch and a single sample see the same outages
+    - explains: [underlay.watch.host, bgp.watch.session]
+      join: same
+      because: Nothing passes while the link is down.
+      when: [{effect: alongside, contains_any: [link]}]
+      source: *watch
+    - explains: [underlay.watch.path]
+      join: pair
+      because: Nothing passes while the link is down.
+      when: [{effect: alongside, contains_any: [link]}]
+      source: *watch
+
+  underlay.watch.host:
+    - explains: [underlay.watch.path]
+      join: pair
+      because: Pings from and to the host are lost while it is off the network.
+      source: *watch
+    - explains: [nsdb.watch.session, bgp.watch.session, zookeeper.watch.serving]
+      join: same
+      because: Connections time out while the host is off the network.
+      source: *watch
+    - through: [packet_loss, isolation, timeouts]
+      because: Packets are lost while the host is off the network.
+
+  underlay.watch.path:
+    - explains: [underlay.ping.peer, underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server,
+                 overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, nsdb.watch.session]
+      join: pair
+      because: The path loses packets at times.
+      source: *watch
+
+  underlay.watch.process:
+    - explains: [nsdb.watch.session, bgp.watch.session, underlay.process.state, agent.process.midolman, agent.process.uptime,
+                 cassandra.process, cassandra.native_port, api.process, api.http]
+      join: same
+      because: The process does no work while it is suspended or gone.
+      source: *watch
+
+  zookeeper.watch.answers:
+    - explains: [zookeeper.process, zookeeper.ruok, zookeeper.mode, zookeeper.latency, zookeeper.outstanding, zookeeper.watch.serving,
+                 underlay.process.state]
+      join: same
+      because: The server does no work while it pauses.
+      source: *watch
+    - explains: [zookeeper.watch.serving, nsdb.watch.session]
+      join: all
+      because: Clients and other servers give up on a server that does not answer.
+      when: [{effect: alongside, contains_any: [zookeeper]}]
+      source: *watch
+
+  zookeeper.watch.serving:
+    - explains: [nsdb.watch.session]
+      join: all
+      because: A server without a quorum closes the connections of its clients.
+      when: [{effect: alongside, contains_any: [quorum]}]
+      source: *watch
+
+  nsdb.watch.session:
+    - explains: [nsdb.zookeeper.session, nsdb.events.expired]
+      join: same
+      because: The connection to ZooKeeper keeps dropping.
+      source: *watch
+
+  bgp.watch.session:
+    - explains: [bgp.session, bgp.session.stable]
+      join: peer
+      because: The session keeps dropping.
+      source: *watch
+
   meta.host.answered:
     - explains: [overlay.tunnel.delivery]
       join: pair

@@ -9,13 +9,13 @@ own lists.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Annotated, Any
 
 from ....module_utils._host.facts import HostFacts
 from ..speed.packed import PackedList
-from . import coverage, last_errors, log_messages, plan, times
+from . import coverage, last_errors, log_messages, plan, times, watch, watch_plan
 from .agent import agents, bindings, metadata, software
 from .bgp import gateways, host_uplinks, outside, routers, sessions, uplink_ports
 from .entry import About, Entry, Lists, about
@@ -44,7 +44,7 @@ from .underlay import (
 )
 from .underlay.observed_traffic import Traffic
 
-__all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_whole", "read_host"]
+__all__ = ["FleetFacts", "Host", "build", "lists", "of_hosts", "plan_slice", "plan_watch", "plan_whole", "read_host", "watched"]
 
 
 class FleetFacts(
@@ -88,6 +88,7 @@ class FleetFacts(
     uplinks.UplinkFacts,
     virtual_routers.VirtualRouterFacts,
     vteps.VtepFacts,
+    watch.WatchFacts,
     zones.ZoneFacts,
     zookeeper.ZookeeperFacts,
     zookeeper_config.ZookeeperConfigFacts,
@@ -123,6 +124,7 @@ _INDEPENDENT_BUILDERS = (
     routers.build,
     sessions.build,
     problems.build,
+    watch.build,
 )
 
 
@@ -226,6 +228,18 @@ def _by_host(endpoints: Iterable[tunnels.Endpoint]) -> dict[str, tunnels.Endpoin
 def plan_whole(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:
     """The parameters of the second round by host (RoundTwo). An unknown parameter is left out, and with it the commands that need it."""
     return _plan_round_two(index_hosts(hosts), sliced=False)
+
+
+def plan_watch(hosts: Sequence[Host]) -> dict[str, dict[str, list[str]]]:
+    """The parameters of a watch by host, apart from its duration."""
+    needed = {name: value and list(value) for name, value, _source in lists(hosts) if name in ("used_links", "cards")}
+    return watch_plan.parameters(hosts, {**needed, "round_two": plan_whole(hosts)})
+
+
+def watched(hosts: Iterable[Host]) -> list[watch.Watched]:
+    """The list "watched" alone; empty without a watch."""
+    entries, _source = watch.build(index_hosts([*hosts]))["watched"]
+    return entries or []
 
 
 def plan_slice(hosts: Iterable[Host]) -> dict[str, dict[str, Any]]:

@@ -44,7 +44,7 @@ from .addresses import is_everywhere
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
     "about host routes routing_rules neighbours filesystems clock firewall agent nsdb zookeeper cassandra api bgp topology probes "
-    "server_pings security link_settings kernel_log names metadata bonds ipsec queues".split()
+    "server_pings security link_settings kernel_log names metadata bonds ipsec queues watch".split()
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")

@@ -277,6 +277,13 @@ class Record:
         with suppress(OSError):  # for stamp_of_run()
             os.utime(self.path / "hosts", follow_symlinks=False)
 
+    def forget_answer(self, host: str) -> None:
+        """Drop what `host` has answered so far, to make way for a newer answer."""
+        directory = safe_name(host)
+        for file in self.evidence_files(directory):
+            self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
+        self.write_json(f"hosts/{directory}/host.json", {})
+
     def _append_evidence(self, host: str, outputs: Iterable[Output]) -> None:
         by_file: dict[str, list[Output]] = {}
         for output in outputs:

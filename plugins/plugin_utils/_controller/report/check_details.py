@@ -32,6 +32,11 @@ def label_of(check_id: str) -> str:
     return str(_checks().get(check_id, {}).get("label", check_id))
 
 
+def is_rate(check_id: str) -> bool:
+    """Whether the check measures a rate or a loss, so that one clean sample does not show that its fault is gone."""
+    return bool(_checks().get(check_id, {}).get("rate"))
+
+
 def proof_of(check_id: str) -> Proof:
     """The check's own proof, completed by that of its role."""
     of_role = _role_files().get(check_id.partition(".")[0], {}).get("proof", {})

@@ -33,6 +33,7 @@ from .types import (
     PossibleCause,
     SymptomGroup,
     Threshold,
+    TimelineRow,
     Times,
     UnknownGroup,
     Verdict,
@@ -86,6 +87,7 @@ class Material:
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
     record       name of the record
+    asked        the hosts that a recheck queried; empty for other runs, which query all
     """
 
     hosts: Sequence[HostSummary]
@@ -110,6 +112,8 @@ class Material:
     kind: str = ""
     version: str = ""
     times: Times = field(default_factory=Times)
+    asked: Collection[str] = ()
+    timeline: Sequence[TimelineRow] = ()
 
 
 def diagnosis(material: Material) -> Diagnosis:
@@ -120,13 +124,14 @@ def diagnosis(material: Material) -> Diagnosis:
     failed_causes, warned_causes = _causes(material, index)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*material.tool_errors, *crashes})
-    hosts = _host_coverage(material.hosts, index)
+    hosts = _host_coverage([host for host in material.hosts if not material.asked or host.name in material.asked], index)
     silent = {host.name for host in material.hosts if not host.answered}
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": material.version},
         "kind": material.kind,
         "times": material.times,
+        "timeline": list(material.timeline),
         "coverage": {
             "hosts": hosts,
             "checks": _check_coverage(material.asserts, index),

@@ -20,7 +20,7 @@ from urllib.parse import quote as url_quote
 from ..model import LAYERS, STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
-from . import pictures, verdict
+from . import pictures, timeline, verdict
 from .entries import entry_key, impact_of, symptoms_of
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, with_commands
@@ -69,6 +69,7 @@ def html(
         parts=sections,
         labels=labels,
         drawn=drawn,
+        timeline=timeline.drawing(diagnosis.get("timeline", ())),
         link=link,
         most=min(_LIST, 1 + _LINES // (1 + lists)),
     )

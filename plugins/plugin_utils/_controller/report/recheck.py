@@ -4,42 +4,91 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..texts import t
+from .check_details import is_rate
 from .entries import symptoms_of
+from .pictures import hosts_at_fault
 from .plain import plain
 
+# How long to watch a rate or loss of which a single sample is known, and at least any other.
+_UNKNOWN_RHYTHM_S = 120
+_SHORTEST_WATCH_S = 60
+_INTERVALS_TO_WATCH = 3
 
-def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
-    """Hosts with causes, symptoms or their evidence, plus hosts with missing essential checks."""
+
+def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """The findings of the causes and their symptoms, and the failures that nothing confirms."""
     findings = list(diagnosis["unconfirmed"])
     for cause in diagnosis["causes"]:
         findings += cause["findings"]
         findings += symptoms_of(cause)
+    return findings
+
+
+def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
+    """Hosts with causes, symptoms or their evidence, plus hosts with missing essential checks."""
     hosts = set()
-    for finding in findings:
+    for finding in failures(diagnosis):
         hosts.add(finding["subject"]["host"])
+        if is_rate(finding["check"]):  # the far end's counters may hold the reason
+            hosts.add(finding["subject"]["peer"])
         hosts.update(source["host"] for source in finding["evidence"])
     for gap in diagnosis["verdict"]["not_checked"]:
         hosts.update(gap["hosts"])
     return hosts - {""}
 
 
-def changes(compared: Mapping[str, Any]) -> tuple[list[str], str]:
-    """Return (one line per fixed cause, a one-line summary) for a comparison with the earlier record."""
+def seconds_to_watch(diagnosis: Mapping[str, Any]) -> int:
+    """How long a recheck must watch before the absence of the causes means something; 0 if all of them are states."""
+    return max((_seconds_for(cause, diagnosis["timeline"]) for cause in diagnosis["causes"] if _is_rate(cause)), default=0)
+
+
+def _is_rate(cause: Mapping[str, Any]) -> bool:
+    return any(is_rate(finding["check"]) for finding in cause["findings"])
+
+
+def _seconds_for(cause: Mapping[str, Any], timeline: Iterable[Mapping[str, Any]]) -> int:
+    """Three times the interval at which a watch saw outages on the cause's hosts, but no longer than that watch took."""
+    hosts = {finding["subject"]["host"] for finding in cause["findings"]}
+    rows = [row for row in timeline if row["host"] in hosts]
+    # A stray lost ping says nothing about the rhythm of a cause that is not a path.
+    rows = [row for row in rows if row["kind"] != "path"] or rows
+    needed = [min(row["watched_s"], _INTERVALS_TO_WATCH * (row["period_s"] or row["watched_s"] // len(row["bad"]))) for row in rows]
+    return int(max(_SHORTEST_WATCH_S, *needed)) if needed else _UNKNOWN_RHYTHM_S
+
+
+def changes(compared: Mapping[str, Any], watched_s: int) -> tuple[list[str], str]:
+    """Return (one line per cause that is gone, a one-line summary) for a comparison with the earlier record.
+
+    watched_s  how long all rechecked hosts were watched. A rate or loss is only ever "not seen" for that long, never "fixed".
+    """
     causes = compared["causes"]
-    fixed = [cause for cause in causes["gone"] if cause["judged"]]
+    # A loss can come back under another check, for example as the outages that the watch saw.
+    returned = [new for new in causes["new"] if any(_is_same_rate(gone, new) for gone in causes["gone"])]
+    gone = [cause for cause in causes["gone"] if not any(_is_same_rate(cause, new) for new in returned)]
+    judged = [cause for cause in gone if cause["judged"]]
+    fixed = [cause for cause in judged if not _is_rate(cause)]
+    unseen = [cause for cause in judged if _is_rate(cause) and watched_s]
+
     cleared_with_cause = sum(change["cause"] != "" for change in compared["findings"]["cleared"])
-    fixed_roots = sum(len(cause["findings"]) for cause in fixed)
-    cleared_symptoms = max(cleared_with_cause - fixed_roots, 0)
+    cleared_roots = sum(len(cause["findings"]) for cause in judged)
+    cleared_symptoms = max(cleared_with_cause - cleared_roots, 0)
     counts = {
         "fixed": len(fixed),
-        "still": len(causes["still"]),
-        "new": len(causes["new"]),
-        "unsure": len(causes["gone"]) - len(fixed),
+        "unseen": len(unseen),
+        "still": len(causes["still"]) + len(returned),
+        "new": len(causes["new"]) - len(returned),
+        "unsure": len(gone) - len(fixed) - len(unseen),
     }
-    parts = [t(f"recheck.{kind}", n=number, gone=cleared_symptoms) for kind, number in counts.items() if number]
-    summary = "; ".join(parts) or t("recheck.same")
-    return [plain(cause["title"]) for cause in fixed], summary
+    parts = [t(f"recheck.{kind}", n=number, gone=cleared_symptoms, seconds=watched_s) for kind, number in counts.items() if number]
+    lines = [f"{t('word.fixed'):<7} {plain(cause['title'])}" for cause in fixed]
+    lines += [t("recheck.unseen_cause", seconds=watched_s, title=plain(cause["title"])) for cause in unseen]
+    return lines, "; ".join(parts) or t("recheck.same")
+
+
+def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
+    """Whether the later cause is a rate or loss on a host that the earlier one blamed."""
+    return _is_rate(later) and not hosts_at_fault(earlier["findings"]).isdisjoint(hosts_at_fault(later["findings"]))

@@ -81,6 +81,19 @@ class Times(TypedDict, total=False):
     seconds: Annotated[float | None, "Duration in seconds."]
 
 
+class TimelineRow(TypedDict):
+    """Something that came and went during a watch."""
+
+    kind: Annotated[str, "host, path, link, process, zookeeper, quorum, session or bgp."]
+    host: Annotated[str, "The host that it is on, or that sent the pings."]
+    label: Annotated[str, "What it is, in words."]
+    pattern: Annotated[str, "How often, how long and when it was bad, in words."]
+    period_s: Annotated[int, "Seconds from one outage to the next; 0 unless they are regular."]
+    start_s: Annotated[float, "When the watch of it began, in seconds since 1970."]
+    watched_s: Annotated[int, "How long it was watched, in seconds."]
+    bad: Annotated[list[list[float]], "The start and end of each outage, in seconds since 1970."]
+
+
 class IncompleteHost(TypedDict):
     """One host."""
 
@@ -308,6 +321,7 @@ class Diagnosis(TypedDict):
     format: Annotated[int, "Version of this format."]
     tool: Annotated[Tool, "The tool that wrote the diagnosis."]
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
+    timeline: Annotated[list[TimelineRow], "What came and went during a watch; empty without one."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]

@@ -103,6 +103,8 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     parts = []
     if kind == "smoke":
         parts.append(t("gap.smoke"))
+    if kind == "watch":
+        parts.append(t("gap.watch"))
     if layers:
         names = [catalogue()["layer"].get(layer, layer) for layer in layers]
         parts.append(t("gap.layers", layers=", ".join(names)))

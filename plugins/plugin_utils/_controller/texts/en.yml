@@ -37,6 +37,8 @@ nouns:
   warning: ["# warning", "# warnings"]
 
 word:
+  wait: wait
+  watch: watch
   language: en
   diagnosis: Diagnosis
   prove: prove
@@ -197,6 +199,7 @@ gap:
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
+  watch: nodetool and mn-conf not run
   smoke: traffic between hosts not tested
   layers: only {layers}
   limit: "{n:host} left out by --limit"
@@ -223,10 +226,43 @@ screen:
 recheck:
   hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]
   fixed: ["fixed: {n:cause}, {gone:symptom} gone", "fixed: {n:cause}"]
+  unseen: "not seen in {seconds} s: {n:cause}"
+  unseen_cause: "not seen in {seconds} s: {title}"
   still: "not fixed: {n:cause}"
   new: "new: {n:cause}"
   unsure: "could not be checked: {n:cause}"
   same: nothing changed
+
+watch:
+  plan: "{n:host} for {seconds} s; Ctrl-C ends it with what was seen"
+  turns: "{n:host} in {turns} turns of {seconds} s; with --forks {n} they would all be watched at once"
+  length: ["for about {seconds} s", "for less than a second"]
+  once: "{length} at {first} (once in {watched} s)"
+  lasting: "from {first} to the end of the watch"
+  twice: ["{length}, {period} s apart (twice in {watched} s, first at {first})", "{length} (twice in {watched} s, first at {first})"]
+  repeated:
+    - "{length} every {period} s ({times} times in {watched} s, first at {first})"
+    - "{length} at irregular intervals ({times} times in {watched} s, first at {first})"
+  meanwhile: ["; at the same moments: {things} and {more} more", "; at the same moments: {things}", ""]
+  timeline: Timeline (UTC)
+
+watched:
+  host: all pings of {host}
+  path: pings from {host} to {name}
+  link: link {name} on {host}
+  process: "{name} on {host}"
+  zookeeper: ZooKeeper on {host}
+  quorum: ZooKeeper's quorum on {host}
+  session: ZooKeeper connection of {host}
+  bgp: BGP session of {host} with {name}
+
+wait:
+  line: "{elapsed} s of {limit} s, asking {hosts} again: {reason}"
+  reason: ["{first} (and {more} more)", "{first}"]
+  healthy: "healthy after {elapsed} s: {parts}"
+  time_up: "time is up after {elapsed} s: {parts}"
+  up_after: "{group} up after {seconds} s"
+  not_up: "not up: {groups}"
 
 page:
   vm: ["{name} on {host}, network {network}", "{name}, network {network}"]

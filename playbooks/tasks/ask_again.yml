@@ -1,0 +1,25 @@
+---
+# One attempt of a smoke run that waits: diagnose what is known, and query the hosts on which something fails.
+
+- name: See what the run is waiting for
+  midonet.diagnostics.record:
+    state: wait
+    record: "{{ midonet_run_record }}"
+  delegate_to: localhost
+  become: false
+  run_once: true  # noqa: run-once[task] (the play sets the linear strategy)
+  register: midonet_waiting
+
+- name: Stop when the cloud is healthy or the time is up
+  ansible.builtin.meta: end_play
+  when: not midonet_waiting.ask | default([])
+
+- name: Query the host again
+  midonet.diagnostics.collect:
+    record: "{{ midonet_run_record }}"
+    round: 1
+    again: true
+  when: inventory_hostname in midonet_waiting.ask
+  register: midonet_collected
+  ignore_errors: true
+  ignore_unreachable: true

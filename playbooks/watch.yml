@@ -1,0 +1,24 @@
+---
+# For faults that come and go: sample paths, links and sessions once a second, then name the causes with their times.
+#
+#   ansible-playbook midonet.diagnostics.watch -i INVENTORY --become [-e midonet_minutes=10]
+#
+# Round 2 comes after the watch, so that its counters cover the whole time.
+
+- name: Open the record
+  ansible.builtin.import_playbook: _open.yml
+  vars: {midonet_run_kind: watch}
+
+- name: Collect, round 1
+  ansible.builtin.import_playbook: _collect_round_1.yml
+  vars: {midonet_run_kind: watch}
+
+- name: Watch, then collect round 2
+  ansible.builtin.import_playbook: _collect_round_2.yml
+  vars: {midonet_run_kind: watch}
+
+- name: Close the record
+  ansible.builtin.import_playbook: _close.yml
+
+- name: Report
+  ansible.builtin.import_playbook: _report.yml

@@ -1,0 +1,68 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The state of a smoke run that waits for the cloud to come up (midonet_wait). It is kept in the manifest, under "wait"."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..record.record import Record
+from ..report import plain, recheck
+from ..texts import t
+from .layers import GROUPS
+
+# How often playbooks/smoke.yml can go round.
+ATTEMPTS = 60
+_SHORTEST_PAUSE_S = 2
+
+
+def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
+    """The hosts whose answers keep the verdict from being healthy; all of them if the diagnosis names none."""
+    verdict = diagnosis["verdict"]
+    if verdict["outcome"] == "healthy":
+        return []
+    hosts = recheck.hosts_to_ask(diagnosis)
+    hosts.update(entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"])
+    if record.rules.get("threshold") == "warn":
+        hosts.update(host for warning in diagnosis["warnings"] for host in warning["hosts"])
+    return sorted(hosts.intersection(record.hosts())) or record.hosts()
+
+
+def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
+    """By group of hosts, the seconds after which nothing failed there any more; None while something does."""
+    failing = {finding["subject"]["host"] for finding in recheck.failures(diagnosis)}
+    failing.update(host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"])
+    times: dict[str, int | None] = {}
+    for group in GROUPS:
+        members = {host for host in record.hosts() if group in record.planned_groups(host)}
+        if members & failing:
+            times[group] = None
+        elif members:
+            up_since = earlier.get(group)
+            times[group] = elapsed_s if up_since is None else up_since
+    return times
+
+
+def pause_s(left_s: float, attempt: int) -> float:
+    """How long to sleep before the next attempt, so that the attempts last until the time is up."""
+    attempts_left = max(1, ATTEMPTS - attempt)
+    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left))
+
+
+def reason(diagnosis: Mapping[str, Any]) -> str:
+    """What the run is waiting for: the first cause, gap or warning."""
+    texts = [cause["title"] for cause in diagnosis["causes"]]
+    texts += [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
+    texts = texts or [warning["title"] for warning in diagnosis["warnings"]]
+    return t("wait.reason", first=plain.plain(texts[0]) if texts else "", more=len(texts[1:]))
+
+
+def summary(times: Mapping[str, int | None]) -> str:
+    """ "zookeeper after 4 s, api after 21 s; not up: gateway"."""
+    up = sorted((seconds, group) for group, seconds in times.items() if seconds is not None)
+    parts = [", ".join(t("wait.up_after", group=group, seconds=seconds) for seconds, group in up)]
+    down = [group for group, seconds in times.items() if seconds is None]
+    if down:
+        parts.append(t("wait.not_up", groups=", ".join(down)))
+    return "; ".join(filter(None, parts))

@@ -1,0 +1,263 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What came and went during a watch: how often, on which host, and what else happened at those moments."""
+
+from __future__ import annotations
+
+import statistics
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from itertools import pairwise
+from typing import Annotated, TypedDict, cast
+
+from ....module_utils._host.facts.watch import COMMAND, Episode, Series
+from ....module_utils._host.parsers._parsed import blank
+from ..texts import t
+from .entry import Lists, PairEntry, about
+from .hosts import Host
+from .index import Fleet
+
+
+class Watched(PairEntry):
+    kind: Annotated[str, "What was watched: host (all its paths at once), path, link, process, zookeeper, quorum, session or bgp."]
+    name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
+    label: Annotated[str | None, "What it is, in words."]
+    start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."]
+    watched_s: Annotated[int | None, "How long it was watched, in seconds."]
+    ever_good: Annotated[bool | None, "Whether any sample was good."]
+    episodes: Annotated[list[Episode] | None, "When it was bad."]
+    times: Annotated[int | None, "How often it was bad (count)."]
+    longest: Annotated[int | None, "The most bad samples in a row (count)."]
+    bad_ratio: Annotated[float | None, "The share of bad samples, 0 to 1."]
+    state: Annotated[str | None, "How it was bad the first time: lost, down, silent, not_serving, stopped or gone."]
+    period_s: Annotated[int | None, "Seconds from one episode to the next; 0 unless they are regular."]
+    pattern: Annotated[str | None, "How often, how long and when it was bad, in words."]
+    alongside: Annotated[list[str] | None, "The kinds of things that were bad at most of the same moments, on any host."]
+    meanwhile: Annotated[str | None, "Those things, in words."]
+
+
+class WatchFacts(TypedDict):
+    watched: Annotated[list[Watched] | None, "Everything that a watch sampled; null without a watch."]
+
+
+@dataclass
+class _Track:
+    """A series with its place in the fleet."""
+
+    host: str
+    peer: str
+    series: Series
+
+    @property
+    def kind(self) -> str:
+        return self.series["kind"]
+
+    @property
+    def outages(self) -> list[Episode]:
+        """The episodes that mean something: none if it never worked, and no single lost ping."""
+        if self.series["bad_samples"] == self.series["samples"]:
+            return []
+        least = _PINGS_IN_A_ROW if self.kind == "path" else 1
+        return [episode for episode in self.series["episodes"] if episode["samples"] >= least]
+
+    @property
+    def label(self) -> str:
+        return t(f"watched.{self.kind}", host=self.host, name=self.peer or self.series["name"])
+
+
+_PINGS_IN_A_ROW = 2
+# Samples are a second apart, and the hosts' clocks are compared over SSH.
+_SLACK_S = 1.5
+_PERIOD_TOLERANCE = 0.15
+_MOST_NAMED = 3
+_LAST_SECOND = 253_402_300_799  # that datetime can show
+
+# What is watched on the hosts of a group, besides their paths and links.
+_KINDS_OF_GROUP = {
+    "compute": ("session", "process"),
+    "gateway": ("session", "process", "bgp"),
+    "zookeeper": ("zookeeper", "quorum"),
+}
+
+
+def build(fleet: Fleet) -> Lists:
+    watched_hosts = [host for host in fleet.hosts if host.facts["watch"] is not None or _watch_failed(host)]
+    if not watched_hosts:
+        return {"watched": (None, about("not_applicable", "needs a watch, which did not run", [COMMAND]))}
+    tracks = [_track(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
+    tracks += _host_tracks([track for track in tracks if track.kind == "path"])
+    events = [track for track in tracks if track.kind != "path" and track.outages]
+    entries = [_entry(track, events) for track in tracks]
+    for host in filter(_watch_failed, watched_hosts):
+        entries += _unknown_entries(host)
+    return {"watched": (entries, about(evidence=[COMMAND]))}
+
+
+def _watch_failed(host: Host) -> bool:
+    return host.state("watch") == "unknown" and "watch" in host.about
+
+
+def _track(fleet: Fleet, host: Host, series: Series) -> _Track:
+    peer = fleet.named(series["name"]) if series["kind"] == "path" else ""
+    return _Track(host.name, peer, series)
+
+
+def _unknown_entries(host: Host) -> Iterator[Watched]:
+    kinds = ["host", "path", "link"]
+    for group in host.groups:
+        kinds += _KINDS_OF_GROUP.get(group, ())
+    for kind in dict.fromkeys(kinds):
+        yield _unknown(host.name, "", kind, "", host.why("watch"))
+
+
+def _unknown(host: str, peer: str, kind: str, name: str, reason: str) -> Watched:
+    return cast(Watched, {**blank(Watched), "host": host, "peer": peer, "kind": kind, "name": name, "reason": reason})
+
+
+# --- which host the lost pings have in common
+
+
+def _host_tracks(paths: Sequence[_Track]) -> list[_Track]:
+    """For each host that pinged others, the times at which it was the one that dropped off the network."""
+    paths_by_end: dict[str, list[_Track]] = {}
+    for path in paths:
+        if path.series["samples"] > path.series["bad_samples"]:
+            for end in _ends(path):
+                paths_by_end.setdefault(end, []).append(path)
+    observers = {path.host for path in paths}
+    hosts = sorted(observers.union(path.peer for path in paths).intersection(paths_by_end))
+    return [_host_track(host, paths_by_end) for host in hosts]
+
+
+def _ends(path: _Track) -> tuple[str, str]:
+    return path.host, path.peer or path.series["name"]
+
+
+def _other_end(path: _Track, end: str) -> str:
+    near, far = _ends(path)
+    return far if end == near else near
+
+
+def _host_track(host: str, paths_by_end: Mapping[str, Sequence[_Track]]) -> _Track:
+    paths = paths_by_end[host]
+    outages = [(_other_end(path, host), outage) for path in paths for outage in path.outages]
+    own_outages = [outage for partner, outage in outages if _is_centre(host, partner, outage, paths_by_end)]
+    # When a network loses packets at random, some losses coincide at one host by chance.
+    episodes = _merged(own_outages) if 2 * len(own_outages) > len(outages) else []
+    start_s = min(path.series["start_s"] for path in paths)
+    end_s = max(path.series["end_s"] for path in paths)
+    bad_samples = sum(episode["samples"] for episode in episodes)
+    samples = max(bad_samples + 1, *(path.series["samples"] for path in paths))  # each of these paths worked at some time
+    series = Series(kind="host", name="", start_s=start_s, end_s=end_s, samples=samples, bad_samples=bad_samples, episodes=episodes)
+    return _Track(host, "", series)
+
+
+def _is_centre(host: str, partner: str, outage: Episode, paths_by_end: Mapping[str, Sequence[_Track]]) -> bool:
+    """Whether an outage between the two is the host's: it lost several others at once, and either all, or the partner lost only it."""
+    lost_by_host = _lost_partners(host, outage, paths_by_end)
+    if len(lost_by_host) < 2:
+        return False
+    if lost_by_host == {_other_end(path, host) for path in paths_by_end[host]}:
+        return len(lost_by_host) > len(_lost_partners(partner, outage, paths_by_end))
+    return _lost_partners(partner, outage, paths_by_end) == {host}
+
+
+def _lost_partners(end: str, moment: Episode, paths_by_end: Mapping[str, Sequence[_Track]]) -> set[str]:
+    return {_other_end(path, end) for path in paths_by_end[end] if _overlaps_any(moment, path.outages)}
+
+
+def _overlaps_any(episode: Episode, others: Iterable[Episode]) -> bool:
+    return any(episode["start_s"] - _SLACK_S <= other["end_s"] and other["start_s"] <= episode["end_s"] + _SLACK_S for other in others)
+
+
+def _merged(episodes: Iterable[Episode]) -> list[Episode]:
+    """One episode for each group that overlaps in time: the one of median length, since each observer sees the edges a little off."""
+    groups: list[list[Episode]] = []
+    end_s = float("-inf")
+    for episode in sorted(episodes, key=lambda episode: episode["start_s"]):
+        if episode["start_s"] > end_s:
+            groups.append([])
+        groups[-1].append(episode)
+        end_s = max(end_s, episode["end_s"])
+    return [sorted(group, key=_duration_s)[len(group) // 2] for group in groups]
+
+
+def _duration_s(episode: Episode) -> float:
+    return episode["end_s"] - episode["start_s"]
+
+
+# --- the entries
+
+
+def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
+    series = track.series
+    if not series["samples"]:
+        return _unknown(track.host, track.peer, track.kind, series["name"], f"{track.label} could not be sampled")
+    episodes = series["episodes"]
+    # A stray lost ping must not hide the rhythm of the outages.
+    telling = track.outages or episodes
+    coinciding = [event for event in events if event is not track and _coincide(telling, event.outages)]
+    labels = [event.label for event in coinciding]
+    watched_s = round(series["end_s"] - series["start_s"])
+    return Watched(
+        host=track.host,
+        peer=track.peer,
+        kind=track.kind,
+        name=series["name"],
+        label=track.label,
+        start_s=series["start_s"],
+        watched_s=watched_s,
+        ever_good=series["bad_samples"] < series["samples"],
+        episodes=episodes,
+        times=len(episodes),
+        longest=max((episode["samples"] for episode in episodes), default=0),
+        bad_ratio=series["bad_samples"] / series["samples"],
+        state=telling[0]["state"] if telling else "",
+        period_s=_period_s(telling, series),
+        pattern=_pattern(telling, series, watched_s),
+        alongside=sorted({event.kind for event in coinciding}),
+        meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MOST_NAMED]), more=len(labels[_MOST_NAMED:])),
+        reason=None,
+    )
+
+
+def _coincide(episodes: Sequence[Episode], others: Sequence[Episode]) -> bool:
+    """Whether at least half of the episodes overlap one of the others."""
+    overlapping = sum(_overlaps_any(episode, others) for episode in episodes)
+    return overlapping > 0 and 2 * overlapping >= len(episodes)
+
+
+def _period_s(episodes: Sequence[Episode], series: Series) -> int:
+    """The usual time from one episode to the next, if two thirds of the intervals agree on it; else 0."""
+    # An episode that was under way when the watch began has no known start.
+    starts = [episode["start_s"] for episode in episodes if episode["start_s"] > series["start_s"] + _SLACK_S / 2]
+    intervals = [later - earlier for earlier, later in pairwise(starts)]
+    if not intervals:
+        return 0
+    usual = statistics.median_low(intervals)
+    regular = [interval for interval in intervals if abs(interval - usual) <= _SLACK_S + usual * _PERIOD_TOLERANCE]
+    return round(statistics.mean(regular)) if 3 * len(regular) >= 2 * len(intervals) else 0
+
+
+def _pattern(episodes: Sequence[Episode], series: Series, watched_s: int) -> str:
+    """ "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"."""
+    if not episodes:
+        return ""
+    seconds = round(statistics.median(map(_duration_s, episodes)))
+    values = {
+        "length": t("watch.length", seconds=seconds),
+        "period": _period_s(episodes, series),
+        "times": len(episodes),
+        "watched": watched_s,
+        "first": _clock_time(episodes[0]["start_s"]),
+    }
+    if len(episodes) > 1:
+        return t("watch.repeated" if len(episodes) > 2 else "watch.twice", **values)
+    lasts = episodes[0]["end_s"] >= series["end_s"]
+    return t("watch.lasting" if lasts else "watch.once", **values)
+
+
+def _clock_time(epoch_s: float) -> str:
+    """ "03:14:07 UTC"."""
+    return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S UTC")
