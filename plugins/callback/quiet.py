@@ -179,6 +179,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def _play_label(self) -> str:
         """The play's name, shortened to its round if it is a collection round."""
+        if self._play == "Watch":
+            return t("progress.watched")
         if not self._play.startswith("Collect"):
             return self._play
         round_number = self._play.rpartition(" ")[2]

@@ -1153,7 +1153,9 @@ checks:
     skip_reason: the link was down throughout, which is a state that other checks report
     fails_when: times > 0
     message: "{name} on {host} goes down {pattern}{meanwhile}"
-    remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. If the kernel log shows no lost link, look for a job that resets it.
+    remedy: >-
+      Replace the cable or transceiver of {name} on {host}, then try another switch port. If the kernel log shows no lost link, look for a
+      job that resets it.
     proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
 
   - id: underlay.watch.host
@@ -1174,9 +1176,11 @@ checks:
     remedy:
       - when: "'link' in alongside"
         text: A link went down at the same moments. Check it first, then the switch port of {host}.
-      - >-
-        Its links stayed up. Look for what runs on {host} at those times, such as a job that reloads its firewall or network
-        (`systemctl list-timers`, cron), and read the log of its switch port.
+      - when: period_s > 0
+        text: >-
+          Look for what runs on {host} every {period_s} s, such as a job that reloads its firewall or network (`systemctl list-timers`,
+          cron), and read the log of its switch port.
+      - Read the kernel log of {host} and the log and counters of its switch port for those times.
     proof: {run: 'systemctl list-timers --all', output: underlay.watch}
 
   - id: underlay.watch.path

@@ -245,6 +245,13 @@ commands:
     timeout: 35
     cap: 131072
     redact: table
+    example: |
+      start 1798269518.154731005
+      ping 172.16.2.42 1 2015 20 up
+      links - 1 2018 20  eth1=1/2 eth2=1/2
+      bgp - 5 2027 20  203.0.113.2=44282
+      sessions - 5 2037 20  172.16.1.11=46786
+      process midolman 15 2043 20 up
 
   # After the pings, so that the second sample counts what the host dropped of them.
   - id: underlay.activity

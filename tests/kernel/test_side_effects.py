@@ -50,6 +50,13 @@ PARAMETERS = {
     "tunnel_address": "192.0.2.11",
     "tunnel_payload": 1472,
     "tunnel_peers": SILENT_PEER,
+    "watch_address": "192.0.2.11",
+    "watch_groups": ["api", "cassandra", "gateway", "zookeeper"],
+    "watch_links": "lo",
+    "watch_peers": SILENT_PEER,
+    "watch_seconds": 1,
+    "watch_servers": "192.0.2.10",
+    "watch_zookeeper_ports": 2181,
     "zookeeper_peers": "192.0.2.10:3888",
     "zookeeper_servers": "192.0.2.10:2181",
     **{name: "none" for command in READS if command.id == "topology.way" for name in command.needs},
@@ -120,6 +127,8 @@ def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> 
     assert f"### {SILENT_PEER} arping" in outputs["underlay.ping"].stdout
     assert f"### {SILENT_PEER} tracepath" in outputs["underlay.ping_full_size"].stdout
     assert " 0% packet loss" in outputs["underlay.ping_servers"].stdout
+
+    assert re.search(r"^ping 192.0.2.10 .* up$", outputs["underlay.watch"].stdout, re.MULTILINE)
 
     found = facts_of(outputs)
     assert NO_MODULE in flows.stdout
@@ -214,9 +223,10 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
         variables = {
             "gather": skip,
             "locate": {**skip, "midonet_vm": "10.0.0.11"},
-            "recheck": {**skip, "midonet_record": str(records["troubleshoot"].path)},
+            "recheck": {**skip, "midonet_record": str(records["troubleshoot"].path), "midonet_minutes": "0.05"},
             "smoke": skip,
             "trace": {"midonet_from": "10.0.0.11", "midonet_to": "10.0.0.12", "midonet_capture": "true", "midonet_probe": "true"},
+            "watch": {**skip, "midonet_minutes": "0.05"},
         }
         for name, given in variables.items():
             records[name] = run_playbook(guest, name, tmp_path, **given)

@@ -39,6 +39,21 @@ def test_options(shop, option, said):
 
 
 @pytest.mark.parametrize(
+    ("playbook", "option", "said"),
+    [
+        ("watch", "midonet_minutes=-1", "midonet_minutes=-1 is not a number of minutes from 0.05 to 120"),
+        ("smoke", "midonet_wait=soon", "midonet_wait=soon is not a number of seconds from 0 to 7200"),
+        ("troubleshoot", "midonet_wait=60", "midonet_wait only works with smoke"),
+    ],
+)
+def test_times(shop, playbook, option, said):
+    ended = shop.play(playbook, "-e", option)
+    assert (ended.code, len(ended.lines)) == (4, 1), ended.output
+    assert said in ended.lines[0]
+    assert not shop.records()
+
+
+@pytest.mark.parametrize(
     ("inventory", "arguments", "said"),
     [
         (NO_GROUPS, [], "no host in any of the groups"),

@@ -79,7 +79,9 @@ def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     assert [one.returncode for one in ended if one.returncode] == ([] if name.endswith(".sh") else [2])
     assert b"faults" in b"".join(one.stdout for one in ended)
     given = (tmp_path / "given").read_text().split("\n")
-    assert given[:4] == ["midonet.diagnostics.troubleshoot", "-i", "inventory", "--become"]
+    is_nightly = name == "nightly.sh"
+    assert given[:4] == [f"midonet.diagnostics.{'troubleshoot' if is_nightly else 'smoke'}", "-i", "inventory", "--become"]
+    assert ("midonet_wait=300" in given) != is_nightly
     assert "midonet_record_dir=records" in given
     assert list(tmp_path.glob("records/*/junit.xml"))
     assert name != "github-actions.yml" or "## Diagnosis" in (tmp_path / "summary.md").read_text()

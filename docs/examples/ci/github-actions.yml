@@ -2,7 +2,7 @@
 name: midonet
 on:
   workflow_dispatch:
-  schedule: [{cron: "0 4 * * *"}]
+  workflow_call:  # from the workflow that deploys
 jobs:
   diagnose:
     runs-on: self-hosted
@@ -13,7 +13,9 @@ jobs:
           python3 -m venv .venv
           .venv/bin/pip install ansible-core
           .venv/bin/ansible-galaxy collection install --offline midonet-diagnostics-*.tar.gz
-      - run: .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
+      - run: >-
+          .venv/bin/ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
+          -e midonet_record_dir=records -e midonet_wait=300
       - if: always()
         run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()

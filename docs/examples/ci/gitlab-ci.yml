@@ -1,4 +1,4 @@
-# .gitlab-ci.yml: run it on a schedule, or after each deployment.
+# .gitlab-ci.yml: run it after each deployment. It waits up to five minutes for the cloud to come up.
 # Define SSH_KEY and SSH_KNOWN_HOSTS as CI/CD variables of type "File".
 midonet:
   image: python:3.12
@@ -9,7 +9,9 @@ midonet:
     - chmod 600 "$SSH_KEY"
     - install -D -m 600 "$SSH_KNOWN_HOSTS" ~/.ssh/known_hosts
   script:
-    - ansible-playbook midonet.diagnostics.troubleshoot -i inventory --become --private-key "$SSH_KEY" -e midonet_record_dir=records
+    - >-
+      ansible-playbook midonet.diagnostics.smoke -i inventory --become --private-key "$SSH_KEY"
+      -e midonet_record_dir=records -e midonet_wait=300
   artifacts:
     when: always
     paths: [records/]

@@ -40,7 +40,19 @@ from .report.types import Threshold
 from .speed.garbage import without_garbage_collection
 from .speed.json_stream import json_pieces
 
-__all__ = ["Plan", "collection_checks", "compare", "diagnose", "evaluate", "every_finding", "parts_of", "plan", "render", "roles", "seconds_watched"]
+__all__ = [
+    "Plan",
+    "collection_checks",
+    "compare",
+    "diagnose",
+    "evaluate",
+    "every_finding",
+    "parts_of",
+    "plan",
+    "render",
+    "roles",
+    "seconds_watched",
+]
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size

@@ -18,8 +18,8 @@ from typing import Any
 
 from ....module_utils._host.collector import script, sources
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ....module_utils._host.facts.watch import COMMAND as WATCH_COMMAND
+from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from .. import pipeline
 from ..commands import CommandError, select
 from ..record.names import safe_name
@@ -107,14 +107,22 @@ class ActionModule(HostAction):
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
         record = Record.for_writing(str(arguments["record"]))
 
-        if round_number > 1 or arguments.get("watch"):
+        is_watch = arguments.get("watch")
+        if round_number > 1 or is_watch:
             earlier = record.host(host)
             if not earlier.rounds:
                 # It did not answer in round 1: don't wait for its deadline a second time.
                 return _task_result(earlier.state, earlier.reason)
-        if arguments.get("watch"):
+        if is_watch:
             return self._watch(record, groups, options, task_vars)
+        return self._run_round(record, groups, options, arguments, task_vars)
 
+    def _run_round(
+        self, record: Record, groups: list[str], options: Mapping[str, Any], arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Run the commands of one round, and save their output."""
+        host = str(task_vars["inventory_hostname"])
+        round_number = int(arguments.get("round") or 1)
         params = arguments.get("params") or _planned_params(record, host, round_number)
         commands = self._choose_commands(arguments, options, groups, round_number, params)
         skipped: list[Output] = []

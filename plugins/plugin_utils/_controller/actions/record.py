@@ -159,6 +159,7 @@ class ActionModule(FleetAction):
     def _recheck(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Copy a record without the affected hosts' answers, so that they are queried again."""
         settings = Settings(self, task_vars)
+        _refuse_unused_times("recheck", settings)
         before = record_named(settings.options)
         rules = self._rules_for(settings, before)
         before.manifest["judged_by"] = rules
@@ -319,11 +320,16 @@ class ActionModule(FleetAction):
         return {"record": str(record.path)}
 
 
-def _timing(kind: str, settings: Settings, hosts: int, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The manifest's entries for a run that watches or waits. Raises UserError if such an option is given to another playbook."""
+def _refuse_unused_times(kind: str, settings: Settings) -> None:
+    """Raise UserError if -e gives a playbook a time that it would ignore."""
     for name, playbooks in (("midonet_minutes", ("watch", "recheck")), ("midonet_wait", ("smoke",))):
         if name in settings.extra_vars and kind not in playbooks:
             raise UserError(f"{name} only works with {' and '.join(playbooks)}")
+
+
+def _timing(kind: str, settings: Settings, hosts: int, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """The manifest's entries for a run that watches or waits. Raises UserError if such an option is given to another playbook."""
+    _refuse_unused_times(kind, settings)
     options = settings.options
     if kind == "watch":
         total_s = round(options["minutes"] * 60) if options["minutes"] else watch.DEFAULT_S

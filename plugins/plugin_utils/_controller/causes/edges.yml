@@ -200,6 +200,12 @@ mechanisms:
   packet_loss:
     - explains: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped, overlay.tunnel.errors]
       join: centre
+    # Outages with a rhythm have a reason of their own.
+    - explains: [underlay.watch.host]
+      join: same
+      when: [{effect: period_s, in: [0]}]
+    - explains: [underlay.watch.path]
+      join: centre
   uplink_loss:
     - explains: [bgp.session, bgp.session.stable]
       join: same
@@ -271,7 +277,11 @@ edges:
       join: same
       because: Connections time out while the host is off the network.
       source: *watch
-    - through: [packet_loss, isolation, timeouts]
+    - explains: [underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server, overlay.tunnel.dropped, overlay.tunnel.errors]
+      join: pair
+      because: Packets are lost while the host is off the network.
+      source: *watch
+    - through: [isolation, timeouts]
       because: Packets are lost while the host is off the network.
 
   underlay.watch.path:

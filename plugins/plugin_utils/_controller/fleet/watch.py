@@ -223,9 +223,9 @@ def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
 
 
 def _coincide(episodes: Sequence[Episode], others: Sequence[Episode]) -> bool:
-    """Whether at least half of the episodes overlap one of the others."""
+    """Whether most of the episodes overlap one of the others."""
     overlapping = sum(_overlaps_any(episode, others) for episode in episodes)
-    return overlapping > 0 and 2 * overlapping >= len(episodes)
+    return 2 * overlapping > len(episodes)
 
 
 def _period_s(episodes: Sequence[Episode], series: Series) -> int:

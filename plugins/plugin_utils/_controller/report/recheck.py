@@ -65,28 +65,34 @@ def changes(compared: Mapping[str, Any], watched_s: int) -> tuple[list[str], str
 
     watched_s  how long all rechecked hosts were watched. A rate or loss is only ever "not seen" for that long, never "fixed".
     """
-    causes = compared["causes"]
-    # A loss can come back under another check, for example as the outages that the watch saw.
-    returned = [new for new in causes["new"] if any(_is_same_rate(gone, new) for gone in causes["gone"])]
-    gone = [cause for cause in causes["gone"] if not any(_is_same_rate(cause, new) for new in returned)]
-    judged = [cause for cause in gone if cause["judged"]]
-    fixed = [cause for cause in judged if not _is_rate(cause)]
-    unseen = [cause for cause in judged if _is_rate(cause) and watched_s]
-
+    causes = _by_outcome(compared["causes"], watched_s)
     cleared_with_cause = sum(change["cause"] != "" for change in compared["findings"]["cleared"])
-    cleared_roots = sum(len(cause["findings"]) for cause in judged)
-    cleared_symptoms = max(cleared_with_cause - cleared_roots, 0)
-    counts = {
-        "fixed": len(fixed),
-        "unseen": len(unseen),
-        "still": len(causes["still"]) + len(returned),
-        "new": len(causes["new"]) - len(returned),
-        "unsure": len(gone) - len(fixed) - len(unseen),
-    }
-    parts = [t(f"recheck.{kind}", n=number, gone=cleared_symptoms, seconds=watched_s) for kind, number in counts.items() if number]
-    lines = [f"{t('word.fixed'):<7} {plain(cause['title'])}" for cause in fixed]
-    lines += [t("recheck.unseen_cause", seconds=watched_s, title=plain(cause["title"])) for cause in unseen]
+    cleared_roots = sum(len(cause["findings"]) for cause in (*causes["fixed"], *causes["unseen"]))
+    values = {"gone": max(cleared_with_cause - cleared_roots, 0), "seconds": watched_s}
+    parts = [t(f"recheck.{outcome}", n=len(found), **values) for outcome, found in causes.items() if found]
+    lines = [f"{t('word.fixed'):<7} {plain(cause['title'])}" for cause in causes["fixed"]]
+    lines += [t("recheck.unseen_cause", seconds=watched_s, title=plain(cause["title"])) for cause in causes["unseen"]]
     return lines, "; ".join(parts) or t("recheck.same")
+
+
+def _by_outcome(causes: Mapping[str, Any], watched_s: int) -> dict[str, list[Mapping[str, Any]]]:
+    """The compared causes by what became of them. A loss can come back under another check, such as the outages that the watch saw."""
+    outcomes: dict[str, list[Mapping[str, Any]]] = {"fixed": [], "unseen": [], "still": list(causes["still"]), "new": [], "unsure": []}
+    for cause in causes["new"]:
+        has_returned = any(_is_same_rate(earlier, cause) for earlier in causes["gone"])
+        outcomes["still" if has_returned else "new"].append(cause)
+    for cause in causes["gone"]:
+        if not any(_is_same_rate(cause, later) for later in causes["new"]):
+            outcomes[_outcome_of_gone(cause, watched_s)].append(cause)
+    return outcomes
+
+
+def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int) -> str:
+    if not cause["judged"]:
+        return "unsure"
+    if not _is_rate(cause):
+        return "fixed"
+    return "unseen" if watched_s else "unsure"
 
 
 def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:

@@ -85,6 +85,7 @@ coverage:
   no_witness: no peer could tell whether it is up
 
 progress:
+  watched: watched
   fail: "{n} failed"
   warn: "{n:warning}"
   unknown: "{n} not checked"

@@ -1124,3 +1124,44 @@
 - {check: api.writable, host: a1, host_state: not_reached, expect: unknown}
 - {check: underlay.ping.peer, host: c1, item: underlay.ping, expect: fail, says: although it answers ARP, and: [{host: c1, item: underlay.ping_full_size}, {host: [c1, c2, c3, g1, g2], item: overlay.datapath}],
    text: "### 172.16.0.12\nPING 172.16.0.12 (172.16.0.12) from 172.16.0.11 : 56(84) bytes of data.\n\n--- 172.16.0.12 ping statistics ---\n20 packets transmitted, 0 received, 100% packet loss, time 9ms\nrc=1\n### 172.16.0.12 arping\nARPING 172.16.0.12 from 172.16.0.11 eth1\nUnicast reply from 172.16.0.12 [52:54:00:00:03:0C]  0.6ms\nSent 2 probes (1 broadcast(s))\nReceived 1 response(s)\nrc=0\n"}
+
+- {check: underlay.watch.link, host: c1, item: underlay.watch, round: 2, expect: fail, says: for less than a second,
+   text: "start 1790000000.5\nlinks - 0 500 5  eth1=1/2\nlinks - 500 900 4  eth1=1/4\n"}
+- {check: underlay.watch.link, host: c1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nlinks - 0 900 9  eth1=1/2\n"}
+- {check: underlay.watch.link, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: underlay.watch.host, host: c1, item: underlay.watch, round: 2, expect: fail, says: drops off the network for about 3 s,
+   text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 800 3 lost\nping 172.16.0.12 800 900 1 up\nping 172.16.0.13 0 500 5 up\nping 172.16.0.13 500 800 3 lost\nping 172.16.0.13 800 900 1 up\n"}
+- {check: underlay.watch.host, host: c1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 800 3 lost\nping 172.16.0.13 0 800 8 up\n"}
+- {check: underlay.watch.host, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: fail, says: to the end of the watch,
+   text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 800 3 lost\n"}
+- {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nping 172.16.0.12 0 500 5 up\nping 172.16.0.12 500 600 1 lost\n"}
+- {check: underlay.watch.path, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: underlay.watch.process, host: c1, item: underlay.watch, round: 2, expect: fail, says: is suspended for about 5 s,
+   text: "start 1790000000.5\nprocess midolman 0 500 5 stopped\nprocess midolman 500 900 4 up\n"}
+- {check: underlay.watch.process, host: c1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}
+- {check: underlay.watch.process, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: fail, says: stops answering,
+   text: "start 1790000000.5\nzookeeper - 0 400 4 silent\nzookeeper - 400 900 5 up\n"}
+- {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nzookeeper - 0 100 1 silent\nzookeeper - 100 900 8 up\n"}
+- {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: zookeeper.watch.serving, host: z1, item: underlay.watch, round: 2, expect: fail, says: stops serving,
+   text: "start 1790000000.5\nzookeeper - 0 400 4 not_serving\nzookeeper - 400 900 5 up\n"}
+- {check: zookeeper.watch.serving, host: z1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nzookeeper - 0 400 4 silent\nzookeeper - 400 900 5 up\n"}
+- {check: zookeeper.watch.serving, host: z1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: nsdb.watch.session, host: c1, item: underlay.watch, round: 2, expect: fail, says: loses its connection,
+   text: "start 1790000000.5\nsessions - 0 400 4  10.1.1.1=4000\nsessions - 400 900 5  10.1.1.2=4002\n"}
+- {check: nsdb.watch.session, host: c1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nsessions - 0 400 4  10.1.1.1=4000 10.1.1.1=4001\nsessions - 400 900 5  10.1.1.1=4000\n"}
+- {check: nsdb.watch.session, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
+- {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: fail, says: drops for about 2 s,
+   text: "start 1790000000.5\nbgp - 0 400 4  203.0.113.1=4000\nbgp - 400 600 2\nbgp - 600 900 3  203.0.113.1=4001\n"}
+- {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: pass,
+   text: "start 1790000000.5\nbgp - 0 900 9  203.0.113.1=4000\n"}
+- {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: unknown, text: ""}
