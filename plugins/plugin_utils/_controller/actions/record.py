@@ -189,6 +189,8 @@ class ActionModule(FleetAction):
                 "watch_s": watch_s,
             }
         )
+        if record.manifest.get("kind") == "watch":  # unlike a watch, a recheck runs all commands
+            record.update_manifest({"kind": "troubleshoot"})
         commands = common.commands_of_run(settings.options)
         planned = [record.manifest["hosts"][host] for host in hosts]
         common.as_user_error(lambda: write_scripts(record, commands, planned, settings.options["host_deadline"]))
@@ -290,7 +292,7 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         state = record.manifest["wait"]
         elapsed_s = round(time.time() - state["since_s"])
-        diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
+        diagnosis = _diagnosis_so_far(record)
         hosts = waiting.hosts_to_ask(record, diagnosis)
         up_s = waiting.times_up(record, diagnosis, state["up_s"], elapsed_s)
         common.as_user_error(lambda: record.update_manifest({"wait": {**state, "up_s": up_s, "attempts": state["attempts"] + 1}}))
@@ -318,6 +320,13 @@ class ActionModule(FleetAction):
         if arguments.get("tell"):
             self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
+
+
+def _diagnosis_so_far(record: Record) -> dict[str, Any]:
+    """The diagnosis that the run would have if it finished now. The manifest on disk still shows it as unfinished."""
+    finished = common.open_record(record.path)
+    finished.manifest["finished"] = _timestamp(datetime.now(timezone.utc))
+    return common.as_user_error(lambda: pipeline.diagnose(finished))
 
 
 def _refuse_unused_times(kind: str, settings: Settings) -> None:

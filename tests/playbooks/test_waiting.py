@@ -1,0 +1,49 @@
+"""smoke waits for a cloud, and watch samples this machine."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import signal
+import time
+
+from .conftest import ROOT
+
+DEMO = ("-i", str(ROOT / "inventories" / "demo"))
+
+
+def test_smoke_waits_until_the_cloud_is_healthy(shop):
+    """The hosts answer from the record of a broken cloud at first, and then from that of a healthy one."""
+    cloud = shop.path / "cloud"
+    cloud.symlink_to(ROOT / "inventories" / "demo-record")
+    with shop.start("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud} midonet_wait=100") as process:
+        waiting = next(line.decode() for line in iter(process.stdout.readline, b"") if line.startswith(b"wait"))
+        repaired = shop.path / "repaired"
+        repaired.symlink_to(ROOT / "inventories" / "demo-healthy")
+        repaired.replace(cloud)
+        output = process.communicate(timeout=240)[0].decode()
+    assert "no carrier" in waiting and "cas1" not in waiting, waiting
+    assert process.returncode == 0, output
+    assert re.search(r"(?m)^wait +healthy after \d+ s: .*compute up after \d+ s", output), output
+    up_s = json.loads((shop.records()[0] / "manifest.json").read_text())["wait"]["up_s"]
+    assert up_s["cassandra"] < up_s["compute"]
+
+
+def test_smoke_ends_with_the_fault_when_the_time_is_up(shop):
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", "midonet_wait=1")
+    assert ended.code == 2, ended.output
+    assert re.search(r"(?m)^wait +time is up after \d+ s: .*not up: compute", ended.output), ended.output
+    assert "eth1 has no carrier" in ended.output.partition("Diagnosis")[2]
+
+
+def test_ctrl_c_ends_a_watch_with_what_was_seen(shop):
+    arguments = ("-i", "fleet.yml", "--limit", "z1", "-e", "midonet_skip_evidence=cassandra.*,agent.*")
+    with shop.start("ansible-playbook", "midonet.diagnostics.watch", *arguments) as process:
+        while not any("underlay.watch" in path.read_text() for path in shop.path.glob("records/*/hosts/z1/underlay.evidence")):
+            assert process.poll() is None, process.stdout.read()
+            time.sleep(0.5)
+        os.killpg(process.pid, signal.SIGINT)
+        output = process.communicate(timeout=240)[0].decode()
+    assert process.returncode == 2 and "the run was interrupted" in output, output
+    assert "zookeeper - " in (shop.records()[0] / "hosts/z1/underlay.evidence").read_text()
