@@ -5,3 +5,4 @@ major_changes:
 bugfixes:
   - The ``recheck`` playbook no longer calls a rate or a loss fixed after one clean sample. It watches the hosts, and reports "not seen in N s".
   - The head of a ``recheck`` counts only the hosts that were asked.
+  - A single ZooKeeper server that has been restarted is no longer blamed for the error that it logs at every start.

@@ -45,5 +45,5 @@ def test_ctrl_c_ends_a_watch_with_what_was_seen(shop):
             time.sleep(0.5)
         os.killpg(process.pid, signal.SIGINT)
         output = process.communicate(timeout=240)[0].decode()
-    assert process.returncode == 2 and "the run was interrupted" in output, output
+    assert process.returncode == 2 and "Diagnosis" in output.partition("interrupted")[2], output
     assert "zookeeper - " in (shop.records()[0] / "hosts/z1/underlay.evidence").read_text()

@@ -8,6 +8,7 @@
 # shellcheck disable=SC2154  # the collector supplies the parameters, and c_now sets t
 # shellcheck disable=SC2046,SC2086  # lists of words are split on purpose
 # shellcheck disable=SC2329  # series calls the sample_* functions
+# shellcheck disable=SC2034  # say reads patience_s
 
 # series KIND NAME COMMAND…: sample until the time is up, and print one line for each run of equal values.
 series() {

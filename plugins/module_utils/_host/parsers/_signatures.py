@@ -116,6 +116,7 @@ ZOOKEEPER: Tuple[Signature, ...] = (
     Signature("zookeeper_session_refused", ("Refusing session request for client",)),
     Signature("disk_full", ("No space left on device",)),
     Signature("zookeeper_slow_disk", ("fsync-ing the write ahead log", "took")),
+    Signature("zookeeper_single_server", ("Invalid configuration, only one server specified",)),
     Signature("zookeeper_bad_config", ("Invalid config, exiting abnormally",)),
     Signature("zookeeper_corrupt_data", ("Unable to load database on disk",)),
     Signature("zookeeper_my_id_missing", ("myid file is missing",)),

@@ -31,6 +31,7 @@ UNREPORTED = frozenset(
         "port_unplugged",  # also logged for every packet to a VM that is shut off
         "stays_when_out_of_memory",
         "zookeeper_session_refused",
+        "zookeeper_single_server",
         "zookeeper_too_many_connections",
     }
 )

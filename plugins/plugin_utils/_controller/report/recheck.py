@@ -10,7 +10,6 @@ from typing import Any
 from ..texts import t
 from .check_details import is_rate
 from .entries import symptoms_of
-from .pictures import hosts_at_fault
 from .plain import plain
 
 # How long to watch a rate or loss of which a single sample is known, and at least any other.
@@ -96,5 +95,9 @@ def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int) -> str:
 
 
 def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
-    """Whether the later cause is a rate or loss on a host that the earlier one blamed."""
-    return _is_rate(later) and not hosts_at_fault(earlier["findings"]).isdisjoint(hosts_at_fault(later["findings"]))
+    """Whether the later cause is a rate or loss on a host that the earlier one was about."""
+    return _is_rate(later) and not _hosts_of(earlier).isdisjoint(_hosts_of(later))
+
+
+def _hosts_of(cause: Mapping[str, Any]) -> set[str]:
+    return {finding["subject"][end] for finding in cause["findings"] for end in ("host", "peer")} - {""}
