@@ -76,3 +76,10 @@ def test_a_loss_that_returns_under_another_check_is_not_fixed() -> None:
     gone = [cause("underlay.link.errors", "c1"), cause("underlay.link.carrier", "c2")]
     compared = {"causes": {"gone": gone, "still": [], "new": [cause("underlay.watch.host", "c1")]}, "findings": {"cleared": []}}
     assert recheck.changes(compared, 120) == (["fixed   underlay.link.carrier"], "fixed: 1 cause; not fixed: 1 cause")
+
+
+@pytest.mark.parametrize(("after", "summary"), [(None, "not seen in 120 s: 1 cause"), ("unknown", "could not be checked: 1 cause")])
+def test_a_counter_that_stands_still_has_no_finding(after: str | None, summary: str) -> None:
+    finding = {"check": "underlay.packets.discarded", "after": after, "subject": {"host": "c1", "peer": ""}}
+    causes = {"gone": [{"title": "discards", "judged": False, "findings": [finding]}], "still": [], "new": []}
+    assert recheck.changes({"causes": causes, "findings": {"cleared": []}}, 120)[1] == summary

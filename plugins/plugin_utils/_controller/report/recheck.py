@@ -87,11 +87,11 @@ def _by_outcome(causes: Mapping[str, Any], watched_s: int) -> dict[str, list[Map
 
 
 def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int) -> str:
-    if not cause["judged"]:
-        return "unsure"
     if not _is_rate(cause):
-        return "fixed"
-    return "unseen" if watched_s else "unsure"
+        return "fixed" if cause["judged"] else "unsure"
+    # A counter that no longer moves may have no finding at all.
+    was_measured = all(finding["after"] in (None, "pass", "info") for finding in cause["findings"])
+    return "unseen" if watched_s and was_measured else "unsure"
 
 
 def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
