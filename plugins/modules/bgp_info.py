@@ -280,6 +280,7 @@ bgp:
               type: str}
             signature: {description: ID of a known message; null for other messages., type: str}
             level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+            thread: {description: The thread that logged the last occurrence; null where the log names none., type: str}
             message: {description: 'The last occurrence, limited to 300 characters.', type: str}
             exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
             count: {description: Number of occurrences in the ten minutes up to the last one., type: int}

@@ -165,6 +165,7 @@ cassandra:
               type: str}
             signature: {description: ID of a known message; null for other messages., type: str}
             level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+            thread: {description: The thread that logged the last occurrence; null where the log names none., type: str}
             message: {description: 'The last occurrence, limited to 300 characters.', type: str}
             exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
             count: {description: Number of occurrences in the ten minutes up to the last one., type: int}
@@ -239,8 +240,9 @@ cassandra:
           stack: []
       last_burst: []
       messages:
-        - {name: cassandra_slow, signature: cassandra_slow, level: warn, message: Not marking nodes down due to local
-            pause of 6889331646ns > 5000000000ns, exception: null, count: 1, span_s: 0.0, interval_s: 0.0, age_s: 732.0}
+        - {name: cassandra_slow, signature: cassandra_slow, level: warn, thread: 'GossipTasks:1', message: Not marking
+            nodes down due to local pause of 6889331646ns > 5000000000ns, exception: null, count: 1, span_s: 0.0, interval_s: 0.0,
+          age_s: 732.0}
     compactions: null
 about:
   description: How complete the data is, and where it came from.

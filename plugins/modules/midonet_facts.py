@@ -538,11 +538,12 @@ ansible_facts:
               description: What the datapath and the path of packets logged in the last hour, by message.
               type: list
               elements: dict
-              contains: &id004
+              contains: &id003
                 name: {description: 'The signature of a known message; otherwise its first words, with # for numbers and
                     IDs.', type: str}
                 signature: {description: ID of a known message; null for other messages., type: str}
                 level: {description: Level of the last occurrence; null where the log has no levels., type: str}
+                thread: {description: The thread that logged the last occurrence; null where the log names none., type: str}
                 message: {description: 'The last occurrence, limited to 300 characters.', type: str}
                 exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
                 count: {description: Number of occurrences in the ten minutes up to the last one., type: int}
@@ -551,6 +552,11 @@ ansible_facts:
                     one.', type: float}
                 age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
                   type: float}
+            messages:
+              description: All other messages of the last hour, known or not, except harmless ones.
+              type: list
+              elements: dict
+              contains: *id003
         names:
           description: Lookups of the host's own name, then of the server names in its configuration.
           type: list
@@ -677,7 +683,7 @@ ansible_facts:
                   description: The last five errors, warnings and known messages, newest last.
                   type: list
                   elements: dict
-                  contains: &id003
+                  contains: &id004
                     file: {description: The log file that contains it., type: str}
                     age_s: {description: 'Age of the entry, in seconds.', type: float}
                     level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.',
@@ -691,12 +697,12 @@ ansible_facts:
                   description: The first five different errors in the minute up to the last error, oldest first.
                   type: list
                   elements: dict
-                  contains: *id003
+                  contains: *id004
                 messages:
                   description: Warnings, errors and known messages of the last hour, grouped by message.
                   type: list
                   elements: dict
-                  contains: *id004
+                  contains: *id003
             packages:
               description: Installed MidoNet packages; null when they were not read.
               type: list

@@ -770,23 +770,37 @@ checks:
     guide: [G01]
     subjects: fleet.kernel_troubles
     subject: {kind: host}
-    fails_when: log_read and len(programs) > 0
-    warns_when: (len(signatures) > 0 and serious) or len(killed) > 0
+    fails_when: log_read and (len(programs) > 0 or len(losses) > 0)
+    warns_when: (len(signatures) > 0 and serious) or len(killed) > 0 or len(repeated) > 0
     info_when: len(signatures) > 0
     message:
-      fail: memory ran out, and the kernel killed {killed}
+      fail:
+        - when: len(programs) > 0
+          text: memory ran out, and the kernel killed {killed}
+        - the host loses packets, and the kernel keeps logging {losses}
       warn:
         - when: len(killed) > 0 and len(troubles) > 0
           text: "the kernel killed {killed} for lack of memory, and reports: {troubles}"
         - when: len(killed) > 0
           text: the kernel killed {killed} for lack of memory
+        - when: len(repeated) > 0 and serious
+          text: "the kernel reports: {troubles}; it keeps logging {repeated}"
+        - when: len(repeated) > 0
+          text: the kernel keeps logging {repeated}
         - "the kernel reports: {troubles}"
       info: "the kernel reports: {troubles}"
     remedy:
-      fail: Find what uses the memory on {host} with `ps aux --sort=-rss`. Shrink VMs, heaps or caches, then restart what was killed.
+      fail:
+        - when: len(programs) > 0
+          text: Find what uses the memory on {host} with `ps aux --sort=-rss`. Shrink VMs, heaps or caches, then restart what was killed.
+        - when: "'neighbour_table_full' in signatures"
+          text: Raise net.ipv4.neigh.default.gc_thresh1 to gc_thresh3 on {host}.
+        - when: "'conntrack_full' in signatures"
+          text: Raise net.netfilter.nf_conntrack_max on {host}.
+        - Read `dmesg -T` on {host} from where the message first appears. If it names a card, update its driver and firmware.
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
-    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error}
+    proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
 
   - id: underlay.kernel.conntrack
     label: full conntrack tables

@@ -39,20 +39,23 @@ checks:
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists
     skip_reason: the tap does not exist
-    fails_when: not admin_up
+    # A VM that is shut off may leave its tap behind, but a container that stops takes its veth pair with it.
+    fails_when: not admin_up or (is_veth and not carrier)
     warns_when: not carrier
     message:
-      fail: "{interface} on {host} is administratively down"
-      warn:
-        - when: purpose == 'container'
-          text: "{interface} on {host} has no carrier: the other end, in its service container, is down"
-        - "{interface} on {host} has no carrier: no VM is attached to it"
+      fail:
+        - when: not admin_up
+          text: "{interface} on {host} is administratively down"
+        - "{interface} on {host} has no carrier: the other end, in its container, is down"
+      warn: "{interface} on {host} has no carrier: no VM is attached to it"
     remedy:
-      fail: Run `ip link set {interface} up` on {host}.
-      warn:
+      fail:
+        - when: not admin_up
+          text: Run `ip link set {interface} up` on {host}.
         - when: purpose == 'container'
           text: Search /var/log/midolman on {host} for {interface}.
-        - Check with `virsh list` whether the VM of port {key} is running on {host}.
+        - Set the other end of {interface} up, in the network namespace of its container on {host}.
+      warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: vm.tap.datapath

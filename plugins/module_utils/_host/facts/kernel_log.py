@@ -37,6 +37,7 @@ class KernelLog(TypedDict):
 
     events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
     datapath: Annotated[list[_messages.MessageGroup], "What the datapath and the path of packets logged in the last hour, by message."]
+    messages: Annotated[list[_messages.MessageGroup], "All other messages of the last hour, known or not, except harmless ones."]
 
 
 _COMMAND = "underlay.kernel_log"
@@ -48,22 +49,24 @@ GROUPS = ()
 
 
 def build(evidence: Evidence) -> KernelLog:
-    """The known messages in the kernel's buffer."""
+    """The messages in the kernel's buffer."""
     log = evidence.read(_COMMAND, kernel_log.parse, accept=None, empty_is_known=False)
     error = evidence.error_line(_COMMAND)
     if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
         raise Missing(f"{_COMMAND}: {error}")
     of_datapath = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
+    of_host = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(
         events=[_event(messages, log["now_s"]) for messages in _group(log["events"])],
         datapath=_messages.group(_occurrence(event, log["now_s"]) for event in of_datapath),
+        messages=_messages.group(_occurrence(event, log["now_s"]) for event in (*of_host, *log["unlisted"])),
     )
 
 
 def _occurrence(event: kernel_log.Event, now: Optional[float]) -> _messages.Occurrence:
     age = age_s(event["epoch_s"], now)
-    signature = None if event["signature"] == _ANY_DATAPATH_MESSAGE else event["signature"]
+    signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, kernel_log.UNLISTED) else event["signature"]
     return _messages.Occurrence(age and max(0.0, age), None, signature, event["message"])
 
 

@@ -43,6 +43,10 @@ SIGNATURES: Tuple[Signature, ...] = (
     Signature("cassandra_unreachable", ("Unable to connect to cassandra key space",)),
     Signature("chain_missing", ("Ignoring non-existing jump chain",)),
     Signature("interface_mtu_unknown", ("Failed to calculate interface MTU",)),
+    Signature("stray_packet", ("is neither broadcast nor",)),
+    Signature("stray_packet", ("UDP packet to VXLAN port has unparseable",)),
+    Signature("stray_packet", ("Dropping malformed packet",)),
+    Signature("stray_packet", ("Metadata egress", "unknown")),
     Signature("nat_ports_exhausted", ("NoNatBindingException",)),
     Signature("metadata_rejected", ("Unexpected HTTP response", "403 Forbidden")),
     Signature("metadata_failed", ("Unexpected HTTP response",)),
@@ -182,6 +186,7 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "due to java.io.IOException: Connection reset by peer",
     "Close of session 0x",
     "CancelledKeyException",
+    "Error sending data synchronously",
     "Connection request from old client",
     "ZooKeeperServer not running",  # for each client during an election; the server's mode has its own check
     # These accompany every closed connection between voters.

@@ -24,9 +24,9 @@ from ._parsed import Parsed
 
 
 class Event(TypedDict):
-    """One message of known meaning."""
+    """One message."""
 
-    signature: str  # see SIGNATURES
+    signature: str  # see SIGNATURES, or UNLISTED
     subject: Optional[str]  # the process, interface, device, … that it is about
     uptime_s: Optional[float]  # when, in seconds since the host was started
     epoch_s: Optional[float]  # when, in seconds since the epoch; None without the host's clock or uptime
@@ -39,8 +39,10 @@ class Log(TypedDict):
     now_s: Optional[float]
     lines: int  # messages in the text, of whatever meaning
     events: List[Event]
+    unlisted: List[Event]  # of the last hour: messages without a signature that are not known to be harmless
 
 
+UNLISTED = "other"
 # The first match gives the message's signature, and its group is the subject.
 SIGNATURES: Tuple[Tuple[str, str], ...] = (
     # VMs and systemd units that reached their own limit. Other cgroups are containers.
@@ -94,6 +96,17 @@ _HINTS = (
     '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
     "|csum"
 ).split("|")
+# What healthy hosts keep logging, partly as errors.
+_HARMLESS = re.compile(
+    # Stray packets, and rules that log.
+    r"martian (?:source|destination)|ll header|IN=\S* OUT=|UDP(?:v6|Lite)?: (?:bad checksum|short packet)|IPVS: .{0,80}no destination"
+    # VMs and containers come and go.
+    r"|promiscuous mode|entered \w+ (?:state|mode)|renamed from|ADDRCONF|(?:[Uu]nhandled|ignored) (?:rd|wr)msr|perfctr wrmsr"
+    # Firmware, sensors and empty drives.
+    r"|ACPI|temperature|power limit|dev (?:fd|sr)[0-9]|floppy"
+    # Bookkeeping.
+    r"|audit\(|callbacks suppressed"
+)
 
 _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
 _UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")
@@ -103,6 +116,7 @@ _SYSLOG = re.compile(r"([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9
 _SENDER = re.compile(r"(?:\S{1,255} )?kernel: ?")
 _NOW_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
 _FRAME = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
+_HOUR_S = 3600
 _DAY_S = 86400
 _EPOCH = datetime(1970, 1, 1)
 _MAX_LENGTH = 4096
@@ -118,14 +132,14 @@ class _Message(NamedTuple):
 
 
 def parse(text: str) -> Parsed[Log]:
-    """The last 2000 known messages, oldest first, and the total number of messages."""
+    """The last 2000 known and unlisted messages, oldest first, and the total number of messages."""
     scan = Scan(text)
     reader = _Reader()
     for line, stripped in nonblank(text):
         if not reader.read(line, stripped):
             scan.reject(line)
     now_s = float(reader.now.epoch_s) if reader.now else None
-    log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:])
+    log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:], unlisted=reader.unlisted[-_MAX_EVENTS:])
     return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_frame))
 
 
@@ -135,6 +149,7 @@ class _Reader:
     def __init__(self) -> None:
         self.now: Optional[_logtime.Now] = None
         self.events: List[Event] = []
+        self.unlisted: List[Event] = []
         self.message_count = 0
         self.has_journal_frame = False
         self._uptime_s: Optional[float] = None
@@ -165,15 +180,19 @@ class _Reader:
         return True
 
     def _add_event(self, message: _Message) -> None:
-        """Keep a message if its meaning is known."""
         meaning = signature(message.text)
-        if meaning is None:
-            return
-        name, subject = meaning
+        if meaning is not None:
+            self.events.append(self._event(message, *meaning))
+        elif self._is_recent(message) and not _HARMLESS.search(message.text):
+            self.unlisted.append(self._event(message, UNLISTED, None))
+
+    def _event(self, message: _Message, name: str, subject: Optional[str]) -> Event:
+        text = message.text.strip()[:300]
+        return Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=self._epoch_s(message), message=text)
+
+    def _is_recent(self, message: _Message) -> bool:
         epoch_s = self._epoch_s(message)
-        self.events.append(
-            Event(signature=name, subject=subject, uptime_s=message.uptime_s, epoch_s=epoch_s, message=message.text.strip()[:300])
-        )
+        return epoch_s is not None and self.now is not None and self.now.epoch_s - epoch_s <= _HOUR_S
 
     def _epoch_s(self, message: _Message) -> Optional[float]:
         if message.epoch_s is not None:

@@ -25,14 +25,14 @@ username using valid validate value via vpn vxlan warning was were when while wi
 WORDS = """
 abbreviat ability abl abnormal abort about abov abrupt absenc absens absent absolut abstract absurd accept acceptabl acceptor access
 accessibl accessor accidental accommodat accompany accord according account accumulat accurat ace acess achiev ack ackepoch acknowledg
-acknowledgement acl acquir across act action actionabl activ activat active activity actor actual adapt adapter add addition additional
-additiv addpath addr address adequat adj adjacent adjust adjustment admin administration administrativ administrative administrator adv
-advanc advers adverse advertis advertisement advis aead aes affect affin afi after again against age agent aggregat aggregateabl aggregation
-aggregator aggressiv agre agreement ahead aia ajp alarm alert alg algo algorithm alia alias align alignment aliv all alleviat alloc allocat
-allocation allocator allow allowabl along alphabetical alphanumeric alpn already also alter alternat alternativ alternative although alway
-ambiguou among amount analysi analyz analyzer ancestor anchor ancillary and ani ann annotat annotation announc announcement anonymou
-anonymous another ansibl answer anti anticompact anticompaction any anymor anyth anytim anyway apach api app apparmor appctl appear append
-appender applet applicabl application apply appropriat approximat approximate apr apt arbitrari arbitrary arbitrat architectur archiv
+acknowledgement acl acpi acquir across act action actionabl activ activat active activity actor actual adapt adapter add addition additional
+additiv addpath addr addrconf address adequat adj adjacent adjust adjustment admin administration administrativ administrative administrator
+adv advanc advers adverse advertis advertisement advis aead aes affect affin afi after again against age agent aggregat aggregateabl
+aggregation aggregator aggressiv agre agreement ahead aia ajp alarm alert alg algo algorithm alia alias align alignment aliv all alleviat
+alloc allocat allocation allocator allow allowabl along alphabetical alphanumeric alpn already also alter alternat alternativ alternative
+although alway ambiguou among amount analysi analyz analyzer ancestor anchor ancillary and ani ann annotat annotation announc announcement
+anonymou anonymous another ansibl answer anti anticompact anticompaction any anymor anyth anytim anyway apach api app apparmor appctl appear
+append appender applet applicabl application apply appropriat approximat approximate apr apt arbitrari arbitrary arbitrat architectur archiv
 archiver are area aren arg argc argument aris arity arm around arp arptabl array arrcu arriv arrival artificial asc ascend ascii ask askpass
 asn aspath aspect assassinat assert assertion assign assignabl assignment associat association assum async asynchronou asynchronous
 atachment atomic atomical atomicity attach attack attempt attr attribut attributesnot aucun audit auditlog aufruf augment augmentation
@@ -93,92 +93,92 @@ expression ext extcommunity extend extensibl extension extent exterior external 
 extraction extraneou extreme ezport facad facility factor factory fail failover failur fak fall fallback fals fami fan far fashion fast
 fastbin faster fatal fault faulty favor fchflag fcntl fds featur feed fehler fetch few fewer ffdh fib fichier field fifo figur fil filenam
 fileset filesystem fill filter fin final finaliz finalization finalizer find fingerprint finish finit fionread fip fir firewall firewalld
-first fit fix flag flagg flap flapp fld fle flex flf flight float flood floor flow flowspec flush fnam folder follow follower followerinfo
-font footer for forbidden forc forced forceful forcib forg forget forgett forgot forgotten fork form format formatt former forth forward
-found foundation four fql fraction frag fragment fragmentation fram framework fre free freez french frequency frequent fresh from fromvpn
-front frozen frr fsm fsync ful fulfill full func function functional functionality further futex futher futur fwd fwmark gain gap garbag
-garp gateway gather gaug gav gawk gcm gconv gefunden gen general generaliz generat generation generator generic german get getcwd getenforc
-getent getgrouplist getpid getpwent getsocknam gett getter gettimeofday gettracemask gevonden geweigerd giv given glibc glob global gmail
-gmon gnu goaway goe going gon good gossip gossiper got goto gotten grab grabb grac graceful grammar grant granularity graph gratuitou gre
-greater grep group growth grp gssapi gtty guarante guard guardrail guava guic guid gwip gzip had half halt hand handl handler handoff
-handshak hang hangup hanshak happen haproxy hard harden hardlink hardwar harmless has hash hashtabl hasn hav hdr head header heal health
-healthmonitor healthy heap hear heard heartbeat heat heavi held help helper henc her hex hexadecimal hextet hhhhhh hibernat hid hidden
-hidepid hierarchical hierarchy high higher highest hint his histogram historic history hit hkdf hocon hog hol hold holddown holder holdtim
-hom homogeneou hook hop hopcount host hostnam hostport hot hour how however hpack hrr htb html http huffman hug human hundredth hung hyphen
-iana ibgp icmp idea ideal idempotent identical identification identifier identify identity idl idp idr ids idx iee ietf ifconfig iff ifindex
-ifnam ifunc ignor igp illegal imcp immediat immediate immutabl imp impact impl implement implementation implicit import importer impossibl
-imprecis improper improv inaccessibl inactiv inappropriat inbound inc incidental includ includer inclusion incom incompatibl incomplet
-inconsistency inconsistent incorect incorrect incorrent increas increat increment incremental indefinit indent independent index indexabl
-indexer indicat indication indicator indirect individual ineffectiv inefficiency inend inequality inet inexact infer inferr infinit inflater
-info inform information informational ing ingor ingress inherent inherit inheritanc inhibit inidication init initcond initial initialis
-initialisation initializ initialization initializer initiat initiation initiator inject injectabl injection injector inlin inner inotify
-inptr input inq insecur insert insertion insid insight insist inspect inspectheap inspection instability install installation installator
-instanc instanceof instant instantiat instantiation instead instruction instrumentation insufficent insufficient int intact integer
-integrity intend intensiv intentional inter interact interactiv intercept interest interfac interior intermediat internal internet internod
-interpret interpretation interrupt interruption intersect intersection interval intervention intf into intra intrinsic introduc introspect
-introuvabl inus invalid invalidat invalidator inventory invers investigat invocabl invocation invok invoker invokespecial involv ioctl iprul
-ipsec ipset iptabl ipv irrelevant ishiguro isi isn iso issu issuer ist italian item iterabl iterat iteration iterator its itself jaa japanes
-jar jarfil jaspic java javax jaxp jaxrpc jce jcmd jdbc jdk jdwp jemalloc jersey jethanandani jetty jfr jhaa jimag jlin jmx jna jndi jni jnr
-job join jorgen journalctl journald jre json jsp jss jump just jut jvm jvmci jvmflag katalogu kdc keep keepaliv keeper keld kept kerbero
-kern kernel key keychain keymanager keypair keysiz keyspac keyston keystor keyur keyword kibibyt kickstart kill killer kilobyt kind klass
-kmod know knowledg known korean kubernet kunihiro label labelid labelpool lack lacp lagg lambda lang languag larg largebin larger largest
-last lat latch latency later lateral latest latter launch lax layer layout lazy lcb lcommunity lcs ldap ldc ldh ldp lead leader leadership
-leaf leak learn learner learnt leas least leaston leav ledger left leftover legacy legal len length less lesser let lett letter level
-lexographical liability liabl lib libc libconfd libfrr libjava libkmod library libsysrepo libvirt libyang licens lif lifecycl lifetim lijfd
-lik like lim limit limiter lin linearizability linearizabl linger link linkag linker linklocal linux list listen listener listern literal
-littl liv liveness lldptlv llgr lnh lni lnstat load loader loc local localhost localpref locat location locator lock lockup log logback
-logfil logg logger logical logicalclock login logout lol lonesoul long longer longest longjmp look lookahead lookup loop loopback loos los
-loss lost lot low lower lowercas lowest lpr lsmod lsof lsp lwt lxc mac macaddr machin macip mad magnitud mail main maintain maintenanc major
-majority mak malform mallinfo malloc manag management manager mandatory manifest manipulation manner manual many map mapp mapper mapping
-mark marker markup marshall martian mask master match matcher material materializ math matter mawk max maxbuffer maxdev maximum maxm
-maxpathlen maxpfx maxpfxexce may mayb mbean mbp mcast mcount mean meaningless meant measur measurement mebibyt mechanism med media medium
-meet megabit megaflow mem member membership memlock memory memtabl mention merchantability merg merkl mesg mesh messag messenger met
-metadata metatdata meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet midonetclient
-midonetrc midpoint might migrat migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign miscellaneou
-misconfiguration misformatt mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model modern modifiabl
-modification modifier modify modinfo modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month montor mor most
-motd mount mov movement mpath mpl mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn multihop multipart
-multipath multipl multiplex multipoint multiprotocol must mutabl mutat mutation mutex mutual myid myself mysql nack nam namespac nanosecond
-nascent nat nativ naw ncat ndzh neccesary neccessary necessary need negat negation negativ negative negato negligenc negotiabl negotiat
-negotiation nei neigh neighbor neighbour neighor neither nelink nest net netcat netconf netdev netlink netmask netn netrc netstat netty
-network neutral neutron never new newaddr newbest newer newest newleader newlin newlink next nexthop nexthopo nfs nft nhg nhgnam nhrp nht
-nhtyp nic nicht nie niet nio nlri nmda nnn nobody nocheck nod nodegraph nodepath nodetool nofil nohup nom nomatch nominal non nonblock nonc
-nonetheless nonexist nonexistant nonexistent nonzero noon nopeer nor normal normaliz northbound not notation notfound noth notic
-notification notify notproduct nova now nowrap nproc nsdb nsenter nsf nsid nstat ntpctl ntpdc ntpq ntpstat nul null nullabl num number
-numeric numerical nve nyi oam obj object obscur observ observabl observer observerinfo obsolescenc obsolet obtain occasion occur occuranc
-occurr occurrenc ocsp octet odd oder ofctl off offer offload offset often oid okay old older oldest omit omitt onc one ongo only onstartup
-onto oop opaqu opcod opdracht open openat openfabric openrc openssl openstacksdk openvswitch oper operat operation operational operator
-operazion opposit ops optimal optimis optimiz optimization option optional optionality optlen orden order ordering ordinal ordinary orf org
-origin original originat originator orphan ospf otc other otherwis ouptut our ourselv out outbound outcom outdat outer outermost outgo
-outnam output outq outsid outstand ovd ovdsb over overall overflow overhead overlap overlapp overlay overload overrid overridden oversiz
-overwrit overwritten ovs ovsdb own owner ownership pack packag packet pad padd pag pager pair panic par parallel param parameter parameteriz
-paren parent parenthes parenthesi park pars parsabl parseabl parser part partial participant participat participation particualr particular
-partion partition partitioner pas pass passiv passphras password past patch path pathnam pathspac pattern paus paxo payload pbm pbr pbrim
-pcount peek peer peergroup peerhash pem penalty pend per perceiv percent percentag percentil perfdata perform performanc perfrom perhap
-period periodic perl perm permanent permesso permis permiso permissibl permission permit permitt permutation persist persistabl persistenc
-persistent person personalization pfrc pfx pfxlist pgnam pgrep phas physical pick pid pidof piec ping pip pipelin pkc pkix pkt plac plain
-plaintext plan plann platform playback pleas plen pliku plu pluggability pluggabl plugin plural pmsi pnam pnt poing point pointer pointless
-pojo polecenia policy polish poll poller polymorphic polynomial pong pool pop populat port portion portugues pos position positional positiv
-posix possession possib possibility possibl post posting postpon potential power ppid prd pre preallocat preced precis precise precision
-precomput precondition predat predecessor predicat predict pref prefac prefer preferabl preferenc preferr prefetch prefix prefixlen
-prefixlist preflight preload premaster prematur prepar preparation prepend preprocess presenc present preserv press pressur prevent preview
-previou previous previousmessag prewarm prf prim primari primary primitiv principal print printabl printf prio prior priority priv privat
-privileg prk proactiv prob probab probability probabl problem problematic proce procedur proceed process processor procurement produc
-producer product production profil profiler profit prog program programm progress prohibit project promis promiscuou promot prop propagat
-propagation proper property propogation proportion propos proposal proppatch protect protection proto protobuf protocol prototyp provid
-provider provision proxy prun pseudo psk pss pta pthread public publickey publish pull pulldown puppet purg purpos pursuant push pushback
-put putt python pzxid qos quad quagga qualifier qualify quallify quarantin query queryabl question queu quick quicker quiesc quit quorum
-quot quota rac rack radio rais ram ran random rang rar rat rather ratio raw rcmd rcu rcv rcvbuff rcvd reach reachability reachabl reacquir
-reactivat reactor read readabl reader readiness readlink readon ready real realm reason reasonabl reassembler reassign reassociat
-reauthenticat reauthentication rebias rebind reboot rebootstrap rebufferer rebuild rebuilt rec recalculat receipt receiv receiver recent
-recevy reciev recip recirc reclaim recognis recogniz recommend recompil reconciliation reconfig reconfigur reconfiguration reconnect
-reconnection reconsider record recorder recover recoverabl recovery recreat recreation recurs recursion recursiv recursive recv recycl
-recyclabl recycler red redefin redirect redirector redist redistribut redistribution redo reduc reduction redundant reentranc ref refcnt
-refcount refer referenc referential referr refin refinement reflect reflection reflective reflector refresh refus reg regardless regex
-regexp region register registerrpc registration registry regular rehusada reimplement reinsert reinstall reject rejection rejoin rejoinabl
-relat relation relationship relativ relax relay releas relevant reliab reload reloadabl relocat rely remain remainder remap remark remedy
-remember remot remote remov removabl removal removenod renam renegotiat renegotiation renew renewal reopen reorder rep repair repeat
-repeated repetition replac replacement replay replica replicat replication reply report reporter repository represent representabl
+firmwar first fit fix flag flagg flap flapp fld fle flex flf flight float flood floor floppy flow flowspec flush fnam folder follow follower
+followerinfo font footer for forbidden forc forced forceful forcib forg forget forgett forgot forgotten fork form format formatt former
+forth forward found foundation four fql fraction frag fragment fragmentation fram framework fre free freez french frequency frequent fresh
+from fromvpn front frozen frr fsm fsync ful fulfill full func function functional functionality further futex futher futur fwd fwmark gain
+gap garbag garp gateway gather gaug gav gawk gcm gconv gefunden gen general generaliz generat generation generator generic german get getcwd
+getenforc getent getgrouplist getpid getpwent getsocknam gett getter gettimeofday gettracemask gevonden geweigerd giv given glibc glob
+global gmail gmon gnu goaway goe going gon good gossip gossiper got goto gotten grab grabb grac graceful grammar grant granularity graph
+gratuitou gre greater grep group growth grp gssapi gtty guarante guard guardrail guava guic guid gwip gzip had half halt hand handl handler
+handoff handshak hang hangup hanshak happen haproxy hard harden hardlink hardwar harmless has hash hashtabl hasn hav hdr head header heal
+health healthmonitor healthy heap hear heard heartbeat heat heavi held help helper henc her hex hexadecimal hextet hhhhhh hibernat hid
+hidden hidepid hierarchical hierarchy high higher highest hint his histogram historic history hit hkdf hocon hog hol hold holddown holder
+holdtim hom homogeneou hook hop hopcount host hostnam hostport hot hour how however hpack hrr htb html http huffman hug human hundredth hung
+hyphen iana ibgp icmp idea ideal idempotent identical identification identifier identify identity idl idp idr ids idx iee ietf ifconfig iff
+ifindex ifnam ifunc ignor igp illegal imcp immediat immediate immutabl imp impact impl implement implementation implicit import importer
+impossibl imprecis improper improv inaccessibl inactiv inappropriat inbound inc incidental includ includer inclusion incom incompatibl
+incomplet inconsistency inconsistent incorect incorrect incorrent increas increat increment incremental indefinit indent independent index
+indexabl indexer indicat indication indicator indirect individual ineffectiv inefficiency inend inequality inet inexact infer inferr infinit
+inflater info inform information informational ing ingor ingress inherent inherit inheritanc inhibit inidication init initcond initial
+initialis initialisation initializ initialization initializer initiat initiation initiator inject injectabl injection injector inlin inner
+inotify inptr input inq insecur insert insertion insid insight insist inspect inspectheap inspection instability install installation
+installator instanc instanceof instant instantiat instantiation instead instruction instrumentation insufficent insufficient int intact
+integer integrity intend intensiv intentional inter interact interactiv intercept interest interfac interior intermediat internal internet
+internod interpret interpretation interrupt interruption intersect intersection interval intervention intf into intra intrinsic introduc
+introspect introuvabl inus invalid invalidat invalidator inventory invers investigat invocabl invocation invok invoker invokespecial involv
+ioctl iprul ipsec ipset iptabl ipv irrelevant ishiguro isi isn iso issu issuer ist italian item iterabl iterat iteration iterator its itself
+jaa japanes jar jarfil jaspic java javax jaxp jaxrpc jce jcmd jdbc jdk jdwp jemalloc jersey jethanandani jetty jfr jhaa jimag jlin jmx jna
+jndi jni jnr job join jorgen journalctl journald jre json jsp jss jump just jut jvm jvmci jvmflag katalogu kdc keep keepaliv keeper keld
+kept kerbero kern kernel key keychain keymanager keypair keysiz keyspac keyston keystor keyur keyword kibibyt kickstart kill killer kilobyt
+kind klass kmod know knowledg known korean kubernet kunihiro label labelid labelpool lack lacp lagg lambda lang languag larg largebin larger
+largest last lat latch latency later lateral latest latter launch lax layer layout lazy lcb lcommunity lcs ldap ldc ldh ldp lead leader
+leadership leaf leak learn learner learnt leas least leaston leav ledger left leftover legacy legal len length less lesser let lett letter
+level lexographical liability liabl lib libc libconfd libfrr libjava libkmod library libsysrepo libvirt libyang licens lif lifecycl lifetim
+lijfd lik like lim limit limiter lin linearizability linearizabl linger link linkag linker linklocal linux list listen listener listern
+literal littl liv liveness lldptlv llgr lnh lni lnstat load loader loc local localhost localpref locat location locator lock lockup log
+logback logfil logg logger logical logicalclock login logout lol lonesoul long longer longest longjmp look lookahead lookup loop loopback
+loos los loss lost lot low lower lowercas lowest lpr lsmod lsof lsp lwt lxc mac macaddr machin macip mad magnitud mail main maintain
+maintenanc major majority mak malform mallinfo malloc manag management manager mandatory manifest manipulation manner manual many map mapp
+mapper mapping mark marker markup marshall martian mask master match matcher material materializ math matter mawk max maxbuffer maxdev
+maximum maxm maxpathlen maxpfx maxpfxexce may mayb mbean mbp mcast mcount mean meaningless meant measur measurement mebibyt mechanism med
+media medium meet megabit megaflow mem member membership memlock memory memtabl mention merchantability merg merkl mesg mesh messag
+messenger met metadata metatdata meter method metric mgmt mib micro microsecond microsystem middl midnight midokura midolman midonet
+midonetclient midonetrc midpoint might migrat migration millisecond mim min mind minimal minimum minion minor minu minut mirror misalign
+miscellaneou misconfiguration misformatt mismatch misplac miss mix mjethanandani mkdir mlag mlockall mmap mmapp mmm mmmm mock mod model
+modern modifiabl modification modifier modify modinfo modprob modul moduledir modulu moment monitor monotonic monotonicity monstartup month
+montor mor most motd mount mov movement mpath mpl mrout mrt msec msg mss mtl mtu much multi multibinder multibyt multicast multicolumn
+multihop multipart multipath multipl multiplex multipoint multiprotocol must mutabl mutat mutation mutex mutual myid myself mysql nack nam
+namespac nanosecond nascent nat nativ naw ncat ndzh neccesary neccessary necessary need negat negation negativ negative negato negligenc
+negotiabl negotiat negotiation nei neigh neighbor neighbour neighor neither nelink nest net netcat netconf netdev netdevic netlink netmask
+netn netrc netstat netty network neutral neutron never new newaddr newbest newer newest newleader newlin newlink next nexthop nexthopo nfs
+nft nhg nhgnam nhrp nht nhtyp nic nicht nie niet nio nlri nmda nnn nobody nocheck nod nodegraph nodepath nodetool nofil nohup nom nomatch
+nominal non nonblock nonc nonetheless nonexist nonexistant nonexistent nonzero noon nopeer nor normal normaliz northbound not notation
+notfound noth notic notification notify notproduct nova now nowrap nproc nsdb nsenter nsf nsid nstat ntpctl ntpdc ntpq ntpstat nul null
+nullabl num number numeric numerical nve nyi oam obj object obscur observ observabl observer observerinfo obsolescenc obsolet obtain
+occasion occur occuranc occurr occurrenc ocsp octet odd oder ofctl off offer offload offset often oid okay old older oldest omit omitt onc
+one ongo only onstartup onto oop opaqu opcod opdracht open openat openfabric openrc openssl openstacksdk openvswitch oper operat operation
+operational operator operazion opposit ops optimal optimis optimiz optimization option optional optionality optlen orden order ordering
+ordinal ordinary orf org origin original originat originator orphan ospf otc other otherwis ouptut our ourselv out outbound outcom outdat
+outer outermost outgo outnam output outq outsid outstand ovd ovdsb over overall overflow overhead overlap overlapp overlay overload overrid
+overridden oversiz overwrit overwritten ovs ovsdb own owner ownership pack packag packet pad padd pag pager pair panic par parallel param
+parameter parameteriz paren parent parenthes parenthesi park pars parsabl parseabl parser part partial participant participat participation
+particualr particular partion partition partitioner pas pass passiv passphras password past patch path pathnam pathspac pattern paus paxo
+payload pbm pbr pbrim pcount peek peer peergroup peerhash pem penalty pend per perceiv percent percentag percentil perfctr perfdata perform
+performanc perfrom perhap period periodic perl perm permanent permesso permis permiso permissibl permission permit permitt permutation
+persist persistabl persistenc persistent person personalization pfrc pfx pfxlist pgnam pgrep phas physical pick pid pidof piec ping pip
+pipelin pkc pkix pkt plac plain plaintext plan plann platform playback pleas plen pliku plu pluggability pluggabl plugin plural pmsi pnam
+pnt poing point pointer pointless pojo polecenia policy polish poll poller polymorphic polynomial pong pool pop populat port portion
+portugues pos position positional positiv posix possession possib possibility possibl post posting postpon potential power ppid prd pre
+preallocat preced precis precise precision precomput precondition predat predecessor predicat predict pref prefac prefer preferabl preferenc
+preferr prefetch prefix prefixlen prefixlist preflight preload premaster prematur prepar preparation prepend preprocess presenc present
+preserv press pressur prevent preview previou previous previousmessag prewarm prf prim primari primary primitiv principal print printabl
+printf prio prior priority priv privat privileg prk proactiv prob probab probability probabl problem problematic proce procedur proceed
+process processor procurement produc producer product production profil profiler profit prog program programm progress prohibit project
+promis promiscuou promot prop propagat propagation proper property propogation proportion propos proposal proppatch protect protection proto
+protobuf protocol prototyp provid provider provision proxy prun pseudo psk pss pta pthread public publickey publish pull pulldown puppet
+purg purpos pursuant push pushback put putt python pzxid qos quad quagga qualifier qualify quallify quarantin query queryabl question queu
+quick quicker quiesc quit quorum quot quota rac rack radio rais ram ran random rang rar rat rather ratio raw rcmd rcu rcv rcvbuff rcvd rdmsr
+reach reachability reachabl reacquir reactivat reactor read readabl reader readiness readlink readon ready real realm reason reasonabl
+reassembler reassign reassociat reauthenticat reauthentication rebias rebind reboot rebootstrap rebufferer rebuild rebuilt rec recalculat
+receipt receiv receiver recent recevy reciev recip recirc reclaim recognis recogniz recommend recompil reconciliation reconfig reconfigur
+reconfiguration reconnect reconnection reconsider record recorder recover recoverabl recovery recreat recreation recurs recursion recursiv
+recursive recv recycl recyclabl recycler red redefin redirect redirector redist redistribut redistribution redo reduc reduction redundant
+reentranc ref refcnt refcount refer referenc referential referr refin refinement reflect reflection reflective reflector refresh refus reg
+regardless regex regexp region register registerrpc registration registry regular rehusada reimplement reinsert reinstall reject rejection
+rejoin rejoinabl relat relation relationship relativ relax relay releas relevant reliab reload reloadabl relocat rely remain remainder remap
+remark remedy remember remot remote remov removabl removal removenod renam renegotiat renegotiation renew renewal reopen reorder rep repair
+repeat repeated repetition replac replacement replay replica replicat replication reply report reporter repository represent representabl
 representation representativ reproduc req request requestabl requir requirement requst rerunn resampl rescan reschedul rese resend reserv
 reservabl reset resett resiz resolution resolv resolvabl resolver resourc respond responder respons responsibility rest restart restor
 restoration restrict restriction restrictiv resubmitt result resum resumabl resumption resurrection resync ret retain retention rethrow
@@ -194,7 +194,7 @@ serialization serializer serious serv server serverconfig servic servlet servnam
 setgroup setlogin setregid setreuid setsid sett setter setting settl settracemask setup sever several sha shad shall shar shard shell short
 shorten shorter shortest shoud should shouldn show shown shut shutdown shutt sid sig sigar sigchld sighup sign signal signall signatur
 signer significant sigqueu sigreturn sigterm silenc silent similar similarity simonsen simp simpl simplify simport simulat simulation
-simultaneous sinc singl singleton sit situation six siz sizeof skew skip skipp skt slab slabel slash sleep slic slot slow small smallbin
+simultaneous sinc singl singleton sit situation six siz sizeof skb skew skip skipp skt slab slabel slash sleep slic slot slow small smallbin
 smaller smallint snap snappy snapshot snapshott snat snexthop sni snitch snmp snpa soap sock socket socketchannel sockopt sockunion soft
 softwar solinger solo som somehow someth somewher soo soon sorry sort sourc spac span spanish spann spars spawn spe speaker spec special
 specializ specif specific specification specifier specifiy specify speculat speculativ specy spent spf spi spinn splic split splitt spoof
@@ -236,6 +236,6 @@ vtpm vty vtysh vulnerabl vxgw vxlan wait wakeup walk walker wall wallclock wallt
 watchdog watcher watermark way wcb wdog weak web websocket week weigh weight well went wer wget what when wher wherea whether which whil
 whilst whit whitelist whitespac who whol whos why wid widen width wil wildcard will window wir wis wish with withdraw withdrawal withdrawn
 within without wlen won word work workaround worker workflow workload workqueu would wrap wrapp wrapper writ writabl writeabl writer writev
-written wrong wrot wrt wsdl xdh xenix xfs xid xlog xml xof xpath xrun xsl xss xtabl xxx yaml yang year yes yet yield yin you young your yum
-yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
+written wrmsr wrong wrot wrt wsdl xdh xenix xfs xid xlog xml xof xpath xrun xsl xss xtabl xxx yaml yang year yes yet yield yin you young
+your yum yyyy zapi zclient zebra zero zielrechner zip zlib zmq znaleziono znod zon zoo zookeeper zoom zserv zstd zum zxid
 """

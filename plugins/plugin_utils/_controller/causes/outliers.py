@@ -47,7 +47,7 @@ _HOST_SPECIFIC = re.compile(
     r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:\d+\.){3}\d+(?:/\d+)?|(?!\d+\b(?!-))[0-9a-f]{6,}(?:-[0-9a-f]+)*|(?<=bgp-)\d+|(?<=mbgp)\d+|(?<=quagga\.)\d+|(?<=vnet)\d+"
 )
 # Messages that are good news, or only repeat an effect.
-_LOG_NOISE = re.compile(r"[Ll]ink is [Uu]p|link becomes ready|KeeperState is|so exiting")
+_LOG_NOISE = re.compile(r"[Ll]ink is [Uu]p|link becomes ready|KeeperState is|so exiting|apparmor=.ALLOWED")
 _KERNEL_LINE = re.compile(r"^\[ *(\d{1,10})\.\d+\] (.+)", re.MULTILINE)
 _UPTIME = re.compile(r"^(\d{1,10})\.\d+ \d+\.\d+$", re.MULTILINE)
 _RECENT_S = 3600
@@ -70,6 +70,7 @@ _DEPENDS_ON = {
     # An agent also exits when its network cards let it lose ZooKeeper.
     "agent.process": (*_RESOURCES, *_AGENT, "kernel", "underlay.kernel", "link_settings", "bonds"),
     "api.process": (*_RESOURCES, "api", "agent", "sockets"),
+    "cassandra.log": (*_RESOURCES, "cassandra", "agent", "sockets", "firewall"),
     "cassandra.process": (*_RESOURCES, "cassandra", "agent", "sockets"),
     "zookeeper.process": (*_RESOURCES, "zookeeper", "agent", "sockets"),
     "overlay.datapath": (*_RESOURCES, *_DATAPATH, "link", "kernel", "underlay.ip_link", "underlay.kernel", "processes"),
@@ -334,7 +335,8 @@ def _is_comparable(place: Place, own: Features) -> bool:
         return bool(place.name)
     if place in own:
         return not place.row.endswith("-j ACCEPT")
-    return bool(place.row)
+    # Another kernel may have the module built in.
+    return bool(place.row) and place.path != "kernel.modules"
 
 
 def _best(outliers: list[_Outlier]) -> Iterator[Difference]:

@@ -71,6 +71,7 @@ MEANINGS = {
         "connections may break when a VM migrates or the agent restarts",
         "Check the Cassandra servers in the agent's settings, and that they are reachable",
         routine=True,
+        tolerable=True,
     ),
     "chain_missing": Meaning("a rule jumps to a chain that does not exist", "Remove the rule, or create the chain again", routine=True),
     "interface_mtu_unknown": Meaning(
@@ -87,6 +88,8 @@ MEANINGS = {
     "metadata_failed": Meaning(
         "VMs get no metadata", "Check that Nova's metadata API answers at agent.openstack.metadata.nova_metadata_url in mn-conf"
     ),
+    # Any guest or neighbour on the uplink can send these.
+    "stray_packet": Meaning(routine=True, tolerable=True),
     "state_proxy_unavailable": Meaning(routine=True, tolerable=True),
     # Clients of ZooKeeper
     "zookeeper_unreachable": _NO_ZOOKEEPER,

@@ -62,6 +62,11 @@ _SOURCES = {
 }
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _UNLISTED = Meaning(routine=True)
+_TOLERABLE = Meaning(routine=True, tolerable=True)
+_DATABASES = ("cassandra", "zookeeper")
+_CLIENT_HUNG_UP = re.compile(r"Broken pipe|Connection reset|ClosedChannelException|EofException|ClientAbortException")
+# The threads of Jetty and Tomcat that answer requests.
+_REQUEST_THREADS = ("rest-api-", "qtp", "http-")
 
 _REPEATS = 3
 _REPEATS_OF_A_WARNING = 5  # before a mere warning is a fault
@@ -146,9 +151,9 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
     if group["age_s"] is None:
         return {**_blank(host, service), "name": group["name"], "reason": "the log has no usable timestamps"}
     signature = group["signature"]
-    meaning = MEANINGS.get(signature, Meaning()) if signature else _UNLISTED
+    meaning = MEANINGS.get(signature, Meaning()) if signature else _meaning_of_unlisted(service, group)
     is_error = group["level"] in ("error", "fatal")
-    repeats = _repeats(group)
+    repeats = is_repeating(group)
     is_frequent = is_error or not meaning.routine or group["count"] >= _REPEATS_OF_A_WARNING
     remedy = remedy_for(f"{group['message']} {group['exception']}") or meaning.remedy
     return {
@@ -169,7 +174,18 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
     }
 
 
-def _repeats(group: MessageGroup) -> bool:
+def _meaning_of_unlisted(service: str, group: MessageGroup) -> Meaning:
+    """Servers log what their clients do wrong, and databases give advice. Neither is a fault of the server."""
+    if service not in (*_DATABASES, "api"):
+        return _UNLISTED
+    if group["exception"]:
+        return _TOLERABLE if _CLIENT_HUNG_UP.search(group["exception"]) else _UNLISTED
+    is_about_request = (group["thread"] or "").startswith(_REQUEST_THREADS)
+    is_remark = group["level"] == "warn" and (service in _DATABASES or is_about_request)
+    return _TOLERABLE if is_remark else _UNLISTED
+
+
+def is_repeating(group: MessageGroup) -> bool:
     """Whether a message was logged on several occasions, and has not stopped since."""
     is_one_event = group["span_s"] < _BURST_S and group["count"] < _FLOOD
     if group["count"] < _REPEATS or is_one_event:

@@ -21,6 +21,8 @@ _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
 _FACTS = {1: 6, 2: 4}  # direct facts per cause, by the number of causes
 _FEWEST_FACTS = 2
+_TITLE_LINES = 2
+_ONLY_TITLE_LINES = 4  # a quoted message ends with its exception, which says the most
 # Addresses are masked so that hosts with the same error are grouped.
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
@@ -28,6 +30,7 @@ _SUSPECTS = 2  # unevaluated checks that could explain a cause
 _SILENT = 2  # reasons for which hosts did not answer
 _UNKNOWN = 2
 _WARNINGS = 3
+_WARNING_LINES = 3  # without a cause, warnings are the only lead
 _BROKEN = 3
 _GAPS = 3  # reasons why a run is incomplete
 _NOTES = 2
@@ -56,9 +59,10 @@ class _Screen(Page):
         causes = diagnosis["causes"]
         if not causes:
             self._no_cause(diagnosis)
+        title_lines = _ONLY_TITLE_LINES if len(causes) == 1 else _TITLE_LINES
         for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
             if number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(len(causes), _FEWEST_FACTS))
+                self._full_cause(cause, _FACTS.get(len(causes), _FEWEST_FACTS), title_lines)
             else:
                 self._short_cause(cause)
         if len(causes) > _SHORT_CAUSES:
@@ -85,8 +89,8 @@ class _Screen(Page):
             self.put("    ", plain(gap["text"]), most=2)
             self.fix(gap["fix"])
 
-    def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
-        self._title(cause, keep_certainty=True)
+    def _full_cause(self, cause: Mapping[str, Any], most_facts: int, title_lines: int) -> None:
+        self._title(cause, title_lines, keep_certainty=True)
         facts = self._facts(cause)
         for fact in facts[:most_facts]:
             self._fact(fact)
@@ -106,7 +110,7 @@ class _Screen(Page):
         self._advice(cause)
 
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
-        self._title(cause, keep_certainty=False)
+        self._title(cause, _TITLE_LINES, keep_certainty=False)
         if cause["may_follow_from"]:
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0]), "yellow", most=1)
         self._impact(cause)
@@ -124,15 +128,15 @@ class _Screen(Page):
                 self.put("          ", t("cause.look_for", what=plain(cause["look_for"])), "dim")
         self.fix(cause["remedy"])
 
-    def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
+    def _title(self, cause: Mapping[str, Any], most_lines: int, keep_certainty: bool) -> None:
         """With keep_certainty, the title is wrapped early if needed, so that the certainty fits on the first line."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
         room_beside_certainty = room - width_of(certainty) - 2
-        lines = wrap(plain(cause["title"]), room, most=2)
+        lines = wrap(plain(cause["title"]), room, most=most_lines)
         if keep_certainty and width_of(lines[0]) > room_beside_certainty:
-            lines = wrap(plain(cause["title"]), room_beside_certainty, most=2)
+            lines = wrap(plain(cause["title"]), room_beside_certainty, most=most_lines)
         style = "yellow" if cause["certainty"] == "possible" else "red"
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
         for line in lines[1:]:
@@ -215,7 +219,7 @@ class _Screen(Page):
         unread = diagnosis["coverage"]["unread"]
         if unread:
             self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", most=2)
-        self._warnings(diagnosis["warnings"])
+        self._warnings(diagnosis["warnings"], most_lines=1 if diagnosis["causes"] else _WARNING_LINES)
         for note in diagnosis["notes"][:_NOTES]:
             self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]
@@ -252,11 +256,11 @@ class _Screen(Page):
             checks = set().union(*(group["checks"] for group in omitted))
             self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(omitted)), "yellow", most=1)
 
-    def _warnings(self, warnings: Sequence[Mapping[str, Any]]) -> None:
+    def _warnings(self, warnings: Sequence[Mapping[str, Any]], most_lines: int) -> None:
         for warning in warnings[:_WARNINGS]:
             text = plain(warning["title"])
             right = warning["check"] if width_of(text) + len(warning["check"]) + 6 <= self.width else ""
-            self.put(" ~  ", text, most=1, right=right)
+            self.put(" ~  ", text, most=most_lines, right=right)
         if len(warnings) > _WARNINGS:
             self.put(" ~  ", t("screen.more_warnings", n=len(warnings) - _WARNINGS), "dim")
 

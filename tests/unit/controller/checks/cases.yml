@@ -992,6 +992,8 @@
 - {check: vm.tap.name, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: the uplink eth2, replace: [" eth2:", " eth9:"]}
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, name: vn_i-0a1b2c3d, expect: fail, note: Eucalyptus,
    regex: [' tap11f2c21f-6b: <\S+>', ' vn_i-0a1b2c3d: <BROADCAST,MULTICAST>'], and: [{host: a1, item: overlay.bindings, replace: [tap11f2c21f-6b, vn_i-0a1b2c3d]}]}
+- {check: vm.tap.up, host: c1, item: underlay.ip_link, name: tap11f2c21f-6b, expect: fail, says: the other end, note: a veth pair,
+   regex: [' tap11f2c21f-6b: <\S+>(.*\n.*\n +)tun\b.*', ' tap11f2c21f-6b@if9: <NO-CARRIER,BROADCAST,MULTICAST,UP>\1veth']}
 
 # ---- metadata
 - &metadata_on {check: agent.metadata.enabled, host: [c1, c2], item: agent.settings, at: c3, expect: fail, says: unlike 2 of the 3,
@@ -1095,6 +1097,10 @@
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: warn, says: has stopped 7000 packets, note: one sample, and: [*half_understood]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: info, note: strangers are kept out, replace: ["[7000:", "[7450:"],
    and: [*half_understood, {host: c1, item: underlay.firewall, replace: ["-m length --length 1200:65535", "-m set ! --match-set peers src"]}]}
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: fail, note: a limit on all traffic, replace: ["[7000:", "[7450:"],
+   and: [*half_understood, {host: c1, item: underlay.firewall, replace: ["-p udp -m udp --dport 6677 -m length --length 1200:65535", "-m hashlimit --hashlimit-above 200/sec"]}]}
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, round: 2, name: tunnel, expect: info, note: the packets may be anybody's, replace: ["[7000:", "[7450:"],
+   and: [*half_understood, {host: c1, item: underlay.firewall, replace: ["-p udp -m udp --dport 6677 -m length --length 1200:65535", "-m length --length 0:28"]}]}
 
 - &partial_loss {check: overlay.tunnel.delivery, host: c2, item: overlay.datapath, round: 2, at: c1, name: 172.16.0.12, expect: warn, says: received only 25%,
                  replace: ["172.16.0.11 from 1 600 840000 600", "172.16.0.11 from 1 375 525000 375"]}

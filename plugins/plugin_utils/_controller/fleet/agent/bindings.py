@@ -25,6 +25,7 @@ class Binding(HostEntry):
     link_exists: Annotated[bool | None, "Whether the host has the interface."]
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
+    is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."]
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."]
     taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."]
 
@@ -129,6 +130,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         "link_exists": None,
         "admin_up": None,
         "carrier": None,
+        "is_veth": False,
         "in_datapath": in_datapath,
         "taken_by": None,
         "reason": host.why("datapath") if in_datapath is None else None,
@@ -137,6 +139,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         binding["link_exists"] = True
         binding["admin_up"] = link["admin_up"]
         binding["carrier"] = link["carrier"]
+        binding["is_veth"] = link["kind"] == "veth"
         binding["taken_by"] = _foreign_bridge(link, in_datapath)
     elif lists_all_links(host):
         binding["link_exists"] = False

@@ -14,7 +14,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
-from .packet_filter import Verdict, is_aimed_at, is_unfiltered, source_networks, verdict_of
+from .packet_filter import Verdict, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
 from .packet_matches import Packet, is_within
 from .required_traffic import Service, client_services, networks_of, server_services, tunnel_services
 
@@ -29,7 +29,7 @@ class FirewallPort(HostEntry):
     verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."]
     rule: Annotated[str | None, "The rule or policy that decides."]
     packets: Annotated[int | None, "How many packets that rule or policy has decided about."]
-    is_aimed: Annotated[bool, "The verdict is undecidable, but the rule names this service, so what it counts are this service's packets."]
+    is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."]
     new_packets: Annotated[int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."]
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
 
@@ -128,7 +128,7 @@ class _HostFirewall:
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.measured(port["host"], port["key"], trial.clients, verdict.stops)
-        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, trial.packet):
+        if self._rules and verdict.outcome == "undecidable" and _counts_packets_of(port["service"], self._rules, trial):
             port = {**port, "is_aimed": True, "new_packets": _new_packets(self._rules, verdict.rule)}
             # That some packets get through does not refute a rule that is counting the others.
             if port["new_packets"] != 0 and measured["outcome"] != "fails":
@@ -156,6 +156,12 @@ class _HostFirewall:
         if port["verdict"] == "undecidable" and host.facts["addresses"] is None:
             return host.why("addresses")
         return ""
+
+
+def _counts_packets_of(service: str, firewall: Firewall, trial: _Trial) -> bool:
+    """Tunnels are the bulk of an agent host's traffic, so a limit on all traffic hits them first."""
+    rule = trial.verdict.rule
+    return is_aimed_at(firewall, rule, trial.packet) or (service == "tunnel" and thins_out_everything(firewall, rule))
 
 
 def _new_packets(firewall: Firewall, rule: str) -> int | None:

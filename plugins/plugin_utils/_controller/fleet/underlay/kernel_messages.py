@@ -6,10 +6,13 @@ from __future__ import annotations
 
 from typing import Annotated, TypedDict
 
+from .....module_utils._host.facts._messages import MessageGroup
 from .....module_utils._host.facts.kernel_log import Event
+from ...model import duration
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
+from ..log_messages import is_repeating
 from .programs import possible_programs
 
 
@@ -19,6 +22,8 @@ class KernelTroubles(HostEntry):
     troubles: Annotated[list[str] | None, "Other trouble, in words: what, where, how long ago."]
     signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind that trouble; also agent_crashed, bgp_crashed, …"]
     serious: Annotated[bool | None, "Some of it does not happen on healthy hosts."]
+    losses: Annotated[list[str] | None, "Messages that keep coming and mean that packets are lost, with their rates."]
+    repeated: Annotated[list[str] | None, "Messages that keep coming and may or may not matter, with their rates."]
     log_read: Annotated[bool, "The kernel's log was read."]
 
 
@@ -50,6 +55,10 @@ _CLUES = {
     "allocation_failed": "the kernel could not allocate memory",
 }
 _DESCRIPTIONS = {**_TROUBLES, **_CLUES}
+# Packets are lost each time, so these are a fault while they keep coming.
+_LOSSES = ("netdev_watchdog", "card_failed", "soft_lockup", "conntrack_full", "neighbour_table_full")
+# A clue that keeps coming is worth a warning, like a message without a signature.
+_NOTABLE_IF_REPEATED = (None, "allocation_failed")
 # The names that the process list has for each Java program.
 _JAVA_PROCESSES = {"agent": ("agent",), "zookeeper": ("zookeeper",), "cassandra": ("cassandra",), "api": ("cluster", "tomcat")}
 
@@ -68,6 +77,8 @@ def _kernel_troubles(host: Host) -> KernelTroubles:
             troubles=None,
             signatures=None,
             serious=None,
+            losses=None,
+            repeated=None,
             log_read=False,
             reason=host.why("kernel_log"),
         )
@@ -75,6 +86,7 @@ def _kernel_troubles(host: Host) -> KernelTroubles:
     kills = list(filter(_is_oom_kill, events))
     troubles = [event for event in events if event["signature"] in _DESCRIPTIONS]
     signatures = {event["signature"] for event in troubles}
+    repeating = list(filter(is_repeating, log["messages"]))
     return KernelTroubles(
         host=host.name,
         killed=[f"{kill['subject']} {_ago(kill)}" for kill in kills],
@@ -82,6 +94,8 @@ def _kernel_troubles(host: Host) -> KernelTroubles:
         troubles=list(map(_describe, troubles)),
         signatures=sorted(signatures | _crash_signatures(host, troubles)),
         serious=not signatures.isdisjoint(_TROUBLES),
+        losses=[_quote(group) for group in repeating if group["signature"] in _LOSSES],
+        repeated=[_quote(group) for group in repeating if group["signature"] in _NOTABLE_IF_REPEATED],
         log_read=True,
         reason=None,
     )
@@ -148,6 +162,10 @@ def _has_survived(host: Host, program: str, event: Event) -> bool:
 def _describe(event: Event) -> str:
     description = _DESCRIPTIONS[event["signature"]].format(event["subject"] or "one")
     return f"{description} {_ago(event)}"
+
+
+def _quote(group: MessageGroup) -> str:
+    return f'"{group["message"]}" ({group["count"]} times in {duration(max(1, group["span_s"]))})'
 
 
 def _ago(event: Event) -> str:

@@ -24,6 +24,7 @@ Outcome = Literal["accept", "drop", "reject", "undecidable"]
 Stopped = Literal["none", "some", "all"]
 
 _RATE_LIMIT = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
+_THINNING = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|limit rate|numgen) ")
 _ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
 _STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Other targets that end a chain. The packet continues with the next one.
@@ -158,6 +159,14 @@ def is_aimed_at(firewall: Firewall, rule_text: str, packet: Packet) -> bool:
         return False
     naming_field = "port" if packet.port else "protocol"
     return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
+
+
+def thins_out_everything(firewall: Firewall, rule_text: str) -> bool:
+    """Whether a rule picks packets by rate or by chance, whatever their port."""
+    rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
+    if rule is None or _ADDRESS_LIST.search(rule_text):
+        return False
+    return bool(_THINNING.search(rule_text))
 
 
 def source_networks(firewall: Firewall) -> Iterator[str]:
