@@ -202,7 +202,8 @@ def _has_no_levels(record: logs.Record) -> bool:
 
 
 def _occurrence(record: logs.Record, now: Optional[int]) -> _messages.Occurrence:
-    return _messages.Occurrence(_age(record, now), record["level"], record["signature"], record["message"], record["stack"], record["thread"])
+    age = _age(record, now)
+    return _messages.Occurrence(age, record["level"], record["signature"], record["message"], record["stack"], record["thread"])
 
 
 def _last_burst(errors: List[logs.Record]) -> List[logs.Record]:

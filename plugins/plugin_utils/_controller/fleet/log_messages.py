@@ -63,7 +63,7 @@ _SOURCES = {
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _UNLISTED = Meaning(routine=True)
 _TOLERABLE = Meaning(routine=True, tolerable=True)
-_DATABASES = ("cassandra", "zookeeper")
+_SERVERS = ("api", "cassandra", "zookeeper")
 _CLIENT_HUNG_UP = re.compile(r"Broken pipe|Connection reset|ClosedChannelException|EofException|ClientAbortException")
 # The threads of Jetty and Tomcat that answer requests.
 _REQUEST_THREADS = ("rest-api-", "qtp", "http-")
@@ -175,13 +175,13 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
 
 
 def _meaning_of_unlisted(service: str, group: MessageGroup) -> Meaning:
-    """Servers log what their clients do wrong, and databases give advice. Neither is a fault of the server."""
-    if service not in (*_DATABASES, "api"):
+    """Servers log what their clients do wrong, and Cassandra gives much advice. Neither is a fault of the server."""
+    if service not in _SERVERS:
         return _UNLISTED
     if group["exception"]:
         return _TOLERABLE if _CLIENT_HUNG_UP.search(group["exception"]) else _UNLISTED
     is_about_request = (group["thread"] or "").startswith(_REQUEST_THREADS)
-    is_remark = group["level"] == "warn" and (service in _DATABASES or is_about_request)
+    is_remark = group["level"] == "warn" and (service == "cassandra" or is_about_request)
     return _TOLERABLE if is_remark else _UNLISTED
 
 

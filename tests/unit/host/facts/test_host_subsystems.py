@@ -167,7 +167,7 @@ def test_the_kernels_log() -> None:
 def test_a_log_that_may_not_be_read_is_not_an_empty_one() -> None:
     silent = printed(NOW, stderr="dmesg: read kernel buffer failed: Operation not permitted\n")
     assert built("compute", underlay__kernel_log=silent)["kernel_log"] is None
-    assert built("compute", underlay__kernel_log=NOW)["kernel_log"] == {"events": [], "datapath": []}
+    assert built("compute", underlay__kernel_log=NOW)["kernel_log"] == {"events": [], "datapath": [], "messages": []}
 
 
 def test_names() -> None:
