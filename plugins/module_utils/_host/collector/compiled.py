@@ -538,10 +538,12 @@ SCRIPT: str = (
     "tion audit\nif [ -d /var/log/audit ] && [ ! -x /var/log/audit ]; then echo '\\''/var/log/audit: Permission denied'\\'' >&2; fi\n[ ! -r"
     ' /var/log/audit/audit.log ] ||\ntail -c 2000000 /var/log/audit/audit.log | grep -E \'\\\'\'type=AVC|apparmor="(DENIED|ALLOWED)"\'\\\''
     "' | tail -n 200'\n"
-    "c_53='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\ndmesg | grep -i -E \\\n  -e '\\''out of memory|watchdog|blocked for|l"
-    "ockup|stall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*m"
-    "odule|allocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|ove"
-    "rflow|flooding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400'\n"
+    "c_53='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\ncat /proc/uptime\n# Whatever is logged as an error or worse (levels 0 to 3), and lesser"
+    " messages by their words.\ndmesg -r | grep -i -E \\\n  -e '\\''^<[0-3]>'\\'' \\\n  -e '\\''out of memory|watchdog|blocked for|lockup|s"
+    "tall|BUG:|kernel BUG|Oops|fault|panic|Hardware Error|Machine check|EDAC'\\'' \\\n  -e '\\''Unit Hang|tx.timeout|unsupported .*module|a"
+    "llocation failure|file-max|error|failed|heat|throttl|reset adapter|duplicate|own address|csum'\\'' \\\n  -e '\\''table full|overflow|f"
+    "looding|[ :]link |read-only|XFS.*corruption|unstable|openvswitch|apparmor=|avc:|MD5 Hash'\\'' |\n  tail -n 400 | sed '\\''s/^<[0-9]*>/"
+    "/'\\'''\n"
     'c_54=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
     "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
