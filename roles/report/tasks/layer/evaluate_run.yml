@@ -15,3 +15,7 @@
     record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   delegate_to: localhost
   become: false
+
+# Otherwise Ansible marks the role as complete host by host, which costs more than the checks.
+- name: End the play
+  ansible.builtin.meta: end_play
