@@ -219,13 +219,9 @@ molecule-faults: .venv-molecule/.made ## start a lab and test every fault in tur
 molecule-replay: .venv-molecule/.made ## diagnose the recorded fleets, one healthy and one broken
 	@tools/molecule.sh .venv-molecule replay
 
-.PHONY: bench-collect
-bench-collect: .venv/.run ## CPU time to query one host, compared with ansible -m setup (needs root and sshd)
-	.venv/bin/python benchmarks/collect.py $(ARGS)
-
-.PHONY: bench-host
-bench-host: .venv/.run ## what a run costs each host, compared with an earlier commit (needs root, sshd and git; ARGS="--against COMMIT")
-	.venv/bin/python benchmarks/host.py $(ARGS)
+.PHONY: bench
+bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)
+	.venv/bin/python benchmarks/whole.py 10cda65e $(ARGS)
 
 matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done
