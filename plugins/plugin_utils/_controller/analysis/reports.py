@@ -19,6 +19,7 @@ from ..report.pictures import PICTURE_CHECKS, TUNNEL_CHECKS
 from ..report.quotes import Quote
 from ..report.screen import screen
 from .facts import HostOverview
+from .meanings import meanings
 from .results import results_by_role
 from .rules import Rules, roles_of
 
@@ -34,7 +35,9 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
         "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
         "report.md": lambda: [markdown(diagnosis, quote)],
-        "report.html": lambda: [html(diagnosis, quote, hosts.labels, _findings_to_draw(results), _working_tunnels(results))],
+        "report.html": lambda: [
+            html(diagnosis, quote, hosts.labels, _findings_to_draw(results), _working_tunnels(results), meanings(rules.checks))
+        ],
     }
     errors = []
     for name, render in renderers.items():

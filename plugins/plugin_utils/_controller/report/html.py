@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote as url_quote
 
-from ..model import LAYERS, STATUSES, Finding
+from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
@@ -43,6 +43,7 @@ def html(
     labels: Mapping[str, Mapping[str, str]] | None = None,
     probes: Iterable[Finding] = (),
     fine: Iterable[tuple[str, str]] = (),
+    meanings: Mapping[str, Mapping[str, str]] | None = None,
 ) -> str:
     """The report of `diagnosis` as a complete HTML document.
 
@@ -50,6 +51,7 @@ def html(
     labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
     probes  findings of pictures.PICTURE_CHECKS, including passes
     fine    (host, peer) of further tunnel checks that passed
+    meanings  by check and field, what a finding's value means
     """
     labels = labels or {}
     causes = diagnosis["causes"][:_CAUSES]
@@ -66,6 +68,8 @@ def html(
         d=diagnosis,
         causes=[{**cause, "tree": pictures.tree(cause), "key_lines": quote and key_lines(cause, quote)} for cause in causes],
         checks=_checks(diagnosis),
+        layers=_layers(diagnosis),
+        meanings=meanings or {},
         parts=sections,
         labels=labels,
         drawn=drawn,
@@ -105,7 +109,7 @@ def _render(name: str, **values: Any) -> str:
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
     environment.filters.update(impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
-    environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES, layers=LAYERS)
+    environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
     script = (_TEMPLATES / "report.js").read_text("utf-8")
     style = (_TEMPLATES / "report.css").read_text("utf-8")
@@ -140,6 +144,14 @@ def _checks(diagnosis: Mapping[str, Any]) -> list[dict[str, Any]]:
         for check, counts in diagnosis["counts"]["by_check"].items()
     ]
     return sorted(rows, key=lambda row: (STATUSES.index(row["worst"]), row["id"]))
+
+
+def _layers(diagnosis: Mapping[str, Any]) -> dict[str, Counter[str]]:
+    """The counts by the names that the screen and midonet_layers use, with which the IDs of their checks begin."""
+    layers: dict[str, Counter[str]] = {}
+    for check, counts in diagnosis["counts"]["by_check"].items():
+        layers.setdefault(check.partition(".")[0], Counter()).update(counts)
+    return layers
 
 
 def _worst(counts: Mapping[str, int]) -> str:

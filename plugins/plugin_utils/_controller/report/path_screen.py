@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..texts import count, t
+from ..texts import catalogue, count, t
 from .page import Page
 from .plain import plain
 
@@ -74,7 +74,7 @@ def path_screen(
         _simulation(page, path["simulation"])
     for hop in path["hops"]:
         lead, style = _SEEN[hop["seen"]]
-        page.put(lead, _hop_text(hop), style, most=2, right=hop["evidence"])
+        page.put(lead, _hop_text(hop), style, most=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
     page.blank()
     _notes(page, notes)
     lead, style = _OUTCOME[path["outcome"]]

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from ..model import Finding
-from ..texts import catalogue, count, t
+from ..texts import count, t
 from .plain import hosts, listed, natural, plain
 from .types import NotChecked, Outcome
 
@@ -106,8 +106,7 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     if kind == "watch":
         parts.append(t("gap.watch"))
     if layers:
-        names = [catalogue()["layer"].get(layer, layer) for layer in layers]
-        parts.append(t("gap.layers", layers=", ".join(names)))
+        parts.append(t("gap.layers", layers=", ".join(layers)))
     if hosts_left_out:
         key = "gap.path" if kind in ("locate", "trace") else "gap.limit"
         parts.append(t(key, n=hosts_left_out))

@@ -63,7 +63,14 @@ word:
   ignored: ignored
 
 certainty: {direct evidence: direct evidence, inferred: inferred, possible: possible}
-layer: {underlay: underlay, overlay: overlay, simulation: simulation, topology: topology}
+# Where a hop of a trace was seen, by command.
+source:
+  overlay.datapath: port counters
+  overlay.path: flows
+  underlay.ip_link: link counters
+  vm.undo: capture
+  topology.rest: MidoNet's API
+  bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
 answer: {complete: complete answer, partial: partial answer, not_reached: not reached, failed: no usable answer}
 outcome: {faults: faults, incomplete: incomplete, healthy: healthy}
@@ -291,6 +298,7 @@ page:
   files: All output from this host
   source: "{command} on {host}"
   kernel: kernel {version}
+  own_layer: the run itself
   all_checks: All checks
   next: Next steps
   record: Output from all hosts
