@@ -30,7 +30,6 @@
   tasks:
     - name: Sample paths, links and sessions
       midonet.diagnostics.collect:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] }}"
         watch: true
       ignore_errors: true
       register: midonet_watched
@@ -43,14 +42,10 @@
   gather_facts: false
   any_errors_fatal: false
   tags: [always]
-  vars:
-    midonet_run_record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
   tasks:
     - name: Run the commands that depend on other hosts
       midonet.diagnostics.collect:
-        record: "{{ midonet_run_record }}"
         round: 2
-        kind: "{{ midonet_run_kind | default('') }}"
       register: midonet_collected
       ignore_errors: true
       ignore_unreachable: true

@@ -8,7 +8,7 @@
   vars: {midonet_run_state: "{{ 'reopen' if midonet_record is defined else 'open' }}"}
 
 - name: Ask one API host for its lists
-  ansible.builtin.import_playbook: _collect_round_1.yml
+  ansible.builtin.import_playbook: _collect_commands.yml
   when: midonet_record is not defined
   vars:
     midonet_run_hosts: "{{ midonet_api_group | default('api') }}[0]"
@@ -33,7 +33,7 @@
       ansible.builtin.meta: end_play
 
 - name: Search the API for the VMs
-  ansible.builtin.import_playbook: _collect_round_1.yml
+  ansible.builtin.import_playbook: _collect_commands.yml
   when: midonet_record is not defined
   vars:
     midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"

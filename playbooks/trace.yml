@@ -15,7 +15,6 @@
   ansible.builtin.import_playbook: _collect_round_2.yml
   when: midonet_record is not defined
   vars:
-    midonet_run_kind: trace
     midonet_run_hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['hosts'] | default([]) }}"
 
 - name: Undo the opt-in tools

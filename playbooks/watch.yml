@@ -11,11 +11,9 @@
 
 - name: Collect, round 1
   ansible.builtin.import_playbook: _collect_round_1.yml
-  vars: {midonet_run_kind: watch}
 
 - name: Watch, then collect round 2
   ansible.builtin.import_playbook: _collect_round_2.yml
-  vars: {midonet_run_kind: watch}
 
 - name: Close the record
   ansible.builtin.import_playbook: _close.yml

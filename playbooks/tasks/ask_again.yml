@@ -16,7 +16,6 @@
 
 - name: Query the host again
   midonet.diagnostics.collect:
-    record: "{{ midonet_run_record }}"
     round: 1
     again: true
   when: inventory_hostname in midonet_waiting.ask

@@ -16,9 +16,11 @@ description:
   - If the variable C(midonet_replay) is set, the evidence is read from another record instead of the host.
 options:
   record:
-    description: The record, as returned by M(midonet.diagnostics.record).
+    description:
+      - The record, as returned by M(midonet.diagnostics.record).
+      - By default the one that the playbook opened last. The commands are then adapted to its kind, so that a trace, for example, leaves
+        out slow ones that say nothing about a VM's traffic.
     type: path
-    required: true
   round:
     description: The round. Round 2 runs the commands that depend on other hosts and samples all counters again.
       3 and 4 start and undo opt-in tools.
@@ -27,10 +29,6 @@ options:
     default: 1
   role:
     description: The role, when it is used alone. It determines what to collect from a host that is in none of the five groups.
-    type: str
-  kind:
-    description: The playbook that is running. V(locate) and V(trace) leave out slow commands that say nothing about a VM's traffic.
-      V(watch) leaves out those that start a JVM.
     type: str
   params:
     description: Values for the parameters of O(commands), overriding the record's plan.

@@ -22,6 +22,7 @@ from ..speed.bytecode import cached_bytecode
 from ..texts import t
 from . import display as terminal
 from . import errors
+from .current_run import current_run
 
 _HERE = __name__.rpartition(".")[0]
 _RECORD_MODULE = f"{_HERE.rpartition('.')[0]}.record.record"
@@ -98,8 +99,12 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 class FleetAction(BaseAction):
     """An action in a fleet run. A crash is logged to the record and reported at the end, and the run continues."""
 
+    def record_path(self) -> str:
+        """The record that the task works on; empty if there is none."""
+        return str(self._task.args.get("record") or "")
+
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        record = str(self._task.args.get("record") or "")
+        record = self.record_path()
         if not record:
             return super().on_crash(error, task_vars)
         action = str(self._task.action).rpartition(".")[2]
@@ -114,6 +119,9 @@ class FleetAction(BaseAction):
 
 class HostAction(FleetAction):
     """A fleet action for one host. A crash is recorded as the reason for its missing answer."""
+
+    def record_path(self) -> str:
+        return super().record_path() if "record" in self._task.args else current_run().record
 
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
         with contextlib.suppress(Exception):

@@ -30,6 +30,7 @@ from ..speed.prepared import prepare
 from . import common, layers, watch
 from . import options as public
 from .base import BaseAction, HostAction
+from .current_run import current_run
 from .errors import UserError, one_line
 from .transport import HostSlow, NotReached, Transport
 
@@ -100,12 +101,12 @@ class ActionModule(HostAction):
         if arguments.get("problem"):
             raise UserError(str(arguments["problem"]))
         round_number = int(arguments.get("round") or 1)
-        if not arguments.get("record"):
+        if not self.record_path():
             raise UserError("collect: record is empty: open one with midonet.diagnostics.record first")
         options = public.read(task_vars, self.template, _OPTIONS)
         host = str(task_vars["inventory_hostname"])
         groups = common.groups_of_host(task_vars, options) or common.groups_without_inventory(arguments)
-        record = Record.for_writing(str(arguments["record"]))
+        record = Record.for_writing(self.record_path())
 
         is_watch = arguments.get("watch")
         if round_number > 1 or is_watch:
@@ -182,7 +183,8 @@ class ActionModule(HostAction):
         named_ids = arguments.get("commands")
         if named_ids:
             return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
-        return adapt_to_playbook(select(commands, groups, round_number, params=params), arguments.get("kind") or "")
+        kind = "" if "record" in arguments else current_run().kind
+        return adapt_to_playbook(select(commands, groups, round_number, params=params), kind)
 
 
 def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> dict[str, Any]:

@@ -101,6 +101,7 @@ progress:
   nothing: nothing to check
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
+  looking_up: looking up {names}
   asking: asking
   deadline: at most {seconds} s per host in each round
   round: collect {n}

@@ -1,0 +1,39 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The record that this playbook run has open.
+
+Tasks could name it with a variable, but templates in a task double what Ansible spends on each host. It is therefore noted in Ansible's
+private directory for the run.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import NamedTuple
+
+from ansible import constants
+
+
+class CurrentRun(NamedTuple):
+    """Both fields are empty before a record is opened. kind: the playbook that opened it."""
+
+    record: str = ""
+    kind: str = ""
+
+
+def begin(record: Path, kind: str) -> None:
+    """Make this the current run."""
+    _file().write_text(json.dumps([str(record), kind]), encoding="ascii")
+
+
+def current_run() -> CurrentRun:
+    """The run that was begun last."""
+    try:
+        return CurrentRun(*json.loads(_file().read_text(encoding="ascii")))
+    except FileNotFoundError:
+        return CurrentRun()
+
+
+def _file() -> Path:
+    return Path(constants.DEFAULT_LOCAL_TMP) / "midonet-run.json"
