@@ -27,6 +27,20 @@ commands:
     cap: 65536
     redact: table
 
+  # Before nodetool, which may use up the deadline on a starved server.
+  - id: cassandra.log
+    describes: The server's recent errors, warnings and node-down messages; newest last.
+    groups: [cassandra]
+    command: |
+      date '+%s %Y-%m-%d %H:%M:%S %z'
+      logs=$(service_root '[C]assandraDaemon' /var/log/cassandra)/var/log/cassandra
+      log_records 40000 'is now DOWN|messages were dropped' "$(first_file "$logs/system.log" "$logs/cassandra.log")"
+    lane: slow
+    timeout: 8
+    cap: 98304
+    redact: log
+    scrub: [ini_secrets]
+
   - id: cassandra.nodetool_status
     describes: The ring as this node sees it.
     groups: [cassandra]
@@ -52,19 +66,6 @@ commands:
     timeout: 20
     cap: 131072
     redact: java_tool
-
-  - id: cassandra.log
-    describes: The server's recent errors, warnings and node-down messages; newest last.
-    groups: [cassandra]
-    command: |
-      date '+%s %Y-%m-%d %H:%M:%S %z'
-      logs=$(service_root '[C]assandraDaemon' /var/log/cassandra)/var/log/cassandra
-      log_records 40000 'is now DOWN|messages were dropped' "$(first_file "$logs/system.log" "$logs/cassandra.log")"
-    lane: slow
-    timeout: 8
-    cap: 98304
-    redact: log
-    scrub: [ini_secrets]
 
   - id: cassandra.compactions
     describes: Pending and running compactions. Starts a JVM.
