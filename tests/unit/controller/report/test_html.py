@@ -131,7 +131,7 @@ def test_it_quotes_what_proves_a_finding() -> None:
     text = html(diagnosis(broken_fleet()), quote)
     assert "<mark>/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper</mark>" in text
     assert 'href="./hosts/zk2/underlay.evidence"' in text
-    assert "used_ratio = 100%" in text
+    assert "used ratio: 100%" in text
 
 
 def test_a_cause_has_its_fix_and_a_command_that_proves_it() -> None:
