@@ -60,9 +60,9 @@ COMMANDS: List[Dict[str, Any]] = [
                   'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
                   'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
     {'id': 'cassandra.native_handshake', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
+    {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
     {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144, 'redact': 'java_tool', 'scrub': ()},
     {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072, 'redact': 'java_tool', 'scrub': ()},
-    {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
     {'id': 'nsdb.sessions', 'timeout_s': 5, 'cap_bytes': 131072, 'redact': 'table', 'scrub': ()},
     {'id': 'overlay.datapath', 'timeout_s': 25, 'cap_bytes': 1048576, 'redact': 'java_tool', 'scrub': ()},
     {'id': 'overlay.upcalls', 'timeout_s': 10, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
@@ -305,12 +305,12 @@ SCRIPT: str = (
     '$root/etc/cassandra/conf/cassandra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] ||'
     ' cat "${file%/*}/cassandra-env.sh"\'\n'
     "c_22='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
-    "c_23='nodetool status'\n"
-    "c_24='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
+    "c_23='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
+    'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
+    "c_24='nodetool status'\n"
+    "c_25='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
     'query() { section "$1"; nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query tpstats\'\\\'\' \'\\'
     "''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
-    "c_25='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
-    'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
     "c_26='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
     "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_27='run_python '\\''from __future__ import absolute_import, division, print_function\nimport os\nimport socket\nimport struct\nimpor"
@@ -896,7 +896,7 @@ SCRIPT: str = (
     '0 35 && c_run 35 1500 8388609\nc_ended 33 0 36 && c_run 36 1500 33554433\nc_ended 33 0 37 && c_run 37 2000 33554433\nc_run 3 1000 6553'
     '7 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 7 800 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 16 1000 262145\nc_run 17 1000 262145 \''
     'c_scrub "$c_sed_quagga_secrets"\'\nc_run 18 1000 262145\nc_run 19 1500 262145\nc_run 20 800 98305 \'c_scrub "$c_sed_quagga_secrets"\''
-    '\nc_room 23 && c_run 23 1500 262145\nc_room 24 && c_run 24 2000 131073\nc_run 25 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 27 '
+    '\nc_run 23 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 24 && c_run 24 1500 262145\nc_room 25 && c_run 25 2000 131073\nc_run 27 '
     '2500 1048577\nc_run 43 500 65537\nc_run 46 500 16385\nc_run 51 500 262145\nc_run 52 500 262145\nc_run 53 500 131073\nc_run 54 500 1638'
     '5\nc_run 64 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_ended 33 69 29 && c_run 29 1500 4194305\nc_ended 29 0 30 && c_run 30 1500 41'
     '94305\nc_ended 29 0 31 && c_run 31 1500 8388609\nc_ended 29 0 32 && c_run 32 1500 8388609\n}\n{\nexec 3>&1 </dev/null 2>/dev/null\nc_m'
