@@ -50,6 +50,9 @@ freeze_before_forking()
 _SLOW_API_MS = 5000
 _BYTES_PER_MS = 1000
 
+# With the second that our pings take, a VM's ping sends the three packets that test a tunnel.
+_SAMPLE_GAP_S = 2
+
 # The states of a command that ran to its end.
 _FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
@@ -130,6 +133,9 @@ class ActionModule(HostAction):
         if round_number > 1 and "api" in groups:
             commands, skipped = spare_the_api(commands, record.outputs(host).get(("topology.rest", 1)))
 
+        if round_number == 2 and not options["replay"]:
+            time.sleep(sample_pause_s(commands, time.time() - record.answered_at(host)))
+
         answer = HostAnswer("complete")
         if commands:
             answer = ask(self, task_vars, host, commands, round_number, params, options)
@@ -185,6 +191,15 @@ class ActionModule(HostAction):
             return [command for command in commands if command.id in named_ids and common.runs_on(command, groups)]
         kind = "" if "record" in arguments else current_run().kind
         return adapt_to_playbook(select(commands, groups, round_number, params=params), kind)
+
+
+def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> float:
+    """How long to wait before the datapath's second sample. In a large fleet, the other hosts' turns have taken longer already."""
+    command_ids = {command.id for command in commands}
+    # A trace waits between two samples of its own, which all hosts take at the same time.
+    if "overlay.datapath" not in command_ids or "overlay.path" in command_ids:
+        return 0
+    return min(_SAMPLE_GAP_S, max(0, _SAMPLE_GAP_S - first_sample_age_s))
 
 
 def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> dict[str, Any]:

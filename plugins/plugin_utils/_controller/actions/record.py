@@ -50,8 +50,6 @@ with contextlib.suppress(CheckError):
 
 _FOR_EVER_S = 1e9
 _MAX_FLOWS = 200_000  # that a host is asked to print for a trace
-# With the second that the pings take, a VM's ping sends the three packets that test a tunnel.
-_SAMPLE_GAP_S = 2
 _SLOW_HOSTS = 200  # print a progress message above this size
 _MAX_NOTES = 5  # lines to print about a merge, or about causes found in round 1
 
@@ -282,9 +280,6 @@ class ActionModule(FleetAction):
             with contextlib.suppress(RecordError):
                 record.write_json(f"plan/params/{safe_name(host)}.json", params)
                 hosts_with_params += bool(params)
-        is_live = not public.read(task_vars, self.template, ("midonet_replay",))["replay"]
-        if is_live and "path" not in record.manifest:  # a trace takes both of its samples in round 2
-            _let_counters_grow(record)
         return {"record": str(record.path), "hosts": hosts_with_params}
 
     def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]) -> None:
@@ -354,14 +349,6 @@ def _timing(kind: str, settings: Settings, hosts: int, task_vars: Mapping[str, A
     if kind == "smoke" and options["wait"]:
         return {"wait": {"since_s": time.time(), "limit_s": options["wait"], "attempts": 0, "up_s": {}}}
     return {}
-
-
-def _let_counters_grow(record: Record) -> None:
-    """Wait until the first samples of all agents are old enough. Planning usually takes that long, except for a few hosts."""
-    agents = [host for host in record.hosts() if {"compute", "gateway"} & set(record.planned_groups(host))]
-    answers = (record.path / "hosts" / record.directory(host) for host in agents)
-    last_answer = max((directory.stat().st_mtime for directory in answers if directory.exists()), default=0)
-    time.sleep(max(0, _SAMPLE_GAP_S - max(0, time.time() - last_answer)))
 
 
 def _is_in_default_directory(record: Record) -> bool:

@@ -301,6 +301,10 @@ class Record:
             return None
         return self.read_json(f"hosts/{directory}/host.json")
 
+    def answered_at(self, host: str) -> float:
+        """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
+        return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
+
     def stamp_of_run(self) -> str:
         """Changes whenever a run writes the manifest or an answer. Unlike stamp(), it misses evidence that is edited by hand."""
         stamps = self.files.stamps()

@@ -26,3 +26,17 @@ def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     number = [one.id for one in asked].index("overlay.path")
     assert f"c_slow() {{\nc_room {number} " in compile_script(asked, "f" * 16, 30, params)
     assert collect.adapt_to_playbook(wanted, "troubleshoot") == wanted
+
+
+@pytest.mark.parametrize(
+    ("command_ids", "age_s", "pause_s"),
+    [
+        ({"overlay.datapath"}, 0.5, 1.5),
+        ({"overlay.datapath"}, 60, 0),
+        ({"overlay.datapath"}, -3600, 2),
+        ({"overlay.datapath", "overlay.path"}, 0.5, 0),
+        ({"zookeeper.srvr"}, 0.5, 0),
+    ],
+)
+def test_the_two_samples_of_a_datapath_are_seconds_apart(command_ids: set[str], age_s: float, pause_s: float) -> None:
+    assert collect.sample_pause_s([command for command in common.commands() if command.id in command_ids], age_s) == pause_s
