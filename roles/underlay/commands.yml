@@ -170,25 +170,14 @@ commands:
     redact: table
 
   - id: underlay.ping
-    # Twenty, so that the loss of one in twenty shows; an ordinary user may not send them faster.
+    # Twenty, so that the loss of one in twenty shows.
     describes: >-
       Twenty small pings from the tunnel address to each tunnel peer. A peer that doesn't answer is pinged by three more processes, which bonds
       and ECMP may hash to other paths, and is probed with ARP if it is local.
     groups: [compute, gateway]
     rounds: [2]
     needs: [tunnel_address, tunnel_peers]
-    command: |
-      keep_ping_passive
-      choose_ping_interval
-      for peer in $tunnel_peers; do
-        probe "$peer" ping -n -q -c 20 -i "$ping_interval" -W 1 -I "$tunnel_address" "$peer" || {
-          for _ in 1 2 3; do probe "$peer again" ping -n -q -c 2 -i 0.2 -W 1 -I "$tunnel_address" "$peer" & done
-          link=$(ip -4 route get "$peer" | sed -n '/ via /!s/.* dev \([^ ]*\).*/\1/p')
-          [ -z "$link" ] || ! command -v arping >/dev/null || probe "$peer arping" arping -c 2 -w 2 -I "$link" "$peer"
-          wait
-        } &
-      done
-      wait
+    script: ping.sh
     lane: slow
     priority: normal
     timeout: 15

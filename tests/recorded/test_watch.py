@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import Verdict, after_recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 
@@ -75,7 +76,7 @@ def test_a_loss_that_returns_under_another_check_is_not_fixed() -> None:
 
     gone = [cause("underlay.link.errors", "c1"), cause("underlay.link.carrier", "c2")]
     compared = {"causes": {"gone": gone, "still": [], "new": [cause("underlay.watch.host", "c1")]}, "findings": {"cleared": []}}
-    assert recheck.changes(compared, 120) == (["fixed   underlay.link.carrier"], "fixed: 1 cause; not fixed: 1 cause")
+    assert recheck.changes(compared, 120) == (["fixed   underlay.link.carrier"], "fixed: 1 cause; not fixed: 1 cause", False)
 
 
 @pytest.mark.parametrize(("after", "summary"), [(None, "not seen in 120 s: 1 cause"), ("unknown", "could not be checked: 1 cause")])
@@ -83,3 +84,11 @@ def test_a_counter_that_stands_still_has_no_finding(after: str | None, summary: 
     finding = {"check": "underlay.packets.discarded", "after": after, "subject": {"host": "c1", "peer": ""}}
     causes = {"gone": [{"title": "discards", "judged": False, "findings": [finding]}], "still": [], "new": []}
     assert recheck.changes({"causes": causes, "findings": {"cleared": []}}, 120)[1] == summary
+
+
+@pytest.mark.parametrize(("watched_s", "outcome", "exceeded"), [(24, "healthy", False), (0, "incomplete", True)])
+def test_a_cause_that_could_not_be_checked_does_not_end_with_0(
+    records: dict[str, Record], watched_s: int, outcome: str, exceeded: bool
+) -> None:
+    changed = recheck.changes(pipeline.compare(records["outage"], records["healthy"]), watched_s)
+    assert after_recheck(Verdict("healthy", False, "healthy"), changed, {})[:2] == (outcome, exceeded)

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from .. import pipeline
 from ..record.record import Record, RecordError
 from ..report.pictures import hosts_at_fault
-from ..report.recheck import changes
+from ..report.recheck import Changes, changes
 from ..report.screen import screen
+from ..report.verdict import HEALTHY, INCOMPLETE, exceeded
 from ..texts import t
 from . import common, display
 from . import options as public
@@ -19,6 +20,14 @@ from .base import FleetAction
 from .errors import UserError, one_line
 from .makers import with_makers
 from .record_dir import prune
+
+
+class Verdict(NamedTuple):
+    """How the run ends. exceeded: with exit code 2; line: its last line."""
+
+    outcome: str
+    exceeded: bool
+    line: str
 
 
 class ActionModule(FleetAction):
@@ -33,10 +42,10 @@ class ActionModule(FleetAction):
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
             self.note(note)
-        verdict_line = summary(diagnosis)
+        verdict = Verdict(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
         if record.manifest.get("recheck"):
             try:
-                verdict_line = f"{self._report_fixes(record)} ({verdict_line})"
+                verdict = after_recheck(verdict, self._report_fixes(record), record.manifest["judged_by"])
             except UserError as error:
                 self.note(f"not compared with the earlier run: {one_line(error)}")
 
@@ -56,9 +65,9 @@ class ActionModule(FleetAction):
             "screen": str(record.path / "screen.txt"),
             "causes": [cause["title"] for cause in diagnosis["causes"]],
             "worst": diagnosis["verdict"]["worst"],
-            "exceeded": diagnosis["verdict"]["exceeded"],
-            "outcome": diagnosis["verdict"]["outcome"],
-            "summary": verdict_line,
+            "exceeded": verdict.exceeded,
+            "outcome": verdict.outcome,
+            "summary": verdict.line,
             "tool_errors": tool_errors,
         }
         blamed = _host_to_blame(diagnosis, common.play_hosts(task_vars))
@@ -66,17 +75,25 @@ class ActionModule(FleetAction):
             **result,
             "ansible_facts": {"midonet_run": {"record": str(record.path), "diagnosed": result, "blamed": blamed}},
             # As set_stats does: AWX keeps these for the next job of a workflow.
-            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict_line), "per_host": False, "aggregate": False},
+            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict), "per_host": False, "aggregate": False},
         }
 
-    def _report_fixes(self, record: Record) -> str:
-        """Print the causes that are gone since the rechecked record, and return a one-line summary."""
+    def _report_fixes(self, record: Record) -> Changes:
+        """Print the causes that are gone since the rechecked record."""
         before = common.open_record(record.manifest["recheck"]["record"])
         before.manifest["judged_by"] = record.manifest["judged_by"]
         compared = common.as_user_error(lambda: pipeline.compare(before, record))
-        lines, changes_line = changes(compared, pipeline.seconds_watched(record, record.manifest["recheck"]["hosts"]))
-        self.say("".join(f"{line}\n" for line in lines))
-        return changes_line
+        changed = changes(compared, pipeline.seconds_watched(record, record.manifest["recheck"]["hosts"]))
+        self.say("".join(f"{line}\n" for line in changed.lines))
+        return changed
+
+
+def after_recheck(verdict: Verdict, changed: Changes, rules: Mapping[str, Any]) -> Verdict:
+    """A recheck that could not check a cause is incomplete, however healthy the rest is."""
+    if verdict.outcome == HEALTHY and changed.has_unchecked:
+        is_exceeded = exceeded(INCOMPLETE, rules.get("threshold", "fail"), bool(rules.get("accept_incomplete")))
+        verdict = Verdict(INCOMPLETE, is_exceeded, t("outcome.incomplete"))
+    return verdict._replace(line=f"{changed.summary} ({verdict.line})")
 
 
 def _host_to_blame(diagnosis: Mapping[str, Any], play_hosts: Collection[str]) -> str:
@@ -95,11 +112,11 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
         yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict_line: str) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: Verdict) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     return {
-        "midonet_outcome": diagnosis["verdict"]["outcome"],
-        "midonet_summary": verdict_line,
+        "midonet_outcome": verdict.outcome,
+        "midonet_summary": verdict.line,
         "midonet_causes": causes,
         "midonet_report": str(record.path / "report.html"),
     }

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..texts import t
 from .check_details import is_rate
@@ -16,6 +16,14 @@ from .plain import plain
 _UNKNOWN_RHYTHM_S = 120
 _SHORTEST_WATCH_S = 60
 _INTERVALS_TO_WATCH = 3
+
+
+class Changes(NamedTuple):
+    """What became of the causes of the rechecked record."""
+
+    lines: list[str]  # one for each cause that is gone
+    summary: str
+    has_unchecked: bool  # a cause is no longer named, but only because its check could not run
 
 
 def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
@@ -59,8 +67,8 @@ def _seconds_for(cause: Mapping[str, Any], timeline: Iterable[Mapping[str, Any]]
     return int(max(_SHORTEST_WATCH_S, *needed)) if needed else _UNKNOWN_RHYTHM_S
 
 
-def changes(compared: Mapping[str, Any], watched_s: int) -> tuple[list[str], str]:
-    """Return (one line per cause that is gone, a one-line summary) for a comparison with the earlier record.
+def changes(compared: Mapping[str, Any], watched_s: int) -> Changes:
+    """Summarise a comparison with the earlier record.
 
     watched_s  how long all rechecked hosts were watched. A rate or loss is only ever "not seen" for that long, never "fixed".
     """
@@ -71,7 +79,7 @@ def changes(compared: Mapping[str, Any], watched_s: int) -> tuple[list[str], str
     parts = [t(f"recheck.{outcome}", n=len(found), **values) for outcome, found in causes.items() if found]
     lines = [f"{t('word.fixed'):<7} {plain(cause['title'])}" for cause in causes["fixed"]]
     lines += [t("recheck.unseen_cause", seconds=watched_s, title=plain(cause["title"])) for cause in causes["unseen"]]
-    return lines, "; ".join(parts) or t("recheck.same")
+    return Changes(lines, "; ".join(parts) or t("recheck.same"), bool(causes["unsure"]))
 
 
 def _by_outcome(causes: Mapping[str, Any], watched_s: int) -> dict[str, list[Mapping[str, Any]]]:
