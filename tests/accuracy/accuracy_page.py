@@ -105,6 +105,25 @@ accept 27 known kinds and 27 small cases. The author had seen the collector's un
 Three more rounds, written after reading the checks and aimed at their gaps, had 8 of 39, 11 of 22 and 6 of 22 faults of known kinds named
 at first try. Most misses showed the true cause next to one of its effects, instead of above it.
 
+### Faults that no list names
+
+Two more rounds tried the general rules: repeated log messages, discard counters, bound interfaces and metadata. **We wrote the cases
+ourselves, as edits of a generated fleet of 14 hosts, so the evidence is simulated.** Log lines follow MidoNet's and Quagga's sources, or
+our memory of the other programs; they passed through the collector's filters and the redaction. All figures are first tries. Round 1 was
+written before its author had read the checks; round 2 after that, and after the misses of round 1 were fixed.
+
+| round | known kinds: exact | other faults: named or quoted | faulty, but called healthy | of those, without a warning | healthy, but given a cause |
+| --- | ---: | ---: | ---: | ---: | ---: |
+| 1 | 15 of 17 | 13 of 17 | 10 of 34 | 4 | 5 of 19 |
+| 2 | 8 of 10 | 7 of 9 | 4 of 19 | 2 | 5 of 10 |
+
+**Two aims were missed in both rounds: at most 1 faulty fleet in 20 called healthy, and no cause on a healthy fleet.** Most faults that
+were called healthy showed only in the kernel's log, whose unknown messages are at most warnings. Every false cause was a harmless message
+that a service kept logging. The healthy fleets were written to provoke that, so their share says nothing about how often it happens. Three
+of round 2's false causes remain: ZooKeeper's soft quota, Cassandra's leak notices, and an agent's warnings about ports that were just
+deleted. One case of a known kind in round 2 was wrongly written, and counts as a miss. Samples of the same cases with the older
+generation and with 60 hosts came out the same.
+
 ## Healthy fleets
 
 An alarm is a cause, a warning or an incomplete run. All fleets contain the generator's traps; those of 14 hosts also have one each of the

@@ -101,6 +101,7 @@ BENIGN: Tuple[str, ...] = (
 BENIGN_API: Tuple[str, ...] = (
     "auth error occurred",
     "No token was passed in",
+    "InvalidCredentialsException",
     "KeystoneClient: keystone login creds not found",
     "KeystoneClient: Token not found",
     # A client asked for something that does not exist, exists already, or is invalid.
@@ -185,6 +186,7 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "Exception handling connection, addr",
     "due to java.io.IOException: Connection reset by peer",
     "Close of session 0x",
+    "close of session 0x0",  # no session yet: a scanner's "GET " is read as a length
     "CancelledKeyException",
     "Error sending data synchronously",
     "Connection request from old client",
