@@ -112,7 +112,7 @@ ourselves, as edits of a generated fleet of 14 hosts, so the evidence is simulat
 our memory of the other programs; they passed through the collector's filters and the redaction. All figures are first tries. Round 1 was
 written before its author had read the checks; round 2 after that, and after the misses of round 1 were fixed.
 
-| round | known kinds: exact | other faults: named or quoted | faulty, but called healthy | of those, without a warning | healthy, but given a cause |
+| round | known kinds: exact | other faults: named or quoted | faulty, but called healthy | of those, no warning | healthy, with a cause |
 | --- | ---: | ---: | ---: | ---: | ---: |
 | 1 | 15 of 17 | 13 of 17 | 10 of 34 | 4 | 5 of 19 |
 | 2 | 8 of 10 | 7 of 9 | 4 of 19 | 2 | 5 of 10 |
