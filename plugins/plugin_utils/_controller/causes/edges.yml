@@ -407,6 +407,10 @@ edges:
       because: Without a carrier, the link's addresses and routes are not usable and no neighbour answers.
 
   underlay.link.oper_up:
+    - explains: [underlay.link.drops, underlay.packets.discarded]
+      join: same
+      because: What the host sends on a link that is out of service is dropped.
+      source: seen in the lab
     - explains: [underlay.ping.peer]
       join: pair
       always: true

@@ -53,8 +53,8 @@ _EVIDENCE = ("underlay.activity", "underlay.ip_link")
 _IGNORED = ("IpReasmFails", "TcpExtTCPDeferAcceptDrop")  # the first has its own check, and the second drops only empty segments
 # Broadcasts, port scans and multicast without a route raise these on healthy hosts.
 _STRAYS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpNoPorts")
-# Tunnels use no socket buffers, so these are the losses of some program.
-_OF_SOCKETS = ("TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
+# Tunnels use no socket buffers, so these are the losses of some program. It may be our own ping.
+_OF_SOCKETS = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
