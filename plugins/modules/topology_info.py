@@ -381,6 +381,7 @@ topology:
             id: {description: UUID., type: str}
             name: {description: Name., type: str}
             kind: {description: 'Its type, such as midonet or vlan; only administrators see it.', type: str}
+            admin_up: {description: Whether it is administratively up., type: bool}
         ports:
           description: Ports.
           type: list

@@ -245,8 +245,9 @@ checks:
       Check first where the VM runs (openstack server show). Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
       midonet-cli if that host is gone.
     proof:
-      run: midonet-cli -e port {key} show
-      look_for: the host and interface that it is bound to
+      # `port ID show` prints no binding.
+      run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+      look_for: more than one binding
       group: api
       output: overlay.bindings
       line: '{key}'
@@ -267,10 +268,10 @@ checks:
       warn: virtual port {key} has moved to {host}, but is still listed on {stale_on}
     remedy:
       fail: Run `mm-ctl --bind-port {key} {interface}` on {host}.
-      warn: If {stale_on} no longer has the interface, remove the old binding with midonet-cli (host ID binding delete).
+      warn: If {stale_on} no longer has the interface, run `midonet-cli -e host HOST_ID delete binding port {key}` on an API host.
     proof:
-      run: midonet-cli -e port {key} show
-      look_for: the host and interface that it is bound to
+      run: *bindings
+      look_for: the hosts that list it
       group: api
       output: overlay.bindings
 

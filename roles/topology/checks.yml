@@ -101,8 +101,8 @@ checks:
       Check first where Nova expects the VM (openstack server show). If on {host}, run `mm-ctl --bind-port {key} {interface}` there. Otherwise stop
       the leftover VM.
     proof:
-      run: midonet-cli -e port {key} show
-      look_for: the host that it is bound to
+      run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+      look_for: the host that it is bound to, if any
       group: api
       output: overlay.bindings
       line: '{key}'
@@ -122,7 +122,7 @@ checks:
         text: "{problem} (VMs: {vms})"
       - "{problem}"
     remedy: "{fix:remedy}"
-    proof: {output: topology.rules, line: jumpChainId}
+    proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
     label: objects that MidoNet lacks
@@ -138,7 +138,7 @@ checks:
     info_when: problem != ''
     message: *with_vms
     remedy: "{fix:remedy}"
-    proof: {output: topology.neutron_copy, line: '{key}'}
+    proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
 
   - id: topology.disabled
     label: disabled routers and networks

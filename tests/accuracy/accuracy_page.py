@@ -44,12 +44,29 @@ get their known truth. `make demo-real` lists and shows them.
 | agents | 5.6.0, up to three, one gateway | 2015.06 and all other releases; fast reboot; hardware VTEPs |
 | tunnels | VXLAN and GRE zones | more than one zone; real network cards, bonds and switches |
 | NSDB | one ZooKeeper server, and an ensemble of three | Cassandra with an agent |
-| topology | bridges, routers and chains | load balancers; VPNs |
+| topology | bridges, routers, chains and NAT; a load balancer and a firewall, without a kernel | VPNs; service insertion; router peering |
 | Neutron | security groups, SNAT and floating addresses made through `/neutron` | Neutron and Nova with an agent |
 | tools | `mm-dpctl`, `mm-trace`, `mn-conf`, `midonet-cli`, and the opt-in tools of `trace` | |
 
 Known gaps on these clouds: metadata was only seen with a listening proxy, and without Nova. Pings through security groups
 leave no flow, so a `trace` of them needs `midonet_capture` to say that the path works. Restarts by hand count towards a restart loop.
+
+### The virtual topology, blind
+
+Nineteen changes were made in a real 5.6.0 cloud with two agents, one at a time. They were chosen before the author had read the topology's
+checks, but after reading their documentation. Real TCP, ping or DHCP showed the effect of each. The runs asked only the API's host and ZooKeeper.
+
+| first try, commit 1a389c3 | |
+| --- | ---: |
+| `trace` names the deciding object | 16 of 19 |
+| `troubleshoot` names a fault as one cause | 12 of 15 |
+| `troubleshoot` gives a tenant's choice no cause and no warning | 3 of 3 |
+| `troubleshoot` warns of a router that was disabled through Neutron | 1 of 1 |
+
+`trace` blamed a security group for a lost reply rule and anti-spoofing for a wrong ARP entry, and overlooked a wrong DHCP gateway.
+`troubleshoot` missed the reply rule and a lost route of the edge router, and only warned of a network that was disabled behind Neutron's back.
+The misses were fixed, and [test_real_faults.py](../tests/unit/controller/reachability/test_real_faults.py) covers them. The healthy cloud got
+no warning about its topology once its DHCP ports were bound. Before that it got one, and rightly: the announced route to the metadata service was dead.
 
 ## Known faults
 

@@ -144,6 +144,7 @@ class NeutronName(TypedDict):
 
 class NeutronNetwork(NeutronName):
     kind: Annotated[str | None, "Its type, such as midonet or vlan; only administrators see it."]
+    admin_up: Annotated[bool | None, "It is administratively up."]
 
 
 class NeutronRouter(TypedDict):
@@ -613,7 +614,7 @@ def _neutron_name(entry: neutron_list.Entry) -> NeutronName:
 
 
 def _neutron_network(entry: neutron_list.Entry) -> NeutronNetwork:
-    return NeutronNetwork(id=entry["id"], name=entry["name"], kind=entry["kind"])
+    return NeutronNetwork(id=entry["id"], name=entry["name"], kind=entry["kind"], admin_up=entry["admin_up"])
 
 
 def _neutron_router(entry: neutron_list.Entry) -> NeutronRouter:

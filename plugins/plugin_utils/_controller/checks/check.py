@@ -49,6 +49,7 @@ class Check:
     effect      a failure shows an effect and not what caused it
     essential   a run is incomplete where this check could not be carried out
     log         the service whose log says why the check fails
+    proof_fields  the fields of an entry that its proof needs
     limits      thresholds with the values that hold when nobody sets another
     place       file and line, for messages to its author
     """
@@ -74,6 +75,7 @@ class Check:
     essential: bool = False
     log: str = ""
     escalation: Escalation | None = None
+    proof_fields: tuple[str, ...] = ()
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
 

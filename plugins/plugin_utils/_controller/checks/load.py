@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from pathlib import Path
@@ -247,6 +248,7 @@ class _Compiler:
             essential=raw.get("essential", False),
             log=raw.get("log", ""),
             escalation=self._escalation(),
+            proof_fields=tuple(re.findall(r"{(\w+)}", raw.get("proof", {}).get("run", ""))),
             limits=self.scope.limits,
             place=self.place,
         )

@@ -13,10 +13,10 @@ from ..simulation.packet import MalformedAddress, contains
 from ..simulation.topology import GroupRule, VirtualTopology
 from . import audit, drops, names, security_groups
 from .audit import Kind, Problem
-from .audit.groups import lost_chain
+from .audit.groups import lost_chain, lost_reply_rule
 from .drops import Decision
 from .ends import Endpoint, device_of, floating_ips, is_uplink, neighbours
-from .remedies import remedy
+from .remedies import add_route, remedy
 
 __all__ = ["Decider", "Decision"]
 
@@ -55,8 +55,10 @@ class Decider:
             return self.on_the_way(outcomes) or plain
         if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
             is_at_end = ending.port == goal.port or outcomes[-1].steps[0].port == ending.port or goal.kind == "address"
-            explained = self._unenforced_rule(ending) if is_at_end else self.on_the_way(outcomes)
-            return explained or plain
+            if not is_at_end:
+                return self.on_the_way(outcomes) or plain
+            refused_reply = self._refused_reply(ending) if len(outcomes) > 1 else None
+            return refused_reply or self._unenforced_rule(ending) or plain
         if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
             return self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal) or plain
         return plain
@@ -74,6 +76,16 @@ class Decider:
         met = [problem for problem in self._problems if problem.prefixes and problem.place in places and _concerns(problem, addresses)]
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
         return _as_decision(met[0]) if met else None
+
+    def wrong_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
+        """The fault by which a VM is given this next hop."""
+        faults = (problem for problem in self._problems if problem.kind in _FAULTS and port_id in problem.vms)
+        return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
+
+    def _refused_reply(self, ending: Ending) -> Decision | None:
+        """Replies need no rule of a security group, so one that falls through a port's filter shows a fault of that filter."""
+        lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule and ending.rule["chain"]))
+        return _as_decision(lost) if lost else None
 
     def _unenforced_rule(self, ending: Ending) -> Decision | None:
         """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
@@ -129,8 +141,7 @@ class Decider:
             return None
         router = names.device(topology, routed.device)
         text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
-        fix = "Attach the subnet again, or run `midonet-cli -e router {} add route type normal src 0.0.0.0/0 dst SUBNET port {}`."
-        return Decision(router, text, remedy(fix, routed.device, ports[0]))
+        return Decision(router, text, add_route(routed.device, str(topology.port(ports[0])["network"] or "SUBNET"), ports[0]))
 
 
 def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:

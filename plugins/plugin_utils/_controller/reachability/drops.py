@@ -12,22 +12,24 @@ from ..simulation.conditions import set_fields
 from ..simulation.topology import Rule, VirtualTopology, is_bound
 from . import names, security_groups
 from .names import Named
-from .remedies import Command, remedy
+from .remedies import Command, remedy, rules_query
 
 
 @dataclass(frozen=True)
 class Decision:
     """What decides a packet's fate.
 
-    text      a clause that names the subject
-    fix       whole sentences, with commands in backticks; empty if there is nothing to change
-    is_fault  MidoNet does not do what Neutron asked for; otherwise somebody configured it so
+    text       a clause that names the subject
+    fix        whole sentences, with commands in backticks; empty if there is nothing to change
+    is_fault   MidoNet does not do what Neutron asked for; otherwise somebody configured it so
+    cli_query  the words with which midonet-cli shows it; may be empty
     """
 
     subject: Named
     text: str
     fix: str = ""
     is_fault: bool = False
+    cli_query: Sequence[str] = ()
 
 
 # For the reasons that need nothing but the device. {device} is its name, {detail} the ending's.
@@ -91,18 +93,24 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
 
 def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
     device = names.device(topology, device_id)
-    command = Command.of("openstack", device.kind, "set", "--enable", device.id)
-    if device.kind == "load balancer":
+    kind = "router" if device_id in topology.routers else "bridge"
+    up_in_neutron = _neutron_states(topology)
+    is_fault = up_in_neutron.get(device_id) is True
+    text = f"{device} is administratively down"
+    command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
+    if is_fault:
+        text += " in MidoNet, but up in Neutron"
+    elif device.kind == "load balancer":
         command = Command.of("neutron", "lbaas-loadbalancer-update", "--admin-state-up", "True", device.id)
-    elif not _is_up_to_neutron(topology, device_id):
-        kind = "router" if device_id in topology.routers else "bridge"
-        command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
-    return Decision(device, f"{device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
+    elif device_id in up_in_neutron:
+        command = Command.of("openstack", device.kind, "set", "--enable", device.id)
+    return Decision(device, text, remedy("Unless it was disabled on purpose, run `{}`.", command), is_fault, (kind, device_id, "show"))
 
 
-def _is_up_to_neutron(topology: VirtualTopology, device_id: str) -> bool:
-    known = [*(topology.neutron["networks"] or ()), *(topology.neutron["routers"] or ())]
-    return any(listed["id"] == device_id for listed in known)
+def _neutron_states(topology: VirtualTopology) -> dict[str, bool | None]:
+    """Whether each of Neutron's networks and routers is administratively up."""
+    networks = {network["id"]: network["admin_up"] for network in topology.neutron["networks"] or ()}
+    return networks | {router["id"]: router["admin_up"] for router in topology.neutron["routers"] or ()}
 
 
 def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
@@ -147,11 +155,11 @@ def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
         return _firewall(topology, ending, rule)
     if guards_snat(topology, rule):
         return _beside_snat(topology, ending, role)
-    chain = topology.chain_names.get(str(rule["chain"]), rule["chain"])
+    chain = names.chain(topology, rule["chain"])
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
-    text = f"rule {rule['position']} of chain {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
+    text = f"rule {rule['position']} of {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
     fix = remedy("If it is not wanted, run `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
-    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix)
+    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]))
 
 
 def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decision:
@@ -183,7 +191,8 @@ def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> D
     neutron_port = topology.neutron_ports.get(port_id)
     if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
         fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port_id)
-        return Decision(port, f"{text}, although these are its own", fix, is_fault=True)
+        query = rules_query(topology.chain_for("OS_PORT_ANTI_SPOOF", port_id))
+        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=query)
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 

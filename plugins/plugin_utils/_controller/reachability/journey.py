@@ -248,7 +248,7 @@ class _Exchange:
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         if goal.kind == "vm":
-            return port["id"] == goal.port
+            return port["id"] == goal.port and not self._is_for_other_mac(port, packet)
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
             return is_uplink(port) or (port["kind"] == "bridge" and port["id"] not in self.topology.neutron_ports)
@@ -257,12 +257,17 @@ class _Exchange:
         neutron_port = self.topology.neutron_ports.get(port["id"])
         return neutron_port is None or neutron_port["mac"] == packet.destination_mac
 
+    def _is_for_other_mac(self, port: Port, packet: Packet) -> bool:
+        """A VM ignores such a frame, which reaches it by flooding. With allowed address pairs it may have further MAC addresses."""
+        neutron_port = self.topology.neutron_ports.get(port["id"])
+        if neutron_port is None or neutron_port["address_pairs"] or neutron_port["port_security"] is False:
+            return False
+        return packet.destination_mac not in (neutron_port["mac"], UNKNOWN_MAC, BROADCAST_MAC)
+
     def _reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[Journey]:
         port = self.topology.port(arrival.port)
-        if port["active"] is False:
-            named = names.port(self.topology, port["id"])
-            host = names.host(self.topology, port["host_id"])
-            decision = Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
+        decision = self._why_silent(port, arrival.packet)
+        if decision:
             yield Journey(Verdict.BLOCKED, request, None, arrival, decision, tuple(before))
             return
         for reply in self._simulate(port["id"], self._reply_packet(port, arrival.packet), request.state):
@@ -270,14 +275,32 @@ class _Exchange:
             if conditions is not None:
                 yield self._returned(request, reply, arrival, conditions)
 
+    def _why_silent(self, port: Port, request: Packet) -> Decision | None:
+        """Why the receiver cannot send its reply."""
+        if port["active"] is False:
+            named = names.port(self.topology, port["id"])
+            host = names.host(self.topology, port["host_id"])
+            return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
+        neighbour = None if port["kind"] == "router" else self._next_hop_back(port, request)
+        if neighbour in (None, request.source) or self._router_mac(port, neighbour):
+            return None
+        return self.decider.wrong_next_hop(port["id"], str(neighbour))
+
+    def _next_hop_back(self, port: Port, request: Packet) -> str | None:
+        return next_hop(self.topology, Endpoint("vm", "", request.destination, port["id"]), request.source)
+
+    def _router_mac(self, port: Port, address: str | None) -> str | None:
+        """Of the router that has this address on a port's network."""
+        linked = self.topology.router_ports_on(str(port["device"]))
+        return next((router_port["mac"] for router_port in linked if router_port["address"] == address), None)
+
     def _reply_packet(self, port: Port, request: Packet) -> Packet:
         """A VM replies through its own next hop, which need not be the router that the request came from."""
         reply = request.reply()
         if port["kind"] == "router":
             return replace(reply, source_mac=_OUTSIDE_MAC)
-        neighbour = next_hop(self.topology, Endpoint("vm", "", request.destination, port["id"]), request.source)
-        router_macs = [linked["mac"] for linked in self.topology.router_ports_on(str(port["device"])) if linked["address"] == neighbour]
-        return replace(reply, destination_mac=router_macs[0]) if router_macs and router_macs[0] else reply
+        router_mac = self._router_mac(port, self._next_hop_back(port, request))
+        return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
     def _returned(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> Journey:
         """The sender accepts a reply only from the address and port that it sent to."""
@@ -310,6 +333,10 @@ class _Exchange:
             return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
         if ending.fate is Fate.DROPPED:
             decision = self.decider.dropped(ending, outcomes, goal)
+        elif ending.port and ending.port == goal.port:
+            port = names.port(self.topology, ending.port)
+            ignored = Decision(port, f"the frame reaches {port} addressed to {ending.packet.destination_mac}, which is not its MAC address")
+            decision = self.decider.on_the_way(outcomes) or ignored
         else:
             place = names.port(self.topology, ending.port) if ending.port else names.device(self.topology, ending.device)
             elsewhere = Decision(place, f"the packet ({names.headers(ending.packet)}) goes to {place} instead")

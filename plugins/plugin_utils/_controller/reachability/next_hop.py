@@ -19,7 +19,8 @@ _Routes = list[tuple[str | None, str | None]]  # destination and next hop
 def next_hop(topology: VirtualTopology, vm: Endpoint, destination: str) -> str | None:
     """The address that a VM asks for by ARP to reach a destination; None if it has no route."""
     bridge = str(device_of(topology, vm))
-    routes = _from_dhcp(topology, bridge, vm) or _from_neutron(topology, bridge, vm) or _from_routers(topology, bridge, vm)
+    tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
+    routes = next(filter(None, tables), None)
     fitting = [(str(prefix), hop) for prefix, hop in routes or [("0.0.0.0/0", _ON_LINK)] if hop and contains(str(prefix), destination)]
     if not fitting:
         return None
@@ -31,13 +32,23 @@ def _table(prefix: str | None, gateway: str | None, others: Iterable[tuple[str |
     return [(prefix, _ON_LINK), *others, ("0.0.0.0/0", gateway)]
 
 
-def _from_dhcp(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+def _from_lease(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
     with suppress(NotSimulated):
         for subnet in topology.subnets(bridge):
             lease = topology.leases(subnet).get(vm.mac or "")
             if lease and subnet["enabled"] is not False:
                 settings = settings_for(subnet, lease)
                 return _table(subnet["network"], settings.router, settings.routes)
+    return []
+
+
+def _from_dhcp_subnet(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+    """A trace reads the subnets of its VMs, but not all their entries."""
+    with suppress(NotSimulated):
+        for subnet in topology.subnets(bridge):
+            if subnet["enabled"] is not False and subnet["gateway"] and contains(str(subnet["network"]), str(vm.address)):
+                routes = [(route["destination"], route["gateway"]) for route in subnet["routes"]]
+                return _table(subnet["network"], subnet["gateway"], routes)
     return []
 
 

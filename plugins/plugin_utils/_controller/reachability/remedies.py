@@ -15,9 +15,25 @@ class Command(str):
         return cls(" ".join(map(_quoted, words)))
 
 
+def rules_query(chain: object) -> tuple[str, ...]:
+    """The words with which midonet-cli lists a chain's rules."""
+    return ("chain", str(chain), "list", "rule")
+
+
+def routes_query(router: str) -> tuple[str, ...]:
+    return ("router", router, "list", "route")
+
+
 def remedy(template: str, *values: object) -> str:
     """Whole sentences with commands in backticks. Each {} stands for a value."""
     return template.format(*map(_quoted, values))
+
+
+def add_route(router: str, destination: str, port: str, next_hop: str | None = None) -> str:
+    """Restores a route without touching the router's other traffic."""
+    via = ("gw", next_hop) if next_hop else ()
+    route = Command.of("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port)
+    return remedy("Add the route: `midonet-cli -e router {} add route {}` on an API host.", router, route)
 
 
 def _quoted(value: object) -> str:

@@ -115,9 +115,14 @@ def look_for(cause: Mapping[str, Any]) -> str:
 
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
-    """Empty if a value is missing, or is not a plain word."""
+    """Empty if a value is missing, or is neither a plain word nor a list of such."""
     values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
-    safe = all(_WORD.fullmatch(str(values.get(word) or "")) for word in re.findall(r"{(\w+)}", command))
-    return command.format_map(values) if safe else ""
+    needed = {name: _plain_words(values.get(name)) for name in re.findall(r"{(\w+)}", command)}
+    return command.format_map(needed) if all(needed.values()) else ""
+
+
+def _plain_words(value: object) -> str:
+    words = [str(word or "") for word in value] if isinstance(value, list) else [str(value or "")]
+    return " ".join(words) if all(map(_WORD.fullmatch, words)) else ""

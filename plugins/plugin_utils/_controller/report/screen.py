@@ -167,7 +167,7 @@ class _Screen(Page):
         where = self._where(subjects[0])
         if len(subjects) > 1:
             return t("screen.times", where=where, n=len(subjects))
-        if is_in_title:  # the title has the message, so name the subject
+        if is_in_title and subjects[0]["host"]:  # the title has the message, so name the subject
             return f"{where} {plain(subjects[0]['name'])}".strip()
         return where
 

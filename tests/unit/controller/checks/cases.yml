@@ -862,7 +862,7 @@
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, says: no network in common, replace: ["### networks\n[{\"id\":\"", "### networks\n[{\"id\":\"x"], and: [*neutron]}
 - {check: topology.sync, host: a1, item: topology.neutron, at: "", expect: unknown, note: a list that was cut, replace: ["]}]\n### security_groups", "\n### security_groups"], and: [*neutron]}
 
-- {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: fail, says: "has lost a chain that is still in use (11f2c21f", regex: ['\{"id":"11f2c21f-6b3a-1f5e[^}]*\},', ""], and: [{host: a1, item: topology.rules, replace: ["### /chains/11f2c21f-6b3a-1f5e", "### /gone/"]}]}
+- {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: fail, says: "(chain 11f2c21f", regex: ['\{"id":"11f2c21f-6b3a-1f5e[^}]*\},', ""], and: [{host: a1, item: topology.rules, replace: ["### /chains/11f2c21f-6b3a-1f5e", "### /gone/"]}]}
 - {check: topology.sg.chains, host: a1, item: topology.rest, at: "", expect: unknown}
 
 - {check: topology.translation, host: a1, item: topology.neutron_copy, at: "", expect: fail, says: "has a gateway in Neutron, but no port", text: "### /neutron/routers\nHTTP/1.1 200 OK\n\n[{\"id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002\",\"gw_port_id\":\"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009\"}]\n", and: &linked [{host: a1, item: topology.rest, regex: ['(### /ports\n[^\[]*\[)', '\1{"type":"Router","id":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000009","adminStateUp":true,"deviceId":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002"},{"type":"Router","id":"7","peerId":"8","adminStateUp":true,"deviceId":"5a7d6f1e-33c2-4d0e-90a2-17d1e0000002"},{"type":"Bridge","id":"8","peerId":"7","adminStateUp":true,"deviceId":"6b1d2c3e-44d3-4e1f-91b3-28e2f0000001"},']}]}

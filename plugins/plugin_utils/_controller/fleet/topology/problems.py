@@ -21,6 +21,7 @@ class TopologyProblem(TypedDict):
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."]
     fix: Annotated[str, "What to do about it."]
+    cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
     vms: Annotated[str, "The first of them, as a phrase."]
     reason: Annotated[str | None, "Why it is unknown."]
@@ -80,6 +81,7 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
         key=problem.subject.id,
         problem=problem.text,
         fix=problem.fix,
+        cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
         reason=None,
@@ -88,7 +90,7 @@ def _entry(topology: VirtualTopology, problem: audit.Problem) -> TopologyProblem
 
 def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
     problem = None if why_unknown else ""
-    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", vm_ports=[], vms="", reason=why_unknown)
+    return TopologyProblem(kind=kind, name="", key="", problem=problem, fix="", cli_query=[], vm_ports=[], vms="", reason=why_unknown)
 
 
 def _coverage(topology: VirtualTopology) -> TopologyCoverage:

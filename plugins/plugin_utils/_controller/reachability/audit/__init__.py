@@ -31,6 +31,7 @@ def problems(topology: VirtualTopology) -> list[Problem]:
         (groups.foreign_rules, topology.group_ports),
         (groups.missing_members, groups.remote_groups(topology)),
         (groups.port_filters, cloud.running),
+        (groups.fixed_port_rules, cloud.running),
         (networks.disabled, topology.bridges.values()),
         (networks.dhcp, neutron["subnets"]),
         (networks.dhcp_dead_ends, topology.bridges),

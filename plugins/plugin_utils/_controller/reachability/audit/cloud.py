@@ -11,6 +11,7 @@ from functools import cached_property
 
 from ...simulation.packet import contains
 from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_active, is_neutrons_own, may_use
+from ..drops import Decision
 from ..names import Named
 
 
@@ -27,11 +28,12 @@ class Kind(Enum):
 class Problem:
     """Something that is wrong with one object.
 
-    text      a clause that names the object
-    fix       whole sentences, with commands in backticks
-    vms       UUIDs of the ports of the running VMs that it hurts
-    place     UUID of the device at which packets meet it; empty: any
-    prefixes  it sends packets from or to these networks astray; empty if the simulation names it directly
+    text       a clause that names the object
+    fix        whole sentences, with commands in backticks
+    vms        UUIDs of the ports of the running VMs that it hurts
+    place      UUID of the device at which packets meet it; empty: any
+    prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
+    cli_query  the words with which midonet-cli shows it; empty if it cannot
     """
 
     kind: Kind
@@ -41,6 +43,13 @@ class Problem:
     vms: Sequence[str]
     place: str = ""
     prefixes: Sequence[str | None] = ()
+    cli_query: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
+        """From the explanation of a drop. otherwise: its kind unless it is a fault."""
+        kind = Kind.NOT_MADE if decision.is_fault else otherwise
+        return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query)
 
 
 class Cloud:
@@ -65,12 +74,47 @@ class Cloud:
         return [port["id"] for port in self._on_bridge.get(bridge or "", ())]
 
     def behind(self, device: str) -> list[str]:
-        """The VMs on a bridge, or on a router's networks other than its external one."""
-        if device in self.topology.bridges:
-            return self.on(device)
-        peers = [self.topology.peer(port) for port in self.topology.ports_of(device)]
-        inner = [peer for peer in peers if peer and peer["id"] != self.gateway_ports.get(device)]
-        return [vm for bridge in dict.fromkeys(peer["device"] for peer in inner) for vm in self.on(bridge)]
+        """The VMs whose way out leads through a bridge or router. Behind an external network lie the routers that have a gateway on it."""
+        reached = {device: None}
+        pending = [device]
+        while pending:
+            inner = [further for further in self._inner_devices(pending.pop()) if further not in reached]
+            reached.update(dict.fromkeys(inner))
+            pending += inner
+        return [vm for bridge in reached for vm in self.on(bridge)]
+
+    def _inner_devices(self, device: str) -> list[str]:
+        """The linked devices that lie further from the outside."""
+        inner = []
+        for port in self.topology.ports_of(device):
+            peer = self.topology.peer(port)
+            if peer is None:
+                continue
+            is_their_gateway = port["id"] == self.gateway_ports.get(str(peer["device"]))
+            is_own_network = peer["kind"] == "bridge" and peer["id"] != self.gateway_ports.get(device)
+            if is_their_gateway or is_own_network:
+                inner.append(str(peer["device"]))
+        return inner
+
+    def upstream_address(self, gateway: Port) -> str | None:
+        """The next hop of a router's default route: the gateway of the external subnet that its port is in."""
+        peer = self.topology.peer(gateway)
+        subnets = [subnet for subnet in self.topology.neutron["subnets"] or () if peer and subnet["network"] == peer["device"]]
+        return next((subnet["gateway"] for subnet in subnets if contains(str(subnet["prefix"]), str(gateway["address"]))), None)
+
+    def using_snat(self, router: str) -> list[str]:
+        """The VMs behind a router that have no floating IP."""
+        return [vm for vm in self.behind(router) if vm not in self._with_floating_ip]
+
+    @cached_property
+    def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
+        """By network and prefix, of Neutron's subnets with DHCP."""
+        subnets = self.topology.neutron["subnets"] or ()
+        return {(subnet["network"], subnet["prefix"]): subnet["gateway"] for subnet in subnets if subnet["dhcp"] is not False}
+
+    @cached_property
+    def _with_floating_ip(self) -> set[str | None]:
+        return {floating["port"] for floating in self.topology.neutron["floating_ips"] or ()}
 
     def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
         """Neutron's ports of the running VMs in a subnet."""

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ...simulation.topology import Port, VirtualTopology
-from .. import names, security_groups
+from .. import drops, names, security_groups
 from ..names import Named
-from ..remedies import Command, remedy
+from ..remedies import Command, remedy, rules_query
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
@@ -25,8 +25,15 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
     for chain, needing in devices_by_chain.items():
         subject, fix = lost_chain(topology, chain, needing[0])
         listed = names.listing(names.device(topology, device) for device in needing)
-        text = f"{subject} has lost a chain that is still in use ({chain}): an agent that starts now drops all packets of {listed}"
-        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, [vm for device in needing for vm in cloud.behind(device)])
+        text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
+        vms = [vm for device in needing for vm in cloud.behind(device)]
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms, cli_query=_jumps_query(topology, chain))
+
+
+def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
+    """Lists the rules of a chain that jumps to the missing one."""
+    jumping = (rule["chain"] for rule in topology.facts["rules"] or () if rule["jump_chain"] == missing)
+    return next(map(rules_query, jumping), ())
 
 
 def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
@@ -60,9 +67,10 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         if not topology.has_rules_of(chain) or any(made["id"] == rule["id"] for made in topology.rules(str(chain))):
             continue
         wanted = security_groups.describe(topology, rule)
-        text = f"rule {rule['id']} of {names.group(topology, group)} ({wanted}) exists in Neutron, but MidoNet does not enforce it"
+        text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
         fix = remedy("Recreate it: `openstack security group rule delete {}`, then `{}`.", rule["id"], security_groups.create_command(rule))
-        yield Problem(Kind.NOT_MADE, Named("security group rule", rule["id"], rule["id"]), text, fix, _members(cloud, group))
+        subject = Named("security group rule", rule["id"], rule["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
@@ -79,7 +87,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
             fix = remedy("Unless it was added on purpose, run `midonet-cli -e chain {} delete rule {}` on an API host.", chain, rule["id"])
-            yield Problem(kind, subject, text, fix, _members(cloud, group))
+            yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
 
 
 def remote_groups(topology: VirtualTopology) -> list[str]:
@@ -103,7 +111,8 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     port_id = next(iter(absent.values()))
     text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
     fix = _reapply(group, port_id)
-    yield Problem(Kind.NOT_MADE, subject, text, fix, list(dict.fromkeys(absent.values())))
+    vms = list(dict.fromkeys(absent.values()))
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=("ip-address-group", group, "list", "ip"))
 
 
 def _reapply(group: str, port_id: str) -> str:
@@ -114,8 +123,7 @@ def _reapply(group: str, port_id: str) -> str:
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
     """Both filters of a VM's port must jump to each of its groups."""
     topology = cloud.topology
-    groups = security_groups.groups_of(topology, port["id"])
-    if not groups or topology.neutron_ports[port["id"]]["port_security"] is False:
+    if not _has_groups(topology, port["id"]):
         return
     subject = names.port(topology, port["id"])
     for direction, chain in (("ingress", port["out_filter"]), ("egress", port["in_filter"])):
@@ -124,8 +132,42 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
             yield Problem(Kind.TOO_OPEN, subject, text, "Detach the port from its VM, and attach a new one.", [port["id"]])
             continue
         targets = {rule["jump_chain"] for rule in topology.rules(chain)}
-        for group in groups:
+        for group in security_groups.groups_of(topology, port["id"]):
             group_chain = _chain_of(topology, group, direction)
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
-                yield Problem(Kind.NOT_MADE, subject, text, _reapply(group, port["id"]), [port["id"]])
+                yield Problem(Kind.NOT_MADE, subject, text, _reapply(group, port["id"]), [port["id"]], cli_query=rules_query(chain))
+
+
+def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last."""
+    topology = cloud.topology
+    if not _has_groups(topology, port["id"]):
+        return
+    for chain in filter(None, (port["out_filter"], port["in_filter"])):
+        if topology.chain_owner(chain)[1] != port["id"]:
+            continue
+        lost = lost_reply_rule(topology, port["id"], chain)
+        if lost:
+            yield lost
+        if not any(drops.is_default_deny(topology, rule) for rule in topology.rules(chain)):
+            yield _lost_port_rule(topology, port["id"], chain, Kind.TOO_OPEN, "drops what no security group allows")
+
+
+def _has_groups(topology: VirtualTopology, port_id: str) -> bool:
+    return bool(security_groups.groups_of(topology, port_id)) and topology.neutron_ports[port_id]["port_security"] is not False
+
+
+def lost_reply_rule(topology: VirtualTopology, port_id: str, chain: str) -> Problem | None:
+    """The problem of a Neutron port's filter that does not accept replies. Raises NotSimulated if the chain was not read."""
+    if any(rule["type"] == "accept" and rule["return_flow"] for rule in topology.rules(chain)):
+        return None
+    return _lost_port_rule(topology, port_id, chain, Kind.NOT_MADE, "accepts replies")
+
+
+def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: Kind, purpose: str) -> Problem:
+    subject = names.port(topology, port_id)
+    direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
+    text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
+    fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port_id)
+    return Problem(kind, subject, text, fix, [port_id], cli_query=rules_query(chain))

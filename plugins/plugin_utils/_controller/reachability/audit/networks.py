@@ -21,8 +21,7 @@ _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
 
 def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
     if bridge["admin_up"] is False:
-        decision = drops.disabled_device(cloud.topology, bridge["id"])
-        yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.on(bridge["id"]))
+        yield Problem.of(drops.disabled_device(cloud.topology, bridge["id"]), cloud.behind(bridge["id"]), Kind.DISABLED)
 
 
 def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
@@ -44,7 +43,8 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
         fix = remedy("Have Neutron send the subnet again: `openstack subnet set --gateway {} {}`.", wanted["gateway"], subject.id)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+        prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
     yield from _missing_leases(cloud, subject, made[0], vms)
 
 
@@ -80,9 +80,17 @@ def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
         if subnet["enabled"] is False:
             continue
         for (destination, next_hop), vms in _announced_routes(cloud, subnet).items():
-            why = cloud.why_nobody_answers(bridge, next_hop) if next_hop != "0.0.0.0" else ""
+            if next_hop == "0.0.0.0" or _is_wrong_gateway(cloud, subnet, next_hop):
+                continue
+            why = cloud.why_nobody_answers(bridge, next_hop)
             if why:
                 yield _dead_route(cloud, subnet, destination, f"{next_hop}, {why}", vms)
+
+
+def _is_wrong_gateway(cloud: Cloud, subnet: Subnet, next_hop: str) -> bool:
+    """Whether this is a subnet's gateway that differs from Neutron's, which dhcp() reports."""
+    wanted = cloud.wanted_gateways.get((subnet["bridge"], subnet["network"]))
+    return next_hop == subnet["gateway"] and wanted not in (None, next_hop)
 
 
 def _announced_routes(cloud: Cloud, subnet: Subnet) -> dict[tuple[str, str], list[str]]:
@@ -162,6 +170,5 @@ def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[P
             continue
         role, _owner = topology.chain_owner(ending.rule["chain"])
         if probe is arp or role == "OS_PORT_ANTI_SPOOF":
-            decision = drops.explain(topology, ending, ())
-            yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, [port["id"]])
+            yield Problem.of(drops.explain(topology, ending, ()), [port["id"]])
             return

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from .....module_utils._host.facts.topology import NeutronRouter
 from ...simulation import Fate, Packet, Reason, balancer, simulate
@@ -15,7 +16,7 @@ from ...simulation.topology import FloatingAddress, NeutronPort, Port, Route, Ro
 from .. import drops, names
 from ..ends import is_ipv4, is_uplink, outside
 from ..names import Named
-from ..remedies import Command, remedy
+from ..remedies import Command, add_route, remedy, routes_query, rules_query
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
@@ -23,6 +24,9 @@ _ANYWHERE = "0.0.0.0/0"
 _MOST_PROBED_RULES = 200
 _PROBE_PORTS = (49152, 443)
 _PROBE_MAC = "02:00:00:00:00:01"
+_SET_GATEWAY_AGAIN = (
+    "Set its gateway again: `openstack router unset --external-gateway {}`, then `{}`. Its floating IPs must be disassociated meanwhile."
+)
 
 
 def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
@@ -34,22 +38,21 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
     """The router, or one of its links."""
     topology = cloud.topology
     if router["admin_up"] is False and not _has_uplinks(topology, router["id"]):
-        decision = drops.disabled_device(topology, router["id"])
-        yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+        yield Problem.of(drops.disabled_device(topology, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
     for port in topology.ports_of(router["id"]):
         peer = topology.peer(port)
         down = [end for end in (peer, port) if peer and end and end["admin_up"] is False]
-        if down:
-            decision = drops.disabled_port(topology, down[0]["id"])
-            yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+        if peer and down:
+            is_gateway = peer["id"] == cloud.gateway_ports.get(router["id"])
+            cut_off = router["id"] if is_gateway else str(peer["device"])
+            yield Problem.of(drops.disabled_port(topology, down[0]["id"]), cloud.behind(cut_off), Kind.DISABLED)
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
     topology = cloud.topology
     for chain in topology.reachable_chains(router["out_filters"]):
         if drops.is_disabled_firewall(topology, chain):
-            decision = drops.disabled_firewall(topology, chain, router["id"])
-            yield Problem(Kind.DISABLED, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+            yield Problem.of(drops.disabled_firewall(topology, chain, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
 
 
 def _router_side(topology: VirtualTopology, neutron_port: str | None, router: str) -> Port | None:
@@ -74,16 +77,26 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
     bridge = str(wanted["network"])
     subject = names.device(topology, router)
     interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
-    fix = remedy(
-        "Recreate it: `openstack router remove port {} {}`, then `openstack router add subnet {} SUBNET`.", router, wanted["id"], router
-    )
     port = _router_side(topology, wanted["id"], router)
     if port is None:
+        text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
-        yield Problem(Kind.NOT_MADE, subject, f"{interface} exists in Neutron, but not in MidoNet", fix, cloud.on(bridge), "", prefixes)
+        fix = _relink(topology, wanted, addresses[0])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), "", prefixes, ("router", router, "list", "port"))
     elif not _has_route(topology.routes(router), port["network"]):
         text = f"{interface} has lost its route to {port['network']}"
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.on(bridge), router, [port["network"]])
+        fix = add_route(router, str(port["network"]), port["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router))
+
+
+def _relink(topology: VirtualTopology, wanted: NeutronPort, address: str) -> str:
+    """Neutron refuses to remove an interface that floating IPs need, so two ports that still exist are better linked by hand."""
+    router = str(wanted["device"])
+    loose = [port["id"] for port in topology.ports_of(router) if port["address"] == address and not is_plugged(port)]
+    if loose and wanted["id"] in topology.ports:
+        return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted["id"], loose[0])
+    fix = "Recreate it: `openstack router remove port {} {}`, then `openstack router add subnet {} SUBNET`."
+    return remedy(fix, router, wanted["id"], router)
 
 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
@@ -91,39 +104,62 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     router = wanted["id"]
     if not wanted["gateway_port"] or router not in topology.routers:
         return
-    subject = names.device(topology, router)
-    fix = remedy(
-        "Set its gateway again: `openstack router unset --external-gateway {}`, then `openstack router set --external-gateway "
-        "NETWORK {}`. Its floating IPs must be disassociated meanwhile.",
-        router,
-        router,
-    )
     port = _router_side(topology, wanted["gateway_port"], router)
-    lack = _gateway_lack(topology, wanted, port) if port else "no port on the external network"
-    if lack:
-        text = f"{subject} has a gateway in Neutron, but {lack} in MidoNet"
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
-    elif wanted["snat"] is False:
-        text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
-        fix = remedy("Unless these are routed outside, run `openstack router set --external-gateway NETWORK --enable-snat {}`.", router)
-        yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [_ANYWHERE])
+    problem = _gateway_problem(cloud, wanted, port)
+    if problem:
+        yield problem
     elif port:
         yield from _probe_outbound(cloud, router, port)
 
 
-def _gateway_lack(topology: VirtualTopology, wanted: NeutronRouter, port: Port) -> str:
-    router = topology.routers[wanted["id"]]
-    if not _has_route(topology.routes(router["id"]), _ANYWHERE):
-        return "no default route"
-    if not wanted["snat"]:
-        return ""
+def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
+    topology = cloud.topology
+    router = wanted["id"]
+    subject = names.device(topology, router)
+    neutron_port = topology.neutron_ports.get(str(wanted["gateway_port"]))
+    external = neutron_port["network"] if neutron_port else "NETWORK"
+    set_again = remedy(_SET_GATEWAY_AGAIN, router, _set_gateway(external, router))
+
+    def lacks(what: str, fix: str, vms: list[str], query: Sequence[str]) -> Problem:
+        text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
+
+    if port is None:
+        return lacks("no port on the external network", set_again, cloud.behind(router), ("router", router, "list", "port"))
+    if not _has_route(topology.routes(router), _ANYWHERE):
+        upstream = cloud.upstream_address(port)
+        fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else set_again
+        return lacks("no default route", fix, cloud.behind(router), routes_query(router))
+    if wanted["snat"] is False:
+        text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
+        fix = remedy("Unless these are routed outside, run `{}`.", _set_gateway(external, router, "--enable-snat"))
+        return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
+    lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted["snat"] else None
+    if lost is None:
+        return None
+    off, on = (_set_gateway(external, router, option) for option in ("--disable-snat", "--enable-snat"))
+    fix = remedy("Have its SNAT rules made again: `{}`, then `{}`.", off, on)
+    return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
+
+
+def _set_gateway(external: str | None, router: str, *options: str) -> Command:
+    return Command.of("openstack", "router", "set", "--external-gateway", external, *options, router)
+
+
+class _LostRule(NamedTuple):
+    words: str
+    filters: Sequence[str]  # the router's chains in which it was sought; its own comes last
+
+
+def _lost_snat_rule(topology: VirtualTopology, router: Router, port: Port) -> _LostRule | None:
+    address = port["address"]
     outbound = _rules(topology, router["out_filters"])
-    if not any(rule["type"] == "snat" and rule["targets"] == [port["address"]] and port["id"] in rule["out_ports"] for rule in outbound):
-        return f"no SNAT rule for {port['address']}"
+    if not any(rule["type"] == "snat" and rule["targets"] == [address] and port["id"] in rule["out_ports"] for rule in outbound):
+        return _LostRule(f"no SNAT rule for {address}", router["out_filters"])
     inbound = _rules(topology, router["in_filters"])
-    if not any(rule["type"] == "rev_snat" and rule["destination"] == f"{port['address']}/32" for rule in inbound):
-        return f"no rule that translates replies to {port['address']} back"
-    return ""
+    if not any(rule["type"] == "rev_snat" and rule["destination"] == f"{address}/32" for rule in inbound):
+        return _LostRule(f"no rule that translates replies to {address} back", router["in_filters"])
+    return None
 
 
 def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
@@ -138,7 +174,7 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
             text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
             fix = remedy("Recreate it: `openstack router unset {}`, then `openstack router set {}`.", option, option)
-            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]], routes_query(router))
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
@@ -213,7 +249,7 @@ def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]
         return
     packet = Packet(_PROBE_MAC, str(port["mac"]), str(outside().address), str(floating["address"]), TCP, *_PROBE_PORTS)
     for decision in _foreign_drops(cloud.topology, port, packet):
-        yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, cloud.among([floating["port"]]))
+        yield Problem.of(decision, cloud.among([floating["port"]]))
 
 
 def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[Problem]:
@@ -226,7 +262,7 @@ def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[P
         source = next(address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
         packet = Packet(_PROBE_MAC, str(port["mac"]), source, str(outside().address), TCP, *_PROBE_PORTS)
         for decision in _foreign_drops(topology, port, packet):
-            yield Problem(Kind.NOT_MADE, decision.subject, decision.text, decision.fix, [vm["id"] for vm in vms])
+            yield Problem.of(decision, [vm["id"] for vm in vms])
 
 
 def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Iterator[drops.Decision]:
@@ -276,5 +312,4 @@ def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
         pool = str(vip["pool"])
         has_members = any(member["pool"] == pool for member in topology.balancers["members"])
         if has_members and not balancer.members_up(topology, pool):
-            decision = drops.empty_pool(pool, f"{vip['address']}:{vip['port']}")
-            yield Problem(Kind.DEAD_END, decision.subject, decision.text, decision.fix, cloud.behind(router["id"]))
+            yield Problem.of(drops.empty_pool(pool, f"{vip['address']}:{vip['port']}"), cloud.behind(router["id"]), Kind.DEAD_END)
