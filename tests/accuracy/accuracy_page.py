@@ -53,8 +53,9 @@ leave no flow, so a `trace` of them needs `midonet_capture` to say that the path
 
 ### The virtual topology, blind
 
-Nineteen changes were made in a real 5.6.0 cloud with two agents, one at a time. They were chosen before the author had read the topology's
-checks, but after reading their documentation. Real TCP, ping or DHCP showed the effect of each. The runs asked only the API's host and ZooKeeper.
+Nineteen changes were made in a real 5.6.0 cloud with two agents, one at a time. They were chosen before the author had read the
+topology's checks, but after reading their documentation. Real TCP, ping or DHCP showed the effect of each. The runs asked only the API's
+host and ZooKeeper.
 
 | first try, commit 1a389c3 | |
 | --- | ---: |
@@ -64,9 +65,10 @@ checks, but after reading their documentation. Real TCP, ping or DHCP showed the
 | `troubleshoot` warns of a router that was disabled through Neutron | 1 of 1 |
 
 `trace` blamed a security group for a lost reply rule and anti-spoofing for a wrong ARP entry, and overlooked a wrong DHCP gateway.
-`troubleshoot` missed the reply rule and a lost route of the edge router, and only warned of a network that was disabled behind Neutron's back.
-The misses were fixed, and [test_real_faults.py](../tests/unit/controller/reachability/test_real_faults.py) covers them. The healthy cloud got
-no warning about its topology once its DHCP ports were bound. Before that it got one, and rightly: the announced route to the metadata service was dead.
+`troubleshoot` missed the reply rule and a lost route of the edge router, and only warned of a network that was disabled behind Neutron's
+back. The misses were fixed, and [test_real_faults.py](../tests/unit/controller/reachability/test_real_faults.py) covers them. The healthy
+cloud got no warning about its topology once its DHCP ports were bound. Before that it got one, and rightly: the announced route to the
+metadata service was dead.
 
 ## Known faults
 
