@@ -54,11 +54,7 @@ class Decider:
         if drops.leads_nowhere(topology, ending):
             return self.on_the_way(outcomes) or plain
         if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
-            is_at_end = ending.port == goal.port or outcomes[-1].steps[0].port == ending.port or goal.kind == "address"
-            if not is_at_end:
-                return self.on_the_way(outcomes) or plain
-            refused_reply = self._refused_reply(ending) if len(outcomes) > 1 else None
-            return refused_reply or self._unenforced_rule(ending) or plain
+            return self._denied(ending, outcomes, goal) or plain
         if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
             return self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal) or plain
         return plain
@@ -82,10 +78,14 @@ class Decider:
         faults = (problem for problem in self._problems if problem.kind in _FAULTS and port_id in problem.vms)
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
-    def _refused_reply(self, ending: Ending) -> Decision | None:
-        """Replies need no rule of a security group, so one that falls through a port's filter shows a fault of that filter."""
-        lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule and ending.rule["chain"]))
-        return _as_decision(lost) if lost else None
+    def _denied(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """The fault by which a packet falls through to the last drop of a port's filter."""
+        is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
+        if not is_at_end:
+            return self.on_the_way(outcomes)
+        is_reply = len(outcomes) > 1  # which needs no rule of a security group
+        lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule["chain"])) if is_reply and ending.rule else None
+        return _as_decision(lost) if lost else self._unenforced_rule(ending)
 
     def _unenforced_rule(self, ending: Ending) -> Decision | None:
         """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
