@@ -43,7 +43,7 @@ def test_the_healthy_cloud_has_no_problem():
         ("network-down-in-midonet", ("shop1", "store1", 5432), "but up in Neutron", BACK, "set state up", "show"),
         ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "--gateway 10.20.2.1", "list dhcp"),
         ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "--gateway 10.20.2.1", "list dhcp"),
-        ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "arping", ""),
+        ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "12_fa-16-3e-00-00-99", ""),
         ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "--disable-snat", "list rule"),
         ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318", "list port"),
     ],

@@ -143,7 +143,11 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
         fix = remedy(
-            "Look for a VM that uses {} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {}`.", address, address
+            "Look for a VM that uses {} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {}`. If the wrong entry "
+            "comes back, it is stored: send DELETE to {} of MidoNet's API.",
+            address,
+            address,
+            f"/bridges/{bridge}/arp_table/{address}_{str(listed_mac).replace(':', '-')}",
         )
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
     listed_port = topology.port_of_mac(bridge, mac)
