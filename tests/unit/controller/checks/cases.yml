@@ -145,6 +145,9 @@
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: info, says: got through, replace: ["--dports 2181,2888", "--dports 2888"]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: c1 timed out, replace: ["--dports 2181,2888", "--dports 2888"],
    and: [{host: c1, item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 timeout]}]}
+- {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: got a refusal, note: a server with sessions listens,
+   replace: ["--dports 2181,2888,3888,9042,8181 -j ACCEPT", "--dports 2181 -j REJECT"],
+   and: [{host: [c1, c2, c3, g1, g2, a1], item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 refused]}]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper_peers, expect: warn, says: could not connect again, replace: ["--dports 2181,2888", "--dports 2181"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, says: got through, replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, says: "udp/6677", replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"],

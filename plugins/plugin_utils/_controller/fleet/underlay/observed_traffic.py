@@ -33,7 +33,7 @@ _FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "
 _FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
     "unreachable": "found it unreachable",
-    "refused": "was refused",
+    "refused": "got a refusal",
     "lost": "sent tunnel packets that never arrived",
 }
 
@@ -151,7 +151,8 @@ class Traffic:
 
     def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
         results = self._results(host, key)
-        failures = _firewall_failures(stopped_by, results.values())
+        is_listening = "open" in results.values() or (host, key) in self._live_sessions
+        failures = _firewall_failures(stopped_by, is_listening)
         failed = []
         succeeded = []
         for client, result in sorted(results.items()):
@@ -201,10 +202,10 @@ def _share_equal_results(results_by_client: Mapping[str, dict[str, str]]) -> dic
     return {client: copies.setdefault(tuple(results.items()), results) for client, results in results_by_client.items()}
 
 
-def _firewall_failures(stopped_by: str, results: Collection[str]) -> tuple[str, ...]:
+def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:
     """The results that confirm that a firewall drops or rejects the traffic."""
-    if stopped_by == "reject" and "open" not in results:
-        return ("unreachable", "lost")  # no client connects, so the service itself may be refusing
+    if stopped_by == "reject" and not is_listening:
+        return ("unreachable", "lost")  # the service itself may be refusing
     return _FAILURES.get(stopped_by, ())
 
 
