@@ -54,8 +54,9 @@ leave no flow, so a `trace` of them needs `midonet_capture` to say that the path
 ### The virtual topology, blind
 
 Nineteen changes were made in a real 5.6.0 cloud with two agents, one at a time. They were chosen before the author had read the
-topology's checks, but after reading their documentation. Real TCP, ping or DHCP showed the effect of each. The runs asked only the API's
-host and ZooKeeper.
+topology's checks, but after reading their documentation. Real TCP, ping or DHCP was tried before and after each: 17 stopped it, and two
+(a deleted chain, a wrong DHCP gateway) would bite only at the next agent start or lease. A twentieth had no effect on the API's listings,
+and is not counted. The runs asked only the API's host and ZooKeeper.
 
 | first try, commit 1a389c3 | |
 | --- | ---: |
