@@ -208,7 +208,7 @@ gap:
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
-  watch: nodetool and mn-conf not run
+  watch: nodetool not run
   smoke: traffic between hosts not tested
   layers: only {layers}
   limit: "{n:host} left out by --limit"

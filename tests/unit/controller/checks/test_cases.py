@@ -122,6 +122,12 @@ def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> Non
     assert {one.check for one in found if one.status == "pass"} | passing_cases == set(CHECKS)
 
 
+def test_voters_outside_the_run_are_not_counted_as_down(healthy_facts: dict[str, dict[str, Any]]) -> None:
+    (finding,) = judge(["zookeeper.quorum"], [healthy_facts["z1"]])
+    assert finding.status == "unknown"
+    assert "does not include 2 of the 3 voters" in finding.reason
+
+
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
     found = judge(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}

@@ -151,6 +151,8 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
     leaders = [name for name, mode in modes.items() if _is_leader(mode, name in serving)]
     # The leader may be one of the servers that did not answer or report their mode.
     possible_leaders = unknown + [name for name in serving if modes[name] is None]
+    # Left out by --limit, or missing from the inventory.
+    absent_count = max(0, voters - len(serving) - len(down) - len(unknown))
     quorum = voters // 2 + 1
     ensemble: Ensemble = {
         "voters": voters,
@@ -167,11 +169,14 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
         "leaders": leaders,
         "leader_count": len(leaders),
         "followers_synced": None,
-        "has_quorum": _has_quorum(quorum, len(serving), len(unknown)),
+        "has_quorum": _has_quorum(quorum, len(serving), len(unknown) + absent_count),
         "reason": None,
     }
     if len(leaders) == 1:
         ensemble["followers_synced"] = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
+    if absent_count:
+        ensemble["leader_count"] = len(leaders) or None
+        ensemble["reason"] = f"this run does not include {absent_count} of the {voters} voters"
     if possible_leaders:
         ensemble["leader_count"] = len(leaders) or None
         ensemble["reason"] = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
