@@ -32,6 +32,10 @@ def build(fleet: Fleet) -> None:
     address = f"{management[CONTROLLER_NUMBER]}/{management.prefixlen}"
     # Fixed hardware addresses: a neighbour table that outlives a host must still be right when the host comes back.
     ip(CONTROLLER, ["link set lo up", "link set eth0 address 02:6d:00:00:00:fe up", f"addr add {address} dev eth0"])
+    # An inventory from the API names the servers by their underlay addresses.
+    racks = [network for name, network in fleet.networks.items() if name not in ("management", "uplink")]
+    for router in fleet.of_role("router")[:1]:
+        ip(CONTROLLER, [f"route add {rack} via {router.address('management')}" for rack in racks])
 
 
 def connect(host: Host) -> None:
