@@ -5,7 +5,7 @@
 # midonet_run_commands  IDs of the commands
 
 - name: Collect, round 1
-  hosts: "{{ midonet_run_hosts }}"
+  hosts: "{{ midonet_run_hosts | default([]) }}"
   gather_facts: false
   any_errors_fatal: false
   tags: [always]
