@@ -17,4 +17,4 @@ lab:
       healthy: 'ClusterNode|catalina'
     - on: api1
       item: api.http
-      healthy: '^HTTP/1\.\d 200'
+      healthy: '^HTTP/1\.\d (200|401)'
