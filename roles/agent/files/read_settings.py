@@ -69,7 +69,7 @@ class ZooKeeper(object):
     def children(self, path):
         body = self.request(GET_CHILDREN, path) or b"\0\0\0\0"
         rest = body[4:]
-        for _ in range(struct.unpack_from(">i", body)[0]):
+        for _index in range(struct.unpack_from(">i", body)[0]):
             name, rest = take_text(rest)
             yield name
 
@@ -139,7 +139,7 @@ def is_annotation(path, settings):
 
 
 def resolve(value, settings):
-    for _ in range(MOST_REFERENCES):
+    for _step in range(MOST_REFERENCES):
         if not value.startswith("${"):
             return value
         value = settings[tuple(value[2:-1].split("."))]

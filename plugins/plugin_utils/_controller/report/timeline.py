@@ -43,13 +43,13 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     start_s = min(row["start_s"] for row in shown)
     length_s = max(1, *(row["start_s"] + row["watched_s"] - start_s for row in shown))
 
-    def bar(from_s: float, to_s: float) -> tuple[float, float, str]:
+    def stretch(from_s: float, to_s: float) -> tuple[float, float, str]:
         width = max(_NARROWEST_PERCENT, 100 * (to_s - from_s) / length_s)
         return round(100 * (from_s - start_s) / length_s, 2), round(width, 2), f"{_clock(from_s)} to {_clock(to_s)} UTC"
 
     return {
         "rows": [
-            {**row, "watch": bar(row["start_s"], row["start_s"] + row["watched_s"]), "bars": [bar(*span) for span in row["bad"]]}
+            {**row, "watch": stretch(row["start_s"], row["start_s"] + row["watched_s"]), "bars": [stretch(*span) for span in row["bad"]]}
             for row in shown
         ],
         "more": len(timeline) - len(shown),

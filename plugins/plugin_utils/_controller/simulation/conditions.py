@@ -35,8 +35,12 @@ def matches(rule: Rule, walk: Walk) -> bool:
 
 def set_fields(rule: Rule) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
-    values = cast("Mapping[str, Any]", rule)
-    return {name: value for name in _TESTS if (value := values[name]) or type(value) is int}
+    values = cast(Mapping[str, Any], rule)
+    return {name: values[name] for name in _TESTS if _is_set(values[name])}
+
+
+def _is_set(value: object) -> bool:
+    return bool(value) or (value == 0 and value is not False)
 
 
 def _admitted_fragments(rule: Rule, has_fields: bool) -> tuple[str | None, ...]:

@@ -53,11 +53,11 @@ def _policies_of(host: Host, peers: list[Host], endpoints: Mapping[str, Endpoint
     return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided, reason=None)
 
 
-def _actions(host: Host, peer: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:
-    """What the host does with tunnel packets to and from a peer."""
-    own = endpoints[host.name]
-    sent = tunnel_packet(host, own["zone_type"], str(own["address"]), str(endpoints[peer.name]["address"]))
-    policies = host.facts["ipsec"] or []
+def _actions(sender: Host, receiver: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:
+    """What the sender does with its tunnel packets to the receiver, and with the replies."""
+    own = endpoints[sender.name]
+    sent = tunnel_packet(sender, own["zone_type"], str(own["address"]), str(endpoints[receiver.name]["address"]))
+    policies = sender.facts["ipsec"] or []
     return {_action(policies, "out", sent), _action(policies, "in", sent.reversed())}
 
 

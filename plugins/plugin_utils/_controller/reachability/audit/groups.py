@@ -108,7 +108,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     if not absent:
         return
     subject = names.group(topology, group)
-    port_id = next(iter(absent.values()))
+    port_id, *_other_ports = absent.values()
     text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
     fix = _reapply(group, port_id)
     vms = list(dict.fromkeys(absent.values()))

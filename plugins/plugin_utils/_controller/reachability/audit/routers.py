@@ -259,7 +259,7 @@ def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[P
         vms = cloud.in_subnet(peer["device"], port["network"]) if peer and port != gateway_port else []
         if not vms:
             continue
-        source = next(address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
+        source, *_others = (address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
         packet = Packet(_PROBE_MAC, str(port["mac"]), source, str(outside().address), TCP, *_PROBE_PORTS)
         for decision in _foreign_drops(topology, port, packet):
             yield Problem.of(decision, [vm["id"] for vm in vms])
