@@ -257,8 +257,8 @@ def test_the_api_answers_and_knows_who_lives():
     assert "401 Unauthorized" in api.check_output(f"printf 'GET /midonet-api/ HTTP/1.0\\r\\n\\r\\n' | nc -w 2 127.0.0.1 {port}")
     agents = len(hosts("compute")) + len(hosts("gateway"))
     assert within(60, lambda: api.run("midonet-cli -e 'list host'").stdout.count("alive true") == agents)
-    (router,) = api.check_output("midonet-cli -e 'list router'").splitlines()
-    ports = api.check_output(f"midonet-cli -e 'router {router.split()[1]} list port'").splitlines()
+    provider_router, _tenant_router = api.check_output("midonet-cli -e 'list router'").splitlines()
+    ports = api.check_output(f"midonet-cli -e 'router {provider_router.split()[1]} list port'").splitlines()
     assert [" plugged yes " in line for line in ports] == [True] * len(hosts("gateway"))
 
 
