@@ -46,6 +46,6 @@
     - name: Run the commands that depend on other hosts
       midonet.diagnostics.collect:
         round: 2
-      register: midonet_collected
-      ignore_errors: true
+      # Round 1 has reported Ansible's own errors. To register the result would cost an expression for every host.
+      ignore_errors: true # noqa: ignore-errors
       ignore_unreachable: true

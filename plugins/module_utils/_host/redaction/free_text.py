@@ -18,12 +18,13 @@ from ..parsers import _errors, _signatures, kernel_log
 from .allowlists import HIDDEN
 from .vocabulary import BASIC, WORDS
 
+_INFLECTED_Y = re.compile(r"ie[sd]$")
 _ENDING = re.compile(r"(?<=...)(?:e[sd]|ing|ly|e|(?<!s)s)$")
 
 
 def stem(word: str) -> str:
     """A word as the vocabulary lists it: in lower case, without its English ending."""
-    return _ENDING.sub("", re.sub(r"ie[sd]$", "y", word.lower()))
+    return _ENDING.sub("", _INFLECTED_Y.sub("y", word.lower()))
 
 
 class Context(NamedTuple):
@@ -69,6 +70,7 @@ _TOKEN = re.compile(
     r"|(?P<word>\w(?:(?:[\w.$!#%^+~?-]|@(?!\d+\.|[0-9a-f]{6,8}\b)|&(?!\w+;)|\*(?!\*))*\w)?)"
 )
 _PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
+_CONSTANT_OR_SETTING = re.compile(r"[A-Z_]+|[a-z_.]+")
 # Forms that are safe anywhere: tiny words, small numbers, dates, versions, devices, hosts named for their role, and classes.
 _HARMLESS = re.compile(
     r"..?|\d{3}|\d{4}-\d\d-\d\d(?:T\d\d)?|v?\d{1,3}(?:\.\d{1,3})+|log4j|SLF4J|base64|sha256sum|python[23]|auth[_-]url|[Ii][Pp]v[46]"
@@ -308,7 +310,7 @@ def _is_word(word: str) -> bool:
     """Whether a word is in the vocabulary, is a technical value, or is a constant or setting made of known words."""
     if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS or word in _ERROR_NAMES:
         return True
-    return bool(re.fullmatch(r"[A-Z_]+|[a-z_.]+", word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
+    return bool(_CONSTANT_OR_SETTING.fullmatch(word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
 
 
 @lru_cache(maxsize=8192)

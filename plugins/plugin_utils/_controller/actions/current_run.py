@@ -24,13 +24,13 @@ class CurrentRun(NamedTuple):
 
 def begin(record: Path, kind: str) -> None:
     """Make this the current run."""
-    _file().write_text(json.dumps([str(record), kind]), encoding="ascii")
+    _file().write_text(json.dumps([str(record), kind]), encoding="utf-8")
 
 
 def current_run() -> CurrentRun:
     """The run that was begun last."""
     try:
-        return CurrentRun(*json.loads(_file().read_text(encoding="ascii")))
+        return CurrentRun(*json.loads(_file().read_text(encoding="utf-8")))
     except FileNotFoundError:
         return CurrentRun()
 

@@ -42,6 +42,7 @@ _HEADER_LIKE = re.compile(r"^(\\*====)", re.MULTILINE)
 _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
 _HEADER_LINE = re.compile(r"^====[^\n]*", re.MULTILINE)
 _HEADER = re.compile(r"====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)(?:[ \t]+(.*?))?[ \t\r]*\Z", re.DOTALL)
+_BLANKS = re.compile(r"\s+")
 _NO_FINAL_NEWLINE = "no-final-newline"
 _WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"\n')
 _WRITTEN_HEADER = re.compile(
@@ -161,7 +162,7 @@ def _unescaped(content: str) -> str:
 
 
 def _one_word(text: str) -> str:
-    return re.sub(r"\s+", "_", text)
+    return _BLANKS.sub("_", text)
 
 
 def _escape_line(text: str) -> str:
