@@ -53,19 +53,20 @@ demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH,
 	@tools/demo.sh $(ARGS)
 
 INVENTORY ?= inventories/cloud.midonet.yml
+# When the API cannot be read, Ansible's other inventory plugins would each add a warning about a file that is not theirs.
+only_our_plugin = $(if $(filter %.midonet.yml,$(INVENTORY)),ANSIBLE_INVENTORY_ENABLED=midonet.diagnostics.midonet)
 
 .PHONY: diagnose
 diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/inventory.md)
-	@.venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
+	@$(only_our_plugin) .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
 demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=gateway-agent-killed; without it, list them)
 	@.venv/bin/python tools/real_records.py $(RECORD)
 
 test: setup-test ## run all linters and tests, including the live tests if you are root
-	@$(MAKE) -j2 -k $(sync) lint sanity artefact molecule-replay
+	@$(MAKE) -j2 -k $(sync) kernel lint sanity artefact molecule-replay
 	@$(MAKE) live
-	@$(MAKE) kernel
 	@$(MAKE) units
 
 lint: ruff density mypy imports shellcheck yamllint ansible-lint changelog docs importer generated ## run all linters (each also has its own target)
