@@ -106,6 +106,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "overlay.path",
         "topology.way",
         "underlay.firewalld",
+        "underlay.watch",
     }
 
 
