@@ -2,6 +2,7 @@
 # What the simulation layer asks a host about its agent.
 commands:
   - id: agent.processes
+    label: the process list
     describes: MidoNet and related processes, with age and command line.
     command: >-
       [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2;
@@ -16,6 +17,7 @@ commands:
     arguments: []
 
   - id: agent.packages
+    label: the package list
     describes: Versions of the MidoNet packages.
     command: |
       if command -v dpkg-query >/dev/null 2>&1
@@ -26,6 +28,7 @@ commands:
     redact: table
 
   - id: agent.config
+    label: the agent's configuration
     describes: The agent's configuration, startup and logging files.
     groups: [compute, gateway, api]
     command: |
@@ -45,6 +48,7 @@ commands:
     ]
 
   - id: agent.settings
+    label: the query of the agent's settings
     describes: >-
       The effective settings from NSDB. Python reads them from ZooKeeper; only if that fails is mn-conf started. If the host ID file is
       missing, only the default template is read, because mn-conf would create the file.
@@ -58,6 +62,7 @@ commands:
     settings: ['*loggers.root', max_flow_count, 'vxlan_*_udp_port', dhcp_mtu, max_bgp_peer_routes, servers, nova_metadata_url]
 
   - id: agent.nova_connect
+    label: the connection test to Nova
     describes: Whether Nova's metadata API accepts a connection from here. Only where the agent serves metadata.
     groups: [compute]
     rounds: [2]
@@ -69,12 +74,14 @@ commands:
     redact: table
 
   - id: agent.files
+    label: the list of MidoNet's files
     describes: Age, size and owner of the configuration and log files of MidoNet and its dependencies.
     script: files.sh
     cap: 32768
     redact: table
 
   - id: agent.host_id
+    label: the host ID
     describes: The host's ID in NSDB.
     groups: [compute, gateway]
     command: |
@@ -85,6 +92,7 @@ commands:
     settings: [host_uuid]
 
   - id: agent.watchdog_log
+    label: the watchdog log
     describes: The end of the watchdog log, and the current time.
     groups: [compute, gateway]
     command: |
@@ -96,6 +104,7 @@ commands:
     redact: log
 
   - id: agent.log
+    label: the agent log
     describes: The agent's recent errors and warnings with short stack traces, plus start and NSDB events; newest last.
     groups: [compute, gateway]
     command: |
@@ -109,6 +118,7 @@ commands:
     scrub: [ini_secrets]
 
   - id: agent.metrics
+    label: the agent's metrics log
     describes: The agent's latest queue metrics, if it is configured to write them (5.x).
     groups: [compute, gateway]
     command: |
@@ -119,6 +129,7 @@ commands:
     redact: table
 
   - id: agent.tracers
+    label: the list of tracers
     describes: Tracers left in the agent. Starts a JVM.
     groups: [compute, gateway]
     cost: heavy
@@ -130,6 +141,7 @@ commands:
     redact: java_tool
 
   - id: agent.meters
+    label: the list of meters
     describes: The agent's meters by device, port and tunnel (2015.01 and newer). Starts a JVM.
     groups: [compute, gateway]
     cost: heavy
@@ -141,6 +153,7 @@ commands:
     redact: java_tool
 
   - id: agent.hosts
+    label: mm-ctl's host list
     describes: All hosts in NSDB, as listed by an agent of 2015.03 or earlier. Starts a JVM.
     groups: [compute, gateway]
     cost: heavy

@@ -2,6 +2,7 @@
 # What an API host is asked.
 commands:
   - id: api.http
+    label: the test request to the API
     describes: The REST API's response to an anonymous request for its root.
     groups: [api]
     command:
@@ -13,6 +14,7 @@ commands:
     redact: api
 
   - id: api.config
+    label: the API server's configuration
     describes: Configuration files of the API server and midonet-cli.
     groups: [api]
     command: |
@@ -29,6 +31,7 @@ commands:
     settings: [auth-auth_provider, zookeeper-zookeeper_hosts, zookeeper-midolman_root_key, api_url, file]
 
   - id: api.log
+    label: the API server's log
     describes: The API server's recent errors, warnings and NSDB events; newest last.
     groups: [api]
     command: |

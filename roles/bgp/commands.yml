@@ -3,6 +3,7 @@
 # is asked, by VRF.
 commands:
   - id: bgp.namespaces
+    label: the list of BGP namespaces
     describes: The host's namespaces, and the processes in each BGP namespace (or VRF, on hosts without an agent).
     groups: [gateway]
     command: |
@@ -18,6 +19,7 @@ commands:
     redact: programs
 
   - id: bgp.links
+    label: the BGP namespaces' interface list
     describes: Interfaces inside each namespace.
     groups: [gateway]
     command: |
@@ -29,6 +31,7 @@ commands:
     redact: table
 
   - id: bgp.addresses
+    label: the BGP namespaces' address list
     describes: Addresses inside each namespace.
     groups: [gateway]
     command: |
@@ -40,6 +43,7 @@ commands:
     redact: table
 
   - id: bgp.neighbours
+    label: the BGP namespaces' neighbour table
     describes: The neighbour table inside each namespace.
     groups: [gateway]
     command: |
@@ -51,6 +55,7 @@ commands:
     redact: table
 
   - id: bgp.summary
+    label: the BGP summary
     describes: Every BGP session with its state and the prefixes received.
     groups: [gateway]
     command: |
@@ -64,6 +69,7 @@ commands:
     redact: table
 
   - id: bgp.config
+    label: the running BGP configuration
     describes: The running configuration of each BGP daemon.
     groups: [gateway]
     command: |
@@ -78,6 +84,7 @@ commands:
     scrub: [quagga_secrets]
 
   - id: bgp.sessions
+    label: the list of BGP neighbours
     describes: Every BGP session in detail, with its timers, queues and last reset.
     groups: [gateway]
     script: sessions.sh
@@ -87,6 +94,7 @@ commands:
     redact: bgp_sessions
 
   - id: bgp.routes
+    label: the BGP table
     describes: The BGP table. For a long table, only the start (with the default route), locally originated networks and the total.
     groups: [gateway]
     script: routes.sh
@@ -96,6 +104,7 @@ commands:
     redact: table
 
   - id: bgp.paths
+    label: the list of BGP paths
     describes: The paths to one network, from a BGP table of any size.
     groups: [gateway]
     rounds: [2]
@@ -107,6 +116,7 @@ commands:
     redact: table
 
   - id: bgp.zebra
+    label: the routing daemon's table
     describes: The routing software version and the first thousand lines of its routing table.
     groups: [gateway]
     cost: heavy
@@ -123,6 +133,7 @@ commands:
     redact: table
 
   - id: bgp.log
+    label: the BGP log
     describes: Errors and notifications from the BGP logs, newest last.
     groups: [gateway]
     command: |
@@ -138,6 +149,7 @@ commands:
     scrub: [quagga_secrets]
 
   - id: bgp.files
+    label: the routing daemons' startup configuration
     describes: The routing daemons' startup files.
     groups: [gateway]
     cost: heavy

@@ -2,6 +2,7 @@
 # What a Cassandra server is asked.
 commands:
   - id: cassandra.config
+    label: Cassandra's configuration
     describes: The server's configuration and startup settings.
     groups: [cassandra]
     command: |
@@ -21,6 +22,7 @@ commands:
     ]
 
   - id: cassandra.native_handshake
+    label: the test request to Cassandra
     describes: The answer to a CQL OPTIONS request on the native port.
     groups: [cassandra]
     command: printf '\004\000\000\000\005\000\000\000\000' | say $(cassandra_at)
@@ -29,6 +31,7 @@ commands:
 
   # Before nodetool, which may use up the deadline on a starved server.
   - id: cassandra.log
+    label: Cassandra's log
     describes: The server's recent errors, warnings and node-down messages; newest last.
     groups: [cassandra]
     command: |
@@ -42,6 +45,7 @@ commands:
     scrub: [ini_secrets]
 
   - id: cassandra.nodetool_status
+    label: nodetool status
     describes: The ring as this node sees it.
     groups: [cassandra]
     command: nodetool status
@@ -52,6 +56,7 @@ commands:
     redact: java_tool
 
   - id: cassandra.nodetool_details
+    label: nodetool's detailed report
     describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they only run together if there is memory.
     groups: [cassandra]
     command: |
@@ -68,6 +73,7 @@ commands:
     redact: java_tool
 
   - id: cassandra.compactions
+    label: nodetool compactionstats
     describes: Pending and running compactions. Starts a JVM.
     groups: [cassandra]
     cost: heavy

@@ -2,6 +2,7 @@
 # How a client of the network state database reaches it.
 commands:
   - id: nsdb.sessions
+    label: the list of ZooKeeper connections
     describes: Established connections to ZooKeeper (on any port for Java processes), with their owners.
     groups: [compute, gateway, api]
     command: |
@@ -15,6 +16,7 @@ commands:
     redact: table
 
   - id: nsdb.zookeeper_connect
+    label: the connection test to ZooKeeper
     describes: Whether each configured ZooKeeper server accepts a connection from here.
     groups: [compute, gateway, api]
     rounds: [2]
@@ -29,6 +31,7 @@ commands:
     redact: table
 
   - id: nsdb.cassandra_connect
+    label: the connection test to Cassandra
     describes: Whether each configured Cassandra server accepts a connection from here.
     groups: [compute, gateway]
     rounds: [2]

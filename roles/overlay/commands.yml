@@ -2,6 +2,7 @@
 # What the overlay layer asks a host.
 commands:
   - id: overlay.datapath
+    label: the datapath query
     describes: >-
       The kernel datapath with its ports and counters, and flow totals per tunnel peer. Totals are skipped above 100,000 flows.
       Python asks the kernel directly; only if that fails is mm-dpctl started.
@@ -16,6 +17,7 @@ commands:
     redact: java_tool
 
   - id: overlay.upcalls
+    label: the query of upcall settings
     describes: The user features of the kernel datapaths, which decide where upcalls go. Needs Python 2.7 or 3 on the host.
     groups: [compute, gateway]
     command: run_python "$(include read_datapath.py)" features
@@ -24,6 +26,7 @@ commands:
     redact: table
 
   - id: overlay.path
+    label: the sample of the VMs' flows
     describes: The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace.
     groups: [compute, gateway]
     rounds: [2]
@@ -39,6 +42,7 @@ commands:
     redact: table
 
   - id: overlay.open_vswitch
+    label: the bridge list
     describes: Open vSwitch bridges and Linux bridges, if their tools are installed.
     groups: [compute, gateway]
     cost: heavy
@@ -57,6 +61,7 @@ commands:
     redact: table
 
   - id: overlay.hosts
+    label: midonet-cli's host list
     describes: The hosts in NSDB, and whether their agents are alive.
     groups: [api]
     command: midonet-cli -e 'list host'
@@ -67,6 +72,7 @@ commands:
     redact: midonet_cli
 
   - id: overlay.tunnel_zones
+    label: midonet-cli's list of tunnel zones
     describes: Tunnel zones and their members.
     groups: [api]
     command: |
@@ -84,6 +90,7 @@ commands:
     redact: midonet_cli
 
   - id: overlay.bindings
+    label: midonet-cli's list of bindings
     describes: The bindings of virtual ports to host interfaces.
     groups: [api]
     command: |

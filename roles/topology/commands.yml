@@ -2,6 +2,7 @@
 # What is asked about the virtual topology.
 commands:
   - id: topology.routers
+    label: midonet-cli's router list
     describes: Virtual routers and their ports.
     groups: [api]
     command: |
@@ -19,6 +20,7 @@ commands:
     redact: midonet_cli
 
   - id: topology.rest
+    label: the topology from the API
     describes: >-
       Logs in to the REST API with .midonetrc and reads hosts, tunnel zones, ports, routers, BGP peers, networks and routes, bridges,
       chains and traces, most important first.
@@ -31,6 +33,7 @@ commands:
     redact: api
 
   - id: topology.host_bindings
+    label: the API's list of bindings
     describes: >-
       The binding lists of the first thousand hosts. Only up to 2015.06, which stores a binding with both the port and the host.
     groups: [api]
@@ -46,6 +49,7 @@ commands:
     redact: api
 
   - id: topology.subnets
+    label: the API's list of DHCP subnets
     describes: DHCP settings and entries of virtual bridges, within a third of midonet_api_requests and midonet_api_seconds.
     groups: [api]
     command: |
@@ -61,6 +65,7 @@ commands:
     redact: api
 
   - id: topology.machines
+    label: the API's list of VM addresses
     describes: >-
       VM addresses and their ports on the first 500 virtual bridges. If a MAC table has forgotten a VM, also the interfaces of the first
       500 hosts. Takes hundreds of requests.
@@ -74,6 +79,7 @@ commands:
     redact: api
 
   - id: topology.neutron_copy
+    label: MidoNet's copy of Neutron's objects
     describes: >-
       MidoNet's own copy of Neutron's networks, subnets, routers, ports, floating addresses and security groups. Needs no OpenStack
       credentials.
@@ -86,6 +92,7 @@ commands:
     redact: api
 
   - id: topology.rules
+    label: the API's list of routes and rules
     describes: >-
       Routes, load balancers, the rules of routers, security groups and ports, and the bridges' tables, most valuable first, within two
       thirds of midonet_api_requests and midonet_api_seconds.
@@ -98,6 +105,7 @@ commands:
     redact: api
 
   - id: topology.way
+    label: the API lookup of the packet's way
     describes: For trace and reachability_info, only the routes, rules and tables on the way of the packets in question.
     groups: [api]
     rounds: [2]
@@ -120,6 +128,7 @@ commands:
     redact: api
 
   - id: topology.neutron
+    label: the comparison with Neutron
     describes: >-
       Neutron's networks, routers, ports, floating addresses, agents and the security groups in use, in bulk, and MidoNet's copy of them.
       Requires an OpenStack client and credentials (root's openrc file, or clouds.yaml).
@@ -132,6 +141,7 @@ commands:
     redact: api
 
   - id: topology.rest_details
+    label: the API's detailed listing
     describes: >-
       Routes, ARP tables, rules, interfaces, bindings and zone members for up to 100 routers, bridges, chains and hosts each. Takes
       hundreds of requests.

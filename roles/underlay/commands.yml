@@ -2,6 +2,7 @@
 # What the underlay layer asks a host. docs/architecture.md describes the fields.
 commands:
   - id: underlay.system
+    label: the system information
     describes: Operating system, kernel release, host name, uptime, and the user that runs the commands.
     command: |
       uname -a
@@ -13,6 +14,7 @@ commands:
     redact: table
 
   - id: underlay.ip_link
+    label: the interface list
     describes: Every interface with flags, MTU, kind and counters.
     # The ip of busybox has no counters.
     command: ip -s -s -d link show || ip link show
@@ -21,24 +23,28 @@ commands:
     redact: table
 
   - id: underlay.ip_addr
+    label: the address list
     describes: Every address with its prefix length.
     command: ip addr show
     cap: 524288
     redact: table
 
   - id: underlay.ip_route
+    label: the routing table
     describes: The main IPv4 routing table, the policy rules, and the tables they refer to.
     script: ip_route.sh
     cap: 262144
     redact: table
 
   - id: underlay.ip_neigh
+    label: the neighbour table
     describes: The neighbour table.
     command: ip -4 neigh show
     cap: 262144
     redact: table
 
   - id: underlay.filesystems
+    label: the disk usage
     describes: Space and inode usage of local file systems. Network file systems are skipped because they can hang.
     script: filesystems.sh
     lane: slow
@@ -47,6 +53,7 @@ commands:
     redact: mounts
 
   - id: underlay.kernel_modules
+    label: the list of kernel modules
     describes: Loaded modules, and the file that would be loaded for openvswitch.
     groups: [compute, gateway]
     command: |
@@ -59,6 +66,7 @@ commands:
     redact: table
 
   - id: underlay.clock
+    label: the clock reading
     describes: The wall clock in seconds since the epoch, and the time zone.
     command: date '+%s %z %Z'
     priority: normal
@@ -66,6 +74,7 @@ commands:
     redact: table
 
   - id: underlay.time_daemon
+    label: the query of the time daemon
     describes: Whether a time daemon has selected a source, and how far off the clock is.
     script: time_daemon.sh
     lane: slow
@@ -74,6 +83,7 @@ commands:
     redact: table
 
   - id: underlay.firewall
+    label: the firewall listing
     describes: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
     script: firewall.sh
     rounds: [1, 2]
@@ -81,6 +91,7 @@ commands:
     redact: firewall
 
   - id: underlay.firewalld
+    label: firewalld's configuration
     describes: The firewalld configuration, if installed. The resulting rules are in underlay.firewall.
     cost: heavy
     command: |
@@ -91,6 +102,7 @@ commands:
     redact: table
 
   - id: underlay.ipsec
+    label: the list of IPsec policies
     describes: IPsec policies, if the kernel has any. The security associations, which hold the keys, are not listed.
     groups: [compute, gateway]
     command: |
@@ -101,18 +113,21 @@ commands:
     example: ""
 
   - id: underlay.sockets
+    label: the socket list
     describes: Listening sockets and their owners, including those in BGP namespaces.
     script: sockets.sh
     cap: 524288
     redact: table
 
   - id: underlay.resources
+    label: the reading of memory and sysctls
     describes: Memory, tracked connections, network sysctls and bonds, and swap usage per process.
     script: resources.sh
     cap: 524288
     redact: table
 
   - id: underlay.link_settings
+    label: the ethtool query
     describes: Speed, driver and offloads of the physical interfaces.
     command: |
       command -v ethtool >/dev/null 2>&1 || { echo 'command not found: ethtool' >&2; exit 127; }
@@ -129,6 +144,7 @@ commands:
     redact: table
 
   - id: underlay.security
+    label: the SELinux and AppArmor status
     describes: SELinux and AppArmor status and recent denials.
     script: security.sh
     lane: slow
@@ -137,6 +153,7 @@ commands:
     redact: denials
 
   - id: underlay.kernel_log
+    label: the kernel log
     describes: Kernel messages that indicate problems, newest last, with the current time and uptime.
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
@@ -154,6 +171,7 @@ commands:
     redact: kernel_log
 
   - id: underlay.names
+    label: the name lookup
     describes: Lookups of the host's own name and of the servers in the agent's configuration.
     command: |
       section "$(uname -n)"
@@ -170,6 +188,7 @@ commands:
     redact: table
 
   - id: underlay.ping
+    label: the ping to tunnel peers
     # Twenty, so that the loss of one in twenty shows.
     describes: >-
       Twenty small pings from the tunnel address to each tunnel peer. A peer that doesn't answer is pinged by three more processes, which bonds
@@ -185,6 +204,7 @@ commands:
     redact: table
 
   - id: underlay.ping_full_size
+    label: the full-size ping to tunnel peers
     describes: >-
       Full-size pings with the don't-fragment bit to each tunnel peer. Paths to peers that don't answer are traced hop by hop.
     groups: [compute, gateway]
@@ -206,6 +226,7 @@ commands:
     redact: table
 
   - id: underlay.ping_servers
+    label: the ping to servers
     describes: >-
       Twenty full-size pings to some ZooKeeper, Cassandra and API servers, followed by small ones if none is answered.
     rounds: [2]
@@ -226,6 +247,7 @@ commands:
     redact: table
 
   - id: underlay.watch
+    label: the watch
     describes: >-
       Only in a watch: once a second, a ping to each peer and server, the carrier of the links in use, the state of MidoNet's processes,
       ZooKeeper's answer to "srvr", and the connections to ZooKeeper and BGP peers.
@@ -246,6 +268,7 @@ commands:
 
   # After the pings, so that the second sample counts what the host dropped of them.
   - id: underlay.activity
+    label: the sample of CPU and network counters
     describes: CPU, network stack and carrier change counters, sampled twice.
     command: |
       grep -s -H -E '^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xfrm_stat \
@@ -255,6 +278,7 @@ commands:
     redact: table
 
   - id: underlay.queues
+    label: the sample of queue counters
     describes: Packets that the queueing disciplines have sent and dropped, sampled twice, if tc is installed.
     groups: [compute, gateway]
     command: |

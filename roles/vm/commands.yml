@@ -3,6 +3,7 @@
 # each arms its own undo on the host before it changes anything.
 commands:
   - id: vm.debug
+    label: the switch to debug logging
     describes: With midonet_debug_minutes only. Sets this agent's log level to DEBUG; a timer on the host restores it.
     groups: [compute, gateway]
     effect: changes
@@ -14,6 +15,7 @@ commands:
     redact: java_tool
 
   - id: vm.mm_trace
+    label: the agent's tracer
     describes: With midonet_mm_trace only. Adds a tracer for about 20 packets between two VMs.
     groups: [compute, gateway]
     effect: changes
@@ -34,6 +36,7 @@ commands:
     redact: java_tool
 
   - id: vm.capture
+    label: the packet capture
     describes: >-
       With midonet_capture only. Starts tcpdump for the traffic between two VMs on their taps, the tunnel interface and uplinks: at most 1000
       packets and 60 seconds each, headers only.
@@ -45,6 +48,7 @@ commands:
     redact: table
 
   - id: vm.probe
+    label: the injected probe
     describes: >-
       With midonet_probe only. Writes two pings or TCP SYNs a second into the tap of a VM, with the other VM as their sender, so that the VM
       replies along the path. Needs Python on the host.
@@ -55,6 +59,7 @@ commands:
     redact: table
 
   - id: vm.undo
+    label: the read-out of captures, tracers and probes
     describes: After midonet_capture, midonet_mm_trace or midonet_probe only. Prints their results and has their timers undo them at once.
     groups: [compute, gateway]
     effect: changes

@@ -2,6 +2,7 @@
 # What a ZooKeeper server is asked. Only words that change nothing and cost little are ever sent.
 commands:
   - id: zookeeper.config
+    label: ZooKeeper's configuration
     describes: zoo.cfg and myid.
     groups: [zookeeper]
     # With reconfigEnabled ZooKeeper moves the list of servers to a file of its own.
@@ -26,6 +27,7 @@ commands:
     ]
 
   - id: zookeeper.ruok
+    label: ZooKeeper's ruok command
     describes: The answer to "ruok".
     groups: [zookeeper]
     command: printf ruok | say $(zookeeper_at)
@@ -33,6 +35,7 @@ commands:
     redact: table
 
   - id: zookeeper.srvr
+    label: ZooKeeper's srvr command
     describes: Version, mode, latency and transaction number.
     groups: [zookeeper]
     command: printf srvr | say $(zookeeper_at)
@@ -41,6 +44,7 @@ commands:
     redact: table
 
   - id: zookeeper.mntr
+    label: ZooKeeper's mntr command
     describes: The server's metrics.
     groups: [zookeeper]
     command: printf mntr | say $(zookeeper_at)
@@ -48,6 +52,7 @@ commands:
     redact: table
 
   - id: zookeeper.isro
+    label: ZooKeeper's isro command
     describes: Whether the server accepts writes.
     groups: [zookeeper]
     command: printf isro | say $(zookeeper_at)
@@ -55,6 +60,7 @@ commands:
     redact: table
 
   - id: zookeeper.cons
+    label: ZooKeeper's cons command
     describes: Connected clients and their queues.
     groups: [zookeeper]
     command: printf cons | say $(zookeeper_at)
@@ -62,6 +68,7 @@ commands:
     redact: table
 
   - id: zookeeper.conf
+    label: ZooKeeper's conf command
     describes: The server's effective limits.
     groups: [zookeeper]
     command: printf conf | say $(zookeeper_at)
@@ -69,6 +76,7 @@ commands:
     redact: table
 
   - id: zookeeper.peers
+    label: the connection test to election ports
     describes: Whether the other servers accept connections on their election ports.
     groups: [zookeeper]
     rounds: [2]
@@ -83,6 +91,7 @@ commands:
     redact: table
 
   - id: zookeeper.tree
+    label: the listing of ZooKeeper's tree
     describes: >-
       The top-level znodes and those under MidoNet's root, in hexadecimal. Opens a short read-only session.
     groups: [zookeeper]
@@ -94,6 +103,7 @@ commands:
     redact: table
 
   - id: zookeeper.log
+    label: ZooKeeper's log
     describes: The server's recent errors and warnings, newest last.
     groups: [zookeeper]
     command: |

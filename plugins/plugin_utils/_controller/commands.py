@@ -8,6 +8,7 @@ Unknown keys in a file are errors, so that a misspelt key cannot become a silent
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 from pathlib import Path
@@ -17,6 +18,7 @@ import yaml
 
 from ...module_utils._host.collector.command import GROUPS, Command, Params
 from ...module_utils._host.collector.sources import expand_includes, read_program
+from . import COLLECTION
 from .schema import FileError, Schema, problem
 
 _SCHEMA = Path(__file__).parent / "schemas" / "command.schema.json"
@@ -24,6 +26,8 @@ _Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 # The field that holds the allowlist of a kind of redaction.
 _ALLOWLISTS = {"config": "settings", "processes": "arguments"}
+# A reason starts with the ID of its command. Lists of either are joined by punctuation.
+_LEADING_ID = re.compile(r"(?:^|(?<=[:;,] ))[a-z]+\.[a-z_]+(?![\w.])")
 
 
 class CommandError(FileError):
@@ -49,6 +53,17 @@ def load_commands(paths: Iterable[Path | str]) -> list[Command]:
             commands.append(command)
             origin[command.id] = path
     return commands
+
+
+def with_labels(reason: str) -> str:
+    """A reason for missing data, with each command's label in place of its ID."""
+    return _LEADING_ID.sub(lambda match: _labels().get(match[0], match[0]), reason)
+
+
+@lru_cache(maxsize=1)
+def _labels() -> dict[str, str]:
+    files = [yaml.load(path.read_bytes(), Loader=_Loader) for path in COLLECTION.glob("roles/*/commands.yml")]
+    return {entry["id"]: entry["label"] for file in files for entry in file["commands"] if "label" in entry}
 
 
 def _load(path: Path) -> Iterator[Command]:

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS, Output, Redaction
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import CommandError, load_commands, select
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import CommandError, load_commands, select, with_labels
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -159,3 +159,21 @@ def test_every_kind_of_redaction_is_declared_documented_and_applied(kind):
     assert f"\n| `{kind}` |" in (ROOT / "docs/redaction.md").read_text()
     command = next(command for command in load_commands(ROOT.glob("roles/*/commands.yml")) if command.redact == kind)
     assert "Canary9x7Q" not in Pseudonymiser(b"k").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command).stdout
+
+
+def test_every_command_has_a_label():
+    command_ids = [command.id for command in load_commands(ROOT.glob("roles/*/commands.yml"))]
+    assert [command_id for command_id in command_ids if with_labels(command_id) == command_id] == []
+
+
+@pytest.mark.parametrize(
+    ("reason", "labelled"),
+    [
+        ("agent.log was not collected", "the agent log was not collected"),
+        ("gw1: bgp.summary timed out; bgp.log printed nothing", "gw1: the BGP summary timed out; the BGP log printed nothing"),
+        ("agent.log: cannot open /var/log/agent.log", "the agent log: cannot open /var/log/agent.log"),
+        ("zookeeper.log.errors is a check, zookeeper.root_key a setting", "zookeeper.log.errors is a check, zookeeper.root_key a setting"),
+    ],
+)
+def test_a_reason_names_its_command_by_label(reason, labelled):
+    assert with_labels(reason) == labelled

@@ -17,6 +17,7 @@ from ....module_utils._host.facts.links import Link
 from ....module_utils._host.facts.path_flows import Counters, PathFlow, PathFlows
 from ....module_utils._host.facts.routes import Route
 from ....module_utils._host.facts.topology import Host, Port, Topology
+from ..commands import with_labels
 from ..reachability.ends import is_uplink
 from ..texts import t
 from .ends import EXTERNAL, End
@@ -259,7 +260,7 @@ class Site:
             return phrase("unseen.silent" if was_asked else "unseen.inventory", host=self.where)
         about = self.facts["about"].get(subsystem)
         if about and about["reason"]:
-            return f"{self.where}: {about['reason']}"
+            return f"{self.where}: {with_labels(about['reason'])}"
         return phrase("unseen.other", host=self.where)
 
     def why_no_flows(self) -> Text:

@@ -23,7 +23,7 @@ from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
 from .entries import entry_key, impact_of, symptoms_of
 from .path_screen import Notes, described, step_state
-from .plain import hosts, label, moment, perhaps_from, plain, value_text, with_commands
+from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
 from .quotes import Quote, key_lines, quotes_of
 
 _TEMPLATES = Path(__file__).parent / "templates"
@@ -105,7 +105,7 @@ def _render(name: str, **values: Any) -> str:
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
     )
     environment.optimized = False  # optimising takes longer than it saves on one page
-    environment.filters.update(plain=plain, perhaps_from=perhaps_from, label=label, words=value_text, moment=moment, url=_url)
+    environment.filters.update(plain=plain, why=why, perhaps_from=perhaps_from, label=label, words=value_text, moment=moment, url=_url)
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
     environment.filters.update(impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from ..texts import t, term
+from ..commands import with_labels
+from ..texts import count, t, term
 from .check_details import label_of
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
@@ -195,10 +196,20 @@ def label(check: str) -> str:
     return plain(label_of(check))
 
 
+def why(reason: str) -> str:
+    """The reason for missing data, as a person reads it."""
+    return plain(with_labels(reason))
+
+
+def checks_named(checks: Collection[str]) -> str:
+    """The label of a single check, or the number of several."""
+    return label(*checks) if len(checks) == 1 else count(len(checks), "check")
+
+
 def perhaps_from(suspect: Mapping[str, Any]) -> str:
     """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
     key = "cause.unlinked" if suspect["judged"] else "cause.unchecked"
-    return t(key, check=plain(suspect["check"]), hosts=hosts(suspect["hosts"]), reason=plain(suspect["reason"]))
+    return t(key, check=label(suspect["check"]), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
 
 
 def with_commands(remedy: str) -> list[tuple[str, bool]]:

@@ -11,10 +11,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ..texts import count, t
+from ..texts import t
 from .entries import impact_of, silent_hosts
 from .page import Page
-from .plain import hosts, label, perhaps_from, plain, shorten, width_of, wrap
+from .plain import checks_named, hosts, label, perhaps_from, plain, shorten, why, width_of, wrap
 from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
@@ -247,8 +247,8 @@ class _Screen(Page):
         if len(groups) == most + 1:  # one more reason takes no more room than its summary
             most += 1
         for number, group in enumerate(groups[:most]):
-            what = group["checks"][0] if len(group["checks"]) == 1 else count(len(group["checks"]), "check")
-            text = t("gap.not_checked", what=what, hosts=hosts(group["hosts"], 3), reason=plain(group["reason"]))
+            what = checks_named(group["checks"])
+            text = t("gap.not_checked", what=what, hosts=hosts(group["hosts"], 3), reason=why(group["reason"]))
             self.put(" ?  ", text, "yellow", most=2 if number < _UNKNOWN else 1)
         omitted = groups[most:]
         if omitted:

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from ..model import Finding
 from ..texts import count, t
-from .plain import hosts, listed, natural, plain
+from .plain import checks_named, hosts, listed, natural, plain, why
 from .types import NotChecked, Outcome
 
 FAULTS: Final = "faults"
@@ -72,8 +72,7 @@ def _essential_gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) ->
     text = first.reason
     if first.message != first.reason:
         checks = {finding.check for finding in unchecked if finding.reason == first.reason}
-        what = first.check if len(checks) == 1 else count(len(checks), "check")
-        text = t("gap.not_checked", what=what, hosts=hosts(names), reason=first.reason)
+        text = t("gap.not_checked", what=checks_named(checks), hosts=hosts(names), reason=why(first.reason))
     return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
 
 

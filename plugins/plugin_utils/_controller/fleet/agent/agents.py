@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.parsers._parsed import blank
+from ...commands import with_labels
 from .. import listed
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
@@ -22,7 +23,7 @@ class FleetHost(TypedDict):
     groups: Annotated[list[str] | None, "Inventory groups of the host."]
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."]
     answer_reason: Annotated[str | None, "Why it did not answer completely."]
-    missing: Annotated[list[str] | None, "Ids of items that were not obtained."]
+    missing: Annotated[list[str] | None, "Labels of the commands that did not finish."]
     missed_by_peers: Annotated[int, "Hosts that could ping others but not this one."]
 
 
@@ -81,7 +82,7 @@ def _hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Iterator[FleetHost]:
             "groups": list(host.groups),
             "answer": host.info["answer"],
             "answer_reason": host.info["answer_reason"],
-            "missing": list(host.info["missing"] or ()),
+            "missing": [with_labels(command_id) for command_id in host.info["missing"] or ()],
             "missed_by_peers": missed_by_peers[host.name],
         }
 
