@@ -71,4 +71,4 @@ def test_a_table_of_the_internet_is_not_printed(tools: Path, router: str) -> Non
 def test_no_history_is_written(tools: Path, shell: str) -> None:
     commands = {"bgp": "bgp_shell vrf: 'show version'", "cassandra": "nodetool status"}
     said = run(tools, commands, shell, vtysh='echo "$HOME $VTYSH_HISTFILE"', nodetool='echo "$HOME $JAVA_AGENT"')
-    assert [one.split() for one in said.values()] == [["/nonexistent", "/dev/null"], ["/", "-Duser.home=/dev/null"]]
+    assert [one.split()[:2] for one in said.values()] == [["/nonexistent", "/dev/null"], ["/", "-Duser.home=/dev/null"]]

@@ -28,8 +28,9 @@ LC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbi
 PYTHONIOENCODING=utf-8
 # Tools written in Python must not leave compiled files behind.
 PYTHONDONTWRITEBYTECODE=1
-# Hide the home directory from nodetool so that it writes no history. Every release passes JAVA_AGENT to java.
-JAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null"
+# Every release of nodetool passes JAVA_AGENT to java. Without a home directory it writes no history, and it ends too soon to gain from the
+# optimising compiler, which would take a third of its processor time.
+JAVA_AGENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"
 export LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT
 unset ENV BASH_ENV CDPATH GREP_OPTIONS
 # Make the OOM killer choose the collector before any service.
