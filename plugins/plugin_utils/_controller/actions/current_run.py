@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The record that this playbook run has open.
 
-Tasks could name it with a variable, but templates in a task double what Ansible spends on each host. It is therefore noted in Ansible's
+Tasks could name it with a variable, but Ansible compiles a task's templates again for each host. It is therefore noted in Ansible's
 private directory for the run.
 """
 
