@@ -20,6 +20,8 @@ from .grouping import SEVERAL, FindingGroup, Labels, findings_of, hosts_by_label
 
 # The value of a lost probe that says that another one between the same two hosts was answered.
 _OTHER_PATH = "other_path_answered"
+# The share of lost pings between two hosts, in both directions.
+_LOSS = "both_ways_loss_ratio"
 
 
 def merge_scattered(groups: list[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
@@ -52,10 +54,10 @@ def _has_working_path(group: FindingGroup) -> bool:
 
 
 def _is_total(group: FindingGroup, fleet: Fleet) -> bool:
-    """Whether the group is a fault of its own: a boundary, a host or a server with which every probe fails."""
+    """Whether the group is a fault of its own: a boundary, or a host or server with which every probe fails or that loses at random."""
     if _is_one_pair(group):
         return False
-    if group.rule not in ("host", "server"):
+    if group.rule not in ("host", "server") or all(map(_is_random_loss, group.findings)):
         return True
     [host] = group.hosts
     first = group.findings[0]
@@ -63,6 +65,12 @@ def _is_total(group: FindingGroup, fleet: Fleet) -> bool:
     # A fault may affect only what a host sends, or only what it receives.
     ends = {"host" if root.subject.host == host else "peer" for root in group.findings}
     return not any(getattr(subject, end) == host and subject.host != subject.peer for subject in passed for end in ends)
+
+
+def _is_random_loss(root: Finding) -> bool:
+    """A bad path loses a whole flow, which is half of a pair's pings. Where fewer are lost, other pairs pass by chance."""
+    ratio = root.values.get(_LOSS)
+    return isinstance(ratio, float) and ratio < 0.5
 
 
 def _is_one_pair(group: FindingGroup) -> bool:

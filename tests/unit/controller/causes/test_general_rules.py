@@ -103,6 +103,26 @@ def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     assert f"paths to and from {victim.name} is bad" in only_cause(cloud.diagnose(edit))["title"]
 
 
+def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
+    """Some pairs lose nothing by chance, and some only a full-size ping."""
+    victim = cloud.of("compute")[-1]
+
+    def lose_some(host: Host, output: Output, run: re.Match[str]) -> str:
+        peer, sent = run[1], int(run[2])
+        is_lucky = hashed_to_bad_path(*sorted((host.address, peer)), paths=3)
+        if victim.address not in (host.address, peer) or is_lucky != (output.item == "underlay.ping_full_size"):
+            return run[0]
+        lost = 1 if is_lucky else 2
+        return run[0].replace(f"{sent} received, 0%", f"{sent - lost} received, {100 * lost // sent}%")
+
+    def edit(host: Host, output: Output) -> str:
+        if output.item not in ("underlay.ping", "underlay.ping_full_size"):
+            return output.stdout
+        return re.sub(r"(?ms)^### ([\d.]+)\n.*?^(\d+) packets transmitted.*?$", lambda run: lose_some(host, output, run), output.stdout)
+
+    assert only_cause(cloud.diagnose(edit))["title"].startswith(f"{victim.name}: ")
+
+
 def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> None:
     sender = cloud.of("compute")[0]
 
