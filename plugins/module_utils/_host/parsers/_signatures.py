@@ -191,6 +191,7 @@ BENIGN_ZOOKEEPER: Tuple[str, ...] = (
     "Error sending data synchronously",
     "Connection request from old client",
     "ZooKeeperServer not running",  # for each client during an election; the server's mode has its own check
+    "Got zxid",  # each time a follower joins; whether it is in sync has its own check
     # These accompany every closed connection between voters.
     "Send worker leaving thread",
     "Interrupting SendWorker",
