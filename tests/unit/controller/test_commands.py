@@ -11,7 +11,12 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import GROUPS, Output, Redaction
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import CommandError, load_commands, select, with_labels
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import (
+    CommandError,
+    load_commands,
+    select,
+    with_labels,
+)
 
 ROOT = Path(__file__).resolve().parents[3]
 
