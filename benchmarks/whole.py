@@ -209,7 +209,8 @@ def ssh(build: Build) -> Figures:
     }
     inventory = write_inventory(directory / "hosts.json", {f"compute{number}": ["compute"] for number in range(hosts)}, variables)
     try:
-        figures = troubleshoot(build, inventory, ANSIBLE_TIMEOUT="120")
+        # The same for both builds: these hosts share one process table, so each costs more when more of them run at once.
+        figures = troubleshoot(build, inventory, ANSIBLE_TIMEOUT="120", ANSIBLE_FORKS="50")
     finally:
         daemon.terminate()
     seconds_before = children_seconds()
