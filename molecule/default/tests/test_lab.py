@@ -259,7 +259,8 @@ def test_the_api_answers_and_knows_who_lives():
     assert within(60, lambda: api.run("midonet-cli -e 'list host'").stdout.count("alive true") == agents)
     provider_router, _tenant_router = api.check_output("midonet-cli -e 'list router'").splitlines()
     ports = api.check_output(f"midonet-cli -e 'router {provider_router.split()[1]} list port'").splitlines()
-    assert [" plugged yes " in line for line in ports] == [True] * len(hosts("gateway"))
+    uplinks = [line for line in ports if " peer " not in line]
+    assert [" plugged yes " in line for line in uplinks] == [True] * len(hosts("gateway"))
 
 
 def neutron(host, path, data=None):
