@@ -28,6 +28,7 @@ class RealRecord:
     causes: Sequence[str] = ()
     says: Sequence[str] = ()
     never: Sequence[str] = ()
+    known_wrong: str = ""
 
     def unpack(self, directory: Path) -> Path:
         """Extract the record into a directory, and return its path."""

@@ -19,8 +19,12 @@ def causes_in(record: Path) -> list[str]:
     return sorted({f"{finding['check']} {finding['subject']['host']}".strip() for finding in findings})
 
 
+def case_of(name: str, real: RealRecord) -> object:
+    return pytest.param(real, id=name, marks=pytest.mark.xfail(bool(real.known_wrong), reason=real.known_wrong, strict=True))
+
+
 @pytest.mark.newest_only
-@pytest.mark.parametrize("real", RECORDS.values(), ids=RECORDS)
+@pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])
 def test_a_real_record_gets_its_truth(real: RealRecord, shop: Shop) -> None:
     record = real.unpack(shop.path)
     ended = shop.run("ansible-playbook", *real.arguments(record), COLUMNS="400")

@@ -8,6 +8,7 @@
 #   causes    for analyse: the check and host of every cause; there may be no other
 #   says      words that must be on the screen
 #   never     words that must not
+#   known_wrong  why the collection does not say this yet; the test expects the failure, and fails when it is gone
 
 healthy:
   truth: healthy; the gateway's agent got over errors two minutes earlier

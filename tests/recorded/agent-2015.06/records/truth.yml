@@ -1,0 +1,72 @@
+---
+# The fields are described in ../../agent-5.6.0/records/truth.yml.
+
+2015.06-healthy:
+  truth: healthy
+  exit: 0
+  says: [Healthy]
+2015.06-healthy-small-buffers:
+  truth: healthy; the agents log "No buffer space available" twice a minute, and no ping was lost
+  exit: 0
+  known_wrong: a repeated log message is taken for a cause
+2015.06-healthy-after-repair:
+  truth: healthy; gw1's agent was down until a minute before, and compute1's warnings stopped with that
+  exit: 0
+  known_wrong: a repeated log message is taken for a cause
+2015.06-java-refused:
+  truth: gw1's start script refuses Java 8, so its agent does not run
+  exit: 2
+  causes: [agent.process.midolman gw1]
+  says: [No suitable JVM found]
+2015.06-wrong-zookeeper:
+  truth: midolman.conf on gw1 names 192.0.2.110:2181, where nothing is, so the agent never finishes starting
+  exit: 2
+  causes: [agent.config.zk_hosts gw1]
+2015.06-blackhole:
+  truth: compute1 has a blackhole route to gw1's tunnel address
+  exit: 2
+  causes: [underlay.route.peers compute1]
+2015.06-gre-dropped:
+  truth: iptables on gw1 drops incoming GRE
+  exit: 2
+  causes: [underlay.firewall.ports gw1]
+2015.06-not-in-zone:
+  truth: compute1 was removed from the tunnel zone
+  exit: 2
+  causes: [overlay.zone.member compute1]
+2015.06-bgp-wrong-as:
+  truth: the upstream router 198.51.100.1 has AS 64531, and MidoNet expects 64513
+  exit: 2
+  causes: [bgp.session gw1]
+2015.06-bgpd-killed:
+  truth: the agent's bgpd on gw1 was killed, and the agent does not restart it
+  exit: 2
+  causes: [bgp.daemon gw1]
+2015.06-vm-mtu-1500:
+  truth: the DHCP subnet of net1 gives MTU 1500, over GRE on an underlay of 1500
+  exit: 2
+  causes: [overlay.mtu.dhcp compute1, overlay.mtu.dhcp gw1]
+2015.06-tomcat-stopped:
+  truth: Tomcat was stopped in an orderly way
+  exit: 2
+  causes: [api.process nsdb1]
+2015.06-zookeeper-stopped:
+  truth: ZooKeeper was stopped 55 s before; compute1's agent was restarted and waits, and gw1's hangs in its shutdown
+  exit: 2
+  causes: [zookeeper.process nsdb1]
+2015.06-healthy-trace-external-as-root:
+  truth: healthy; traced with a capture, the tracer and DEBUG, as root
+  playbook: trace
+  vars: {midonet_from: 10.0.0.11, midonet_to: 203.0.113.9}
+  exit: 0
+2015.06-healthy-trace-tools-with-sudo:
+  truth: healthy; traced with a probe, a capture and the tracer through sudo, and the undo timers were killed
+  playbook: trace
+  vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
+  exit: 0
+2015.06-chain-drops-icmp:
+  truth: chain guard, the outbound filter of the port of 10.0.1.13, drops ICMP from 10.0.0.11
+  playbook: trace
+  vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
+  exit: 2
+  says: [guard]
