@@ -47,7 +47,7 @@ matrix := 2.16 2.19 2.20 2.21 2.22
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1|/p' Makefile | awk -F'|' '{ printf "  make %-18s %s\n", $$1, $$2 }'
 
-setup: .venv/.run ## create .venv with the pinned ansible-core, and link this tree as a collection in .build
+setup: .venv/.run ## create .venv with the pinned ansible-core and optional packages, and link this tree as a collection in .build
 
 demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH, no network)
 	@tools/demo.sh $(ARGS)
@@ -252,8 +252,8 @@ farm: FORCE
 	python=$$(tools/find_python.sh "$(PYTHON)") || exit 1; \
 	[ "$$(cat $@ 2>/dev/null)" = "$$python" ] || echo "$$python" >$@
 
-.venv/.run: .cache/python requirements/run.txt requirements/base.txt | farm
-	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt
+.venv/.run: .cache/python requirements/run.txt requirements/base.txt requirements/optional.txt | farm
+	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt requirements/optional.txt
 	@touch $@
 
 .venv/.lint: .venv/.run requirements/test.txt requirements/lint.txt

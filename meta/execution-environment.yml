@@ -1,5 +1,5 @@
 ---
-# What ansible-builder puts into an execution environment for this collection: nothing beyond ansible-core.
+# What ansible-builder puts into an execution environment for this collection.
 version: 1
 dependencies:
   python: meta/ee-requirements.txt
