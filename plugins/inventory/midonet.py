@@ -15,6 +15,8 @@ description:
     missing with a second inventory.
   - Each host gets the variables C(nsdb_host_id), C(nsdb_alive) and C(nsdb_addresses). The first two are null for a server
     without an agent.
+  - It logs in with the first of these that the API accepts. O(token); O(username) and O(password); the OpenStack settings in C(OS_*) or
+    C(clouds.yaml), which need the Python package C(openstacksdk); no login.
   - The file's name must end in C(midonet.yml) or C(midonet.yaml).
   - The API is down in some of the outages that you will want to diagnose. Enable the cache with C(cache_timeout=0), or keep a copy of the
     inventory with C(ansible-inventory --list --yaml).
@@ -29,7 +31,7 @@ options:
     type: str
     env: [{name: MIDO_API_URL}]
   username:
-    description: An administrator's name in Keystone. Without one, here or in O(midonetrc), no login is attempted.
+    description: An administrator's name, in the Keystone domain that the API itself uses.
     type: str
     env: [{name: MIDO_USER}]
   password:
@@ -37,11 +39,19 @@ options:
     type: str
     env: [{name: MIDO_PASSWORD}]
   project:
-    description: The Keystone project to log in to.
+    description: The name, not the ID, of the Keystone project to log in to.
     type: str
     env: [{name: MIDO_PROJECT_ID}]
+  token:
+    description: An administrator's Keystone token, as C(openstack token issue) prints it. It is never stored in the cache or in variables.
+    type: str
+    env: [{name: OS_AUTH_TOKEN}, {name: OS_TOKEN}]
+  cloud:
+    description: The entry of C(clouds.yaml) to log in with. Defaults to the settings in C(OS_*), or else to the file's only entry.
+    type: str
+    env: [{name: OS_CLOUD}]
   midonetrc:
-    description: The settings file of C(midonet-cli) on the controller. It supplies the four options above where they are not set.
+    description: The settings file of C(midonet-cli) on the controller. It supplies the URL, user, password and project if not set.
     type: path
     default: ~/.midonetrc
   connect_by:
@@ -96,6 +106,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 
 from ..plugin_utils._controller.inventory.client import ApiError, Client, Credentials
 from ..plugin_utils._controller.inventory.hosts import Host, discover
+from ..plugin_utils._controller.inventory.login import Settings, read_as_administrator
 
 # By option, its name in .midonetrc.
 _RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
@@ -124,12 +135,16 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
     def _ask_api(self) -> list[Host]:
         settings = self._settings()
         if not settings["api_url"]:
-            raise AnsibleParserError(f"api_url is not set, and {self.get_option('midonetrc')} does not have it either")
+            raise AnsibleParserError(f"set MIDO_API_URL (http://controller:8181/midonet-api): {self.get_option('midonetrc')} has no URL")
+        logins = Settings(
+            token=str(self.get_option("token") or ""),
+            credentials=Credentials(settings["username"], settings["password"], settings["project"]),
+            cloud=str(self.get_option("cloud") or ""),
+            timeout_s=self.get_option("timeout"),
+        )
         try:
             client = Client(settings["api_url"], self._send)
-            if settings["username"]:
-                client.log_in(Credentials(settings["username"], settings["password"], settings["project"]))
-            return discover(client, _resolve)
+            return read_as_administrator(client, logins, lambda: discover(client, _resolve))
         except ApiError as error:
             raise AnsibleParserError(str(error)) from None
 

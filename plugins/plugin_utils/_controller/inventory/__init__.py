@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The hosts of a cloud, as its REST API tells them, for the inventory plugin. PRIVATE to the collection: may change without notice.
 
-client  logs in and reads lists
+client  reads lists
+login   gets a token for it
 hosts   sorts what they say into the five groups
 """

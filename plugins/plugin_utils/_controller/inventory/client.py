@@ -31,6 +31,10 @@ class ApiError(Exception):
         self.status = status
 
 
+class Refused(ApiError):
+    """A login failed, or the API does not accept its token. Another login may work."""
+
+
 @dataclass(frozen=True)
 class Credentials:
     username: str
@@ -46,26 +50,26 @@ class Client:
             raise ApiError("api_url must look like http://controller:8181/midonet-api, without a user or password in it")
         self.url = url.rstrip("/")
         self._send = send
-        self._token = ""
+        self.token = ""
 
     @property
     def server(self) -> str:
         """The name or address in the URL."""
         return urlsplit(self.url).hostname or ""
 
-    def log_in(self, credentials: Credentials) -> None:
+    def log_in(self, credentials: Credentials) -> str:
+        """A token from MidoNet's own login."""
         basic = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
         headers = {"Authorization": f"Basic {basic}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
         try:
             answer = self._decoded("/login", self._request("POST", "/login", headers))
-        except ApiError as error:
-            if error.status in _REFUSED:
-                raise ApiError(f"{self.url} refused the login of {credentials.username}: check password and project") from None
-            raise
+        except Refused:
+            advice = "check password and project. It takes the project's name, not its ID, and only users of the API's own domain"
+            raise Refused(f"{self.url} refused the login of {credentials.username}: {advice}") from None
         token = answer.get("key") if isinstance(answer, dict) else None
         if not isinstance(token, str) or not token.isprintable():
             raise ApiError(f"{self.url}/login returned no token")
-        self._token = token
+        return token
 
     def objects(self, path: str, *media_types: str) -> list[dict[str, Any]]:
         """A list. Media types are tried newest first and one at a time, because 5.x rejects a list of them."""
@@ -82,13 +86,14 @@ class Client:
 
     def text(self, path: str, accept: str) -> str:
         """The body at a path."""
-        return self._request("GET", path, {"X-Auth-Token": self._token, "Accept": accept})
+        return self._request("GET", path, {"X-Auth-Token": self.token, "Accept": accept})
 
     def _request(self, method: str, path: str, headers: Mapping[str, str]) -> str:
         try:
             return self._send(method, self.url + path, headers).decode(errors="replace")
         except HTTPError as error:
-            raise ApiError(f"{self.url}{path} answered {error.code}{_hint(error.code)}", error.code) from None
+            kind = Refused if error.code in _REFUSED else ApiError
+            raise kind(f"{self.url}{path} answered {error.code}{_hint(error.code)}", error.code) from None
         except (OSError, HTTPException) as error:
             raise ApiError(f"{self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
 
@@ -100,8 +105,6 @@ class Client:
 
 
 def _hint(status: int) -> str:
-    if status in _REFUSED:
-        return ": it needs the username and password of an administrator"
     if status == _NOT_FOUND:
         return ": api_url usually ends in /midonet-api"
     if status == _UNAVAILABLE:

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import http.server
 import json
 import os
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import pytest
@@ -19,13 +21,14 @@ SETTINGS = (recorded_api.RECORDED / "midonet-5.6.0" / "conf" / "rest-runtime.txt
 PASSWORD = "secret"  # the one in the recorded API's .midonetrc
 
 
-def run(home: Path, *sources: Path) -> subprocess.CompletedProcess[str]:
+def run(home: Path, *sources: Path, **variables: str) -> subprocess.CompletedProcess[str]:
     environment = {
         "HOME": str(home),
         "PATH": os.environ["PATH"],
         "LC_ALL": "C.UTF-8",
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
         "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",
+        **variables,
     }
     command = [Path(sys.executable).with_name("ansible-inventory"), "--list", *(f"--inventory={source}" for source in sources)]
     return subprocess.run(command, cwd=home, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
@@ -114,6 +117,75 @@ def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
     assert "refused the login of admin: check password and project" in " ".join(refused.stderr.split())
     assert "does not answer" in " ".join(dead.stderr.split())
     assert PASSWORD not in refused.stderr and "Traceback" not in refused.stderr + dead.stderr
+
+
+class KeystoneStandIn(http.server.BaseHTTPRequestHandler):
+    """Issues the recorded API's token to the administrator of another domain, and a worthless one to a tenant."""
+
+    def do_POST(self) -> None:
+        user = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["auth"]["identity"]["password"]["user"]
+        is_known = (user["password"], user["domain"]) == (PASSWORD, {"name": "beta"})
+        self.send_response(201 if is_known else 401)
+        self.send_header("X-Subject-Token", recorded_api.TOKEN if user["name"] == "boss" else "tok-tenant")
+        self.end_headers()
+        self.wfile.write(json.dumps({"token": {"expires_at": "2099-01-01T00:00:00Z", "methods": ["password"]}}).encode())
+
+    def log_message(self, *_arguments: object) -> None:
+        """Nothing on the screen."""
+
+
+@pytest.fixture
+def auth(tmp_path):
+    """The settings for Keystone, beside an API whose own login refuses everybody."""
+    keystone = http.server.ThreadingHTTPServer(("127.0.0.1", 0), KeystoneStandIn)
+    threading.Thread(target=keystone.serve_forever, daemon=True).start()
+    with recorded_api.api("midonet-5.6.0", tmp_path) as server:
+        serve_neutron_cloud(server)
+        server.refuses = (401, "application/json", b"{}")
+        yield {
+            "auth_url": f"http://127.0.0.1:{keystone.server_port}/v3",
+            "username": "boss",
+            "password": PASSWORD,
+            "user_domain_name": "beta",
+            "project_name": "admin",
+            "project_domain_name": "beta",
+        }
+    keystone.shutdown()
+
+
+def openrc(auth: dict[str, str], **changes: str) -> dict[str, str]:
+    return {f"OS_{name.upper()}": value for name, value in {**auth, "auth_type": "v3password", **changes}.items()}
+
+
+def write_clouds(home: Path, auth: dict[str, str], *names: str) -> None:
+    (home / "clouds.yaml").write_text(json.dumps({"clouds": {name: {"auth": auth, "auth_type": "v3password"} for name in names}}))
+
+
+@pytest.mark.parametrize("login", ["openrc", "named cloud", "only cloud", "token"])
+def test_logins_of_openstack_users(tmp_path, auth, login):
+    variables = {"openrc": openrc(auth), "named cloud": {"OS_CLOUD": "b"}, "token": {"OS_TOKEN": recorded_api.TOKEN}}.get(login, {})
+    if "cloud" in login:
+        write_clouds(tmp_path, auth, *("ab" if variables else "a"))
+    finished = run(tmp_path, configured(tmp_path), **variables)
+    assert finished.returncode == 0, finished.stderr
+    assert members(json.loads(finished.stdout), "gateway") == ["gw1", "gw2"]
+
+
+@pytest.mark.parametrize(
+    ("changes", "words"),
+    [
+        ({"password": f"{PASSWORD}2"}, "Keystone answered 401: check the user, password and project"),
+        ({"username": "tenant"}, "refused the token from Keystone: its user needs the admin role"),
+        (None, "clouds.yaml has several clouds (a, b), and OS_CLOUD names none"),
+    ],
+)
+def test_a_refusal_says_what_to_set(tmp_path, auth, changes, words):
+    write_clouds(tmp_path, auth, "a", "b")
+    refused = run(tmp_path, configured(tmp_path), **(openrc(auth, **changes) if changes else {}))
+    message = " ".join(refused.stderr.split())
+    assert words in message
+    assert "the project's name, not its ID" in message and "Source an administrator's openrc file" in message
+    assert PASSWORD not in message
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,115 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Get a token that MidoNet's API accepts: from the operator, from MidoNet's own login, or from Keystone as OpenStack's clients do."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple, TypeVar
+
+from .client import ApiError, Client, Credentials, Refused
+
+T = TypeVar("T")
+
+_CLOUDS_FILES = ("clouds.yaml", "~/.config/openstack/clouds.yaml", "/etc/openstack/clouds.yaml")
+_WHAT_TO_SET = (
+    "Source an administrator's openrc file (OS_*), or set OS_CLOUD to an entry of clouds.yaml, OS_TOKEN to a Keystone token, or "
+    "MIDO_USER, MIDO_PASSWORD and MIDO_PROJECT_ID"
+)
+_NEEDS_ADMIN = "its user needs the admin role in its project, and the API must reach Keystone"
+
+
+@dataclass(frozen=True)
+class Settings:
+    """What the operator has given. Empty: not given."""
+
+    token: str = field(repr=False)
+    credentials: Credentials
+    cloud: str
+    timeout_s: int
+
+
+class _Login(NamedTuple):
+    name: str  # in a sentence
+    token: Callable[[], str]  # raises Refused
+
+
+def read_as_administrator(client: Client, settings: Settings, read: Callable[[], T]) -> T:
+    """The result of `read` with the first login that the API accepts, or with none if it needs none.
+
+    Raises ApiError. If all logins are refused, it says why for each, and what to set.
+    """
+    refusals = []
+    for login in _logins(client, settings):
+        try:
+            client.token = login.token()
+        except Refused as refusal:
+            refusals.append(str(refusal))
+            continue
+        try:
+            return read()
+        except Refused:
+            refusals.append(f"{client.url} refused {login.name}: {_NEEDS_ADMIN}")
+    client.token = ""
+    try:
+        return read()
+    except Refused:
+        raise ApiError(". ".join([*(refusals or [f"{client.url} needs a login"]), _WHAT_TO_SET])) from None
+
+
+def _logins(client: Client, settings: Settings) -> Iterator[_Login]:
+    if settings.token:
+        yield _Login("the token", lambda: _valid_header(settings.token))
+    if settings.credentials.username:
+        yield _Login(f"the token of {settings.credentials.username}", lambda: client.log_in(settings.credentials))
+    if settings.cloud or _has_openstack_settings():
+        yield _Login("the token from Keystone", lambda: _keystone_token(settings))
+
+
+def _valid_header(token: str) -> str:
+    # The HTTP library would quote it in its error.
+    if not (token.isascii() and token.isprintable()):
+        raise Refused("the token has characters that no Keystone token has")
+    return token
+
+
+def _has_openstack_settings() -> bool:
+    files = (os.environ.get("OS_CLIENT_CONFIG_FILE", ""), *_CLOUDS_FILES)
+    return "OS_AUTH_URL" in os.environ or any(Path(file).expanduser().is_file() for file in files)
+
+
+def _keystone_token(settings: Settings) -> str:
+    """MidoNet's own login knows only one domain. The API accepts the token of an administrator of any domain."""
+    try:
+        from keystoneauth1.exceptions import HttpError, MissingRequiredOptions  # noqa: PLC0415
+        from openstack.config import OpenStackConfig  # noqa: PLC0415
+    except ImportError:
+        raise Refused("a login with OS_* or clouds.yaml needs the Python package openstacksdk: pip install openstacksdk") from None
+    try:
+        config = OpenStackConfig()
+        cloud = _choose_cloud(settings.cloud, list(config.get_cloud_names()))
+        return str(config.get_one(cloud, api_timeout=settings.timeout_s).get_session().get_token())
+    except Refused:
+        raise
+    except MissingRequiredOptions as error:
+        missing = ", ".join(f"OS_{option.dest.upper()}" for option in error.options)
+        raise Refused(f"the OpenStack settings lack {missing}") from None
+    except HttpError as error:
+        raise Refused(f"Keystone answered {error.http_status}: check the user, password and project, and the domains of both") from None
+    except Exception as error:  # the text of an error may quote a password, so only its type is shown
+        raise Refused(f"the login at Keystone failed ({type(error).__name__}): check OS_AUTH_URL, or clouds.yaml") from None
+
+
+def _choose_cloud(wanted: str, known: list[str]) -> str:
+    """openstacksdk calls the settings in OS_* "envvars"."""
+    if wanted and wanted not in known:
+        raise Refused(f"clouds.yaml has no cloud {wanted}")
+    if wanted or "OS_AUTH_URL" in os.environ:
+        return wanted or "envvars"
+    in_file = [name for name in known if name != "envvars"]
+    if len(in_file) > 1:
+        raise Refused(f"clouds.yaml has several clouds ({', '.join(sorted(in_file))}), and OS_CLOUD names none")
+    return in_file[0]
