@@ -18,8 +18,8 @@ except ImportError:
     sys.exit(69)
 
 FIELDS = """id name status admin_state_up mac_address fixed_ips security_groups network_id device_owner binding:host_id
-provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id security_group_rules""".split()
-QUERY = "?fields=" + "&fields=".join(FIELDS)
+provider:network_type agent_type host alive floating_ip_address fixed_ip_address port_id tenant_id""".split()
+SELECTION = "fields=" + "&fields=".join(FIELDS)
 
 
 def log_in():
@@ -39,10 +39,10 @@ def get(neutron, url):
     return response.json()
 
 
-def get_all(neutron, kind, filters=""):
+def get_all(neutron, kind, query=SELECTION):
     """The objects on all pages of a list, or None if there is no such list."""
     objects = []
-    url = "/" + kind.replace("_", "-") + QUERY + filters
+    url = "/" + kind.replace("_", "-") + "?" + query
     while url:
         page = get(neutron, url)
         if page is None:
@@ -57,7 +57,8 @@ def groups_in_use(neutron, ports):
     """The security groups of these ports.
 
     Listing groups or rules creates the default group of the first project in the filter, else of our own. Fetching by ID creates
-    nothing, so do that until a default group turns up, then list the rest with its project first.
+    nothing, so do that until a default group turns up, then list the rest with its project first. No fields are selected, because
+    Neutron 13 then lists every group without its rules.
     """
     ports = [port for port in ports if port.get("security_groups")]
     projects = sorted({port["tenant_id"] for port in ports})
@@ -66,13 +67,13 @@ def groups_in_use(neutron, ports):
     for group_id, _count in uses.most_common():
         if group_id in groups:
             continue
-        page = get(neutron, "/security-groups/" + group_id + QUERY)
+        page = get(neutron, "/security-groups/" + group_id)
         if not page:
             continue
         group = page["security_group"]
         groups[group_id] = group
         while projects and group["name"] == "default" and group["tenant_id"]:
-            filters = "&tenant_id=" + "&tenant_id=".join([group["tenant_id"]] + projects[:100])
+            filters = "tenant_id=" + "&tenant_id=".join([group["tenant_id"]] + projects[:100])
             for listed in get_all(neutron, "security_groups", filters) or []:
                 groups[listed["id"]] = listed
             del projects[:100]

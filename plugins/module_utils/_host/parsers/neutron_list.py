@@ -21,6 +21,7 @@ agent that is alive. Lists from Neutron's API, and MidoNet's copies of them belo
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypedDict, TypeVar
@@ -202,7 +203,7 @@ def _floating(columns: Dict[str, Any], identity: str) -> Optional[FloatingAddres
         return None
     return FloatingAddress(
         id=identity,
-        address=address,
+        address=_canonical(address),
         fixed_address=_first_value(columns, "fixed_ip_address"),
         port=_first_value(columns, "port", "port_id"),
         router=_first_value(columns, "router", "router_id"),
@@ -281,7 +282,15 @@ def _addresses(value: Any) -> Optional[List[str]]:
     if value is None:
         return None
     text = _as_text(value)
-    return _ADDRESS.findall(text) or _OLD_ADDRESS.findall(text)
+    return [_canonical(address) for address in _ADDRESS.findall(text) or _OLD_ADDRESS.findall(text)]
+
+
+def _canonical(text: str) -> str:
+    """An address in its shortest form, as Neutron writes it. MidoNet's copy writes IPv6 addresses in full."""
+    try:
+        return str(ipaddress.IPv6Address(text)) if ":" in text else text
+    except ValueError:
+        return text
 
 
 def _as_text(value: Any) -> str:

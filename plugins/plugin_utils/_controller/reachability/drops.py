@@ -9,8 +9,10 @@ from dataclasses import dataclass
 
 from ..simulation import Ending, Reason, Step, StepKind
 from ..simulation.conditions import set_fields
+from ..simulation.packet import network as ip_network
 from ..simulation.topology import Rule, VirtualTopology, is_bound
 from . import names, security_groups
+from .ends import is_uplink
 from .names import Named
 from .remedies import Command, remedy, rules_query
 
@@ -65,6 +67,10 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
         return disabled_device(topology, ending.device)
     if reason is Reason.NO_POOL_MEMBER:
         return empty_pool(ending.detail, f"{ending.packet.destination}:{ending.packet.destination_port}")
+    if reason is Reason.DHCP_BESIDE_IPV6:
+        return dhcp_beside_ipv6(topology, ending.device)
+    if reason is Reason.FOR_ROUTER and device.kind == "load balancer":
+        return Decision(device, f"{ending.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
     if reason in _PLAIN:
         return Decision(device, _PLAIN[reason].format(device=device, detail=ending.detail, destination=ending.packet.destination))
     return _route(topology, ending, steps)
@@ -83,7 +89,7 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
         fix = remedy("Attach the destination's subnet, or set a gateway: `openstack router set --external-gateway NETWORK {}`.", router.id)
-        if any(port["host_id"] for port in topology.ports_of(ending.device)):
+        if any(map(is_uplink, topology.ports_of(ending.device))):
             fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = Named("route", str(route["id"]), names.route(route))
@@ -120,6 +126,14 @@ def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
     if port_id not in topology.neutron_ports:
         command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
     return Decision(port, f"{port} of {device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
+
+
+def dhcp_beside_ipv6(topology: VirtualTopology, bridge: str) -> Decision:
+    network = names.device(topology, bridge)
+    prefixes = names.listing(str(ip_network(str(subnet["network"]))) for subnet in topology.ipv6_subnets(bridge))
+    text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
+    fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
+    return Decision(network, text, fix, is_fault=True, cli_query=("bridge", bridge, "list", "dhcp"))
 
 
 def empty_pool(pool: str, vip: str) -> Decision:

@@ -20,7 +20,7 @@ from ..simulation.packet import (
     UDP,
     MalformedAddress,
 )
-from ..simulation.router import UNKNOWN_MAC, is_plugged
+from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from ..simulation.topology import NotSimulated, Port, VirtualTopology, is_bound, may_use
 from . import names
 from .decision import Decider, Decision
@@ -118,10 +118,10 @@ class _Exchange:
             yield from self._from_outside()
         elif source.kind != "vm":
             raise NotSimulated("the source must be a VM or the outside")
+        elif source.mac and destination.kind == "dhcp":
+            yield from self._to_dhcp(source.mac)
         elif source.mac is None or source.address is None:
             raise NotSimulated(f"the API does not tell the MAC and IPv4 address of {source.label}")
-        elif destination.kind == "dhcp":
-            yield from self._to_dhcp(source.mac)
         else:
             yield from self._from_vm(source.mac, source.address)
 
@@ -218,7 +218,9 @@ class _Exchange:
         if offer is None or offer.fate is not Fate.DELIVERED:
             return self._failed(request, offer, request.conditions)
         settings = offer.endings[0].packet.dhcp_answer
-        if settings and settings.address != source.address:
+        neutron_port = self.topology.neutron_ports.get(str(source.port))
+        own_addresses = (neutron_port["addresses"] or ()) if neutron_port else [source.address]
+        if settings and source.address and settings.address not in own_addresses:
             port = names.port(self.topology, str(source.port))
             fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port.id)
             decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
@@ -252,10 +254,15 @@ class _Exchange:
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
             return is_uplink(port) or (port["kind"] == "bridge" and port["id"] not in self.topology.neutron_ports)
-        if goal.kind == "metadata" and is_uplink(port):
-            return False
+        if is_uplink(port):
+            return goal.kind == "address" and not self._is_router_address(goal.address)
         neutron_port = self.topology.neutron_ports.get(port["id"])
         return neutron_port is None or neutron_port["mac"] == packet.destination_mac
+
+    def _is_router_address(self, address: str | None) -> bool:
+        """A packet for a router or load balancer that leaves the cloud has missed it."""
+        router_ports = (port for port in self.topology.ports.values() if port["kind"] == "router")
+        return any(address in own_addresses(self.topology, port) for port in router_ports)
 
     def _is_for_other_mac(self, port: Port, packet: Packet) -> bool:
         """A VM ignores such a frame, which reaches it by flooding. With allowed address pairs it may have further MAC addresses."""

@@ -22,14 +22,17 @@ _FRAGMENTS = {
 
 
 def matches(rule: Rule, walk: Walk) -> bool:
-    """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy."""
-    if rule["other"]:
-        raise NotSimulated(f"rule {rule['id']} uses {', '.join(rule['other'])}, which is not modelled")
+    """A rule matches if its fragment policy admits the packet, and all fields that are set match. Inversions do not affect the policy.
+
+    Raises NotSimulated if the answer depends on a field that is not modelled.
+    """
     fields = set_fields(rule)
     if walk.packet.fragment not in _admitted_fragments(rule, has_fields=bool(fields)):
         return False
     inverted = rule["inverted"]
     all_match = all(_TESTS[name](value, walk) != (name in inverted) for name, value in fields.items())
+    if all_match and rule["other"]:
+        raise NotSimulated(f"rule {rule['id']} uses {', '.join(rule['other'])}, which is not modelled")
     return all_match != ("all" in inverted)
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .outcome import Fate
+from .outcome import Fate, Reason
 from .packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet, network
 from .topology import Lease, Port, Subnet, is_bound
 from .walk import Stop, Walk
@@ -32,13 +32,16 @@ def answer_metadata(walk: Walk, port: Port) -> None:
 
 
 def answer_dhcp(walk: Walk, port: Port) -> None:
-    """Raises Stop if the agent answers. Otherwise the request is an ordinary broadcast."""
+    """Raises Stop if the agent answers or fails. Otherwise the request is an ordinary broadcast."""
     request = walk.packet
     is_udp = request.ether_type == IPV4 and request.protocol == UDP
     is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
     if not is_request or port["kind"] != "bridge" or not is_bound(port):
         return
     walk.load(walk.device)
+    # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
+    if walk.topology.ipv6_subnets(walk.device):
+        walk.drop(Reason.DHCP_BESIDE_IPV6)
     for subnet in walk.topology.subnets(walk.device):
         lease = walk.topology.leases(subnet).get(request.source_mac)
         if lease is None or not lease["address"]:

@@ -70,6 +70,7 @@ class Reason(Enum):
     NEXT_HOP_OFF_LINK = "next hop off link"
     NO_ARP_ANSWER = "no arp answer"
     NO_POOL_MEMBER = "no pool member"
+    DHCP_BESIDE_IPV6 = "dhcp beside ipv6"
 
 
 @dataclass(frozen=True)

@@ -40,7 +40,7 @@ def forward(walk: Walk, router: Router, in_port: Port) -> Port:
     route = _look_up(walk)
     out_port = _port_of_route(walk, route, in_port)
     _count_down_ttl(walk, in_port, out_port)
-    if walk.packet.destination == out_port["address"]:
+    if walk.packet.destination in own_addresses(walk.topology, out_port):
         walk.drop(Reason.FOR_ROUTER)
     walk.out_port = out_port
     if not balancer.restore_vip(walk, router["load_balancer"]):
@@ -58,6 +58,13 @@ def send(walk: Walk, router: Router) -> Port:
     _address_to_next_hop(walk, route, walk.out_port)
     _drop_if(walk, dropping_rule(walk, router["out_filters"]))
     return walk.out_port
+
+
+def own_addresses(topology: VirtualTopology, port: Port) -> list[str | None]:
+    """Of a router port. The API shows a load balancer's port with its subnet's address; only the linked Neutron port has the real one."""
+    linked = topology.neutron_ports.get(port["peer"] or "")
+    is_balancer = linked is not None and str(linked["kind"]).startswith("neutron:LOADBALANCER")
+    return [port["address"], *(linked["addresses"] or ())] if linked and is_balancer else [port["address"]]
 
 
 def _admit(walk: Walk, router: Router, in_port: Port) -> None:

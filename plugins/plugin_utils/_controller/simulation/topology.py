@@ -19,7 +19,7 @@ from ....module_utils._host.parsers.rest_balancers import Part as BalancerPart
 from ....module_utils._host.parsers.rest_bridges import Bridge, Subnet
 from ....module_utils._host.parsers.rest_chains import Rule
 from ....module_utils._host.parsers.rest_routers import Route
-from .packet import contains
+from .packet import contains, network
 
 __all__ = [
     "BalancerPart",
@@ -173,8 +173,12 @@ class VirtualTopology:
         self._require(f"/bridges/{bridge}/dhcp", "a network's DHCP settings")
         return self._subnets.get(bridge, [])
 
+    def ipv6_subnets(self, bridge: str) -> list[Subnet]:
+        """Those that 5.x keeps among a bridge's DHCP subnets. Raises MalformedAddress."""
+        return [subnet for subnet in self.subnets(bridge) if network(str(subnet["network"])).version == 6]
+
     def leases(self, subnet: Subnet) -> Mapping[str, Lease]:
-        """By MAC address."""
+        """By MAC address. A port with several addresses in the subnet has several entries, and the agent uses the first."""
         path = f"/bridges/{subnet['bridge']}/dhcp/{str(subnet['network']).replace('/', '_')}/hosts"
         self._require(path, "a subnet's DHCP entries")
         return self._leases.get(path, {})
@@ -182,7 +186,7 @@ class VirtualTopology:
     @cached_property
     def _leases(self) -> dict[str, dict[str, Lease]]:
         by_path = group_by(self.facts["leases"], lambda lease: f"/bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts")
-        return {path: {lease["mac"]: lease for lease in leases} for path, leases in by_path.items()}
+        return {path: {lease["mac"]: lease for lease in reversed(leases)} for path, leases in by_path.items()}
 
     def port_of_mac(self, bridge: str, mac: str) -> str | None:
         """From the bridge's MAC table."""

@@ -54,7 +54,7 @@ def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
     topology = fleet.topology
     if None in (topology["ports"], topology["bindings"], topology["routers"]):
         return [_unknown_uplink(host, fleet.topology_reason) for host in gateways]
-    router_ports = _RouterPorts(fleet)
+    router_ports = _RouterPorts(fleet, bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
         own_bindings = [binding for binding in bindings if binding["host"] == host.name and binding["purpose"] == "uplink"]
@@ -69,10 +69,10 @@ def _unknown_uplink(host: Host, reason: str) -> UplinkPort:
 class _RouterPorts:
     """The ports of virtual routers in NSDB, from which each gateway's uplinks are picked."""
 
-    def __init__(self, fleet: Fleet) -> None:
+    def __init__(self, fleet: Fleet, bindings: list[Binding]) -> None:
         self._fleet = fleet
         self._by_id = {port["id"]: port for port in listed.router_ports(fleet)}
-        self._free = _free_ports(fleet)
+        self._free = _free_ports(fleet, bindings)
         self._router_names = {router["id"]: router["name"] for router in listed.routers(fleet)}
         self._alive_by_host = {fleet.member(host["id"]): host["alive"] for host in listed.hosts(fleet)}
 
@@ -147,9 +147,9 @@ def _daemon_namespace(host: Host, port: RouterPort) -> str | None:
     return None
 
 
-def _free_ports(fleet: Fleet) -> list[RouterPort]:
+def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[RouterPort]:
     """Edge router ports that are enabled but neither bound nor linked."""
-    edge_routers = _edge_routers(fleet)
+    edge_routers = _edge_routers(fleet, bindings)
     bound_ports = {binding["port"] for binding in listed.bindings(fleet)}
     free = []
     for port in listed.router_ports(fleet):
@@ -159,10 +159,10 @@ def _free_ports(fleet: Fleet) -> list[RouterPort]:
     return free
 
 
-def _edge_routers(fleet: Fleet) -> set[str | None]:
-    """The IDs of the routers that have an AS number, BGP peers, or a port on a gateway."""
+def _edge_routers(fleet: Fleet, bindings: list[Binding]) -> set[str | None]:
+    """The IDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
     gateways = {host.name for host in midonet_gateways(fleet)}
-    gateway_ports = {binding["port"] for binding in listed.bindings(fleet) if fleet.member(binding["host_id"]) in gateways}
+    gateway_ports = {binding["key"] for binding in bindings if binding["host"] in gateways and binding["purpose"] == "uplink"}
     with_peers = {peer["router"] for peer in fleet.topology["bgp_peers"] or ()}
     on_gateways = {port["device"] for port in listed.router_ports(fleet) if port["id"] in gateway_ports}
     return set(as_numbers_by_router(fleet)) | with_peers | on_gateways

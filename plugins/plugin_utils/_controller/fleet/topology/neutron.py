@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from itertools import chain
 from typing import Annotated, Any, Literal, NamedTuple, TypedDict
 
@@ -42,6 +42,7 @@ class _Kind(NamedTuple):
     fields: Mapping[str, str]  # the fields that must be equal, with their labels
 
 
+_MANY = 4  # the rules of one default security group
 _PORT_FIELDS = {
     "mac": "MAC address",
     "addresses": "addresses",
@@ -134,6 +135,9 @@ class _Comparison:
         in_midonet = _by_id(self._copy[kind.list_name])
         if in_neutron is None or in_midonet is None:
             return [{**whole_list, "difference": None, "reason": f"Neutron or MidoNet did not list its {whole_list['name']}"}]
+        doubt = self._why_distrusted(whole_list["name"], in_neutron, in_midonet)
+        if doubt:
+            return [{**whole_list, "difference": None, "reason": doubt}]
         visible_ids = set(in_neutron)
         if self._is_admin:
             visible_ids.update(in_midonet)
@@ -146,6 +150,14 @@ class _Comparison:
             differences.extend(self._compare_bindings(in_neutron[uuid] for uuid in in_both))
         entries = [self._entry(kind, uuid, text, in_neutron.get(uuid, {}), in_midonet.get(uuid, {})) for uuid, text in differences]
         return entries or [whole_list]
+
+    def _why_distrusted(self, plural: str, in_neutron: Collection[str], in_midonet: Collection[str]) -> str:
+        """One side lists none of a kind and the other many: a bad listing is more likely than so many differences. Empty otherwise."""
+        count = len(self._compared_ids.intersection([*in_neutron, *in_midonet]))
+        if (in_neutron and in_midonet) or count < _MANY:
+            return ""
+        empty_side, full_side = ("MidoNet", "Neutron") if in_neutron else ("Neutron", "MidoNet")
+        return f"{empty_side} lists no {plural} although {full_side} has {count}, so the listing is not trusted"
 
     def _entry(self, kind: _Kind, uuid: str, difference: str, in_neutron: _Object, in_midonet: _Object) -> NeutronDifference:
         host = self._vm_host(in_neutron.get("port") or uuid) or self._vm_host(in_midonet.get("port") or uuid)

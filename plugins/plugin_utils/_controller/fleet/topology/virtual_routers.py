@@ -19,8 +19,8 @@ class VirtualRouter(TypedDict):
     name: Annotated[str | None, "Name of the router."]
     admin_up: Annotated[bool | None, "Whether it is administratively up."]
     asn: Annotated[int | None, "AS number; null or 0 when it does not speak BGP."]
-    hosts: Annotated[list[str] | None, "Hosts to which ports of it are bound."]
-    is_edge: Annotated[bool, "Whether a port of it is bound to a host."]
+    hosts: Annotated[list[str] | None, "Hosts to which its uplinks are bound."]
+    is_edge: Annotated[bool, "Whether it has an uplink: a port that is bound to a host, and not to a service container."]
     has_default: Annotated[bool | None, "It has a learned or static default route; null if not requested."]
     learnt_by: Annotated[list[str], "Gateways of its AS whose daemon has learned a default route by a session that has lasted."]
     routes_offered: Annotated[bool, "The API lists routes of routers, as far as is known."]
@@ -88,7 +88,7 @@ def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> di
     hosts: dict[str | None, set[str]] = {}
     for port in listed.router_ports(fleet):
         binding = binding_by_port.get(port["id"])
-        if binding:
+        if binding and binding["purpose"] != "container":
             hosts.setdefault(port["device"], set()).add(binding["host"])
     return hosts
 

@@ -76,7 +76,8 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     """A rule with ports has a twin for later fragments, under another ID."""
     topology = cloud.topology
-    if topology.neutron["security_group_rules"] is None:
+    # Groups without a single rule among them are more likely a bad listing than a reason to delete every rule.
+    if not topology.neutron["security_group_rules"]:
         return
     wanted = {rule["id"] for rule in security_groups.rules_of(topology, group)}
     for chain in filter(topology.has_rules_of, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):

@@ -34,6 +34,9 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if wanted["dhcp"] is False:
         yield _dhcp_off(cloud, subject, wanted, vms)
         return
+    if cloud.topology.ipv6_subnets(bridge):
+        yield Problem.of(drops.dhcp_beside_ipv6(cloud.topology, bridge), _ids(vms))
+        return
     made = [subnet for subnet in cloud.topology.subnets(bridge) if network(str(subnet["network"])) == network(str(wanted["prefix"]))]
     if not made or made[0]["enabled"] is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"

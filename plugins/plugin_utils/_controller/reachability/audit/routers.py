@@ -212,7 +212,7 @@ def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
         return f"has no DNAT rule to {fixed} on {names.device(topology, router)}, so nothing from outside arrives"
     if ("snat", f"{fixed}/32", address) not in translations:
         return f"has no SNAT rule on {names.device(topology, router)}, so replies leave with another address"
-    port = _gateway_port(cloud, router)
+    port = _floating_port(cloud, floating)
     upstream = topology.peer(port) if port else None
     if port and upstream and upstream["kind"] == "bridge" and topology.mac_of_address(str(upstream["device"]), address) != port["mac"]:
         return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives"
@@ -231,8 +231,12 @@ def _translated(rule: Rule) -> str | None:
     return rule["destination"] if rule["type"] == "dnat" else rule["source"]
 
 
-def _gateway_port(cloud: Cloud, router: str) -> Port | None:
-    return _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
+def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
+    """The router's port on the floating IP's network: an interface whose subnet holds the address, or else its gateway."""
+    router = str(floating["router"])
+    gateway_port = _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
+    linked = [port for port in (gateway_port, *cloud.topology.ports_of(router)) if port and port["peer"] and port["network"]]
+    return next((port for port in linked if contains(str(port["network"]), str(floating["address"]))), gateway_port)
 
 
 def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
@@ -244,7 +248,7 @@ def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
 
 def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     router = str(floating["router"])
-    port = _gateway_port(cloud, router)
+    port = _floating_port(cloud, floating)
     if port is None or len(_static_nat(cloud, router)) > _MOST_PROBED_RULES:
         return
     packet = Packet(_PROBE_MAC, str(port["mac"]), str(outside().address), str(floating["address"]), TCP, *_PROBE_PORTS)

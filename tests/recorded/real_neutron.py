@@ -1,0 +1,108 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cloud that a real Neutron made (see neutron-real/NOTES.md), as the record that a run would write of it.
+
+The recording has no hosts. Each host of the record therefore lists only its ID and the interfaces that MidoNet has bound there.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import json
+import lzma
+import runpy
+import sys
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any, NamedTuple
+from unittest import mock
+from urllib.parse import parse_qs, urlsplit
+
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from recorded_cloud import Listings
+
+FOLDER = Path(__file__).resolve().parent / "neutron-real"
+TRUTH = json.loads((FOLDER / "truth.json").read_text())
+CONNECTIONS = json.loads((FOLDER / "connections.json").read_text())
+
+
+class Cloud(NamedTuple):
+    """The listings of both sides, by path. A test may change them."""
+
+    midonet: Listings
+    neutron: Listings
+
+
+def cloud(case: str = "healthy") -> Cloud:
+    healthy, changes = (json.loads(lzma.decompress((FOLDER / f"{name}.json.xz").read_bytes())) for name in ("healthy", case))
+    sides = ({**healthy[side], **changes.get(side, {})} for side in Cloud._fields)
+    return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
+
+
+class NeutronStandIn:
+    """Stands in for openstacksdk's client. It selects fields as Neutron 13 does, which lists a group's rules only for the field `rules`."""
+
+    def __init__(self, listings: Listings) -> None:
+        self._listings = listings
+
+    def get(self, url: str, raise_exc: bool) -> SimpleNamespace:
+        parts = urlsplit(url)
+        query = parse_qs(parts.query)
+        kind, _slash, identity = parts.path.strip("/").partition("/")
+        [(name, objects)] = self._listings[f"/v2.0/{kind}"].items()
+        fields = query.get("fields")
+        if identity:
+            body: Any = {name[:-1]: next(_selected(listed, fields) for listed in objects if listed["id"] == identity)}
+            return SimpleNamespace(status_code=200, json=lambda: body)
+        if name == "security_groups" and fields and "rules" not in fields:
+            objects = [{**group, "security_group_rules": []} for group in objects]
+        projects = query.get("tenant_id")
+        body = {name: [_selected(listed, fields) for listed in objects if not projects or listed["tenant_id"] in projects]}
+        return SimpleNamespace(status_code=200, json=lambda: body)
+
+
+def _selected(listed: dict[str, Any], fields: list[str] | None) -> dict[str, Any]:
+    return {field: value for field, value in listed.items() if not fields or field in fields}
+
+
+def neutron_lists(listings: Listings) -> str:
+    """What the collector's program prints of Neutron."""
+    sdk = mock.Mock()
+    sdk.config.OpenStackConfig().get_cloud_names.return_value = ["admin"]
+    sdk.connect().network = NeutronStandIn(listings)
+    with mock.patch.dict(sys.modules, openstack=sdk), contextlib.redirect_stdout(io.StringIO()) as printed:
+        runpy.run_path(str(recorded_cloud.ROLES / "topology/files/neutron_lists.py"))["main"]()
+    return printed.getvalue()
+
+
+def write_record(listings: Cloud, path: Path) -> Record:
+    hosts = listings.midonet["/hosts"]
+    groups = {host["name"]: ["gateway" if host["name"].startswith("gw") else "compute"] for host in hosts} | {"api1": ["api"]}
+    record = Record.create(path, {"kind": "troubleshoot", "hosts": {name: {"groups": groups[name]} for name in groups}})
+    for host in hosts:
+        record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", _host_outputs(listings, host["id"]), generation="v5")
+    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings.midonet), generation="v5")
+    lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron)}### changing\n")
+    record.write_answer("api1", ["api"], 2, "complete", "", Pseudonymiser(b"key").scrub_all([lists], recorded_cloud.COMMANDS, 30))
+    return record
+
+
+def _host_outputs(listings: Cloud, host_id: str) -> list[Output]:
+    """Nova has made the tap of each VM whose port Neutron binds to the host, whether MidoNet knows of it or not."""
+    name = next(host["name"] for host in listings.midonet["/hosts"] if host["id"] == host_id)
+    bound = [port["interfaceName"] for port in listings.midonet["/ports"] if port.get("hostId") == host_id]
+    vm_ports = [port for port in listings.neutron["/v2.0/ports"]["ports"] if port["device_owner"].startswith("compute:")]
+    taps = [f"tap{port['id'][:11]}" for port in vm_ports if port["binding:host_id"] == name]
+    links = [
+        f"{index}: {link}: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master midonet state UP mode DEFAULT\n"
+        f"    link/ether 02:00:00:00:00:{index:02x} brd ff:ff:ff:ff:ff:ff\n"
+        for index, link in enumerate(dict.fromkeys([*bound, *taps]), 2)
+    ]
+    return [
+        Output("agent.host_id", exit_code=0, stdout=f"host_uuid={host_id}\n"),
+        Output("underlay.ip_link", exit_code=0, stdout="".join(links)),
+    ]
