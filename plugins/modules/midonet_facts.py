@@ -610,6 +610,8 @@ ansible_facts:
             count: {description: Number of agent processes., type: int}
             pid: {description: PID of the newest agent., type: int}
             uptime_s: {description: 'Uptime of the newest agent, in seconds.', type: int}
+            starting: {description: 'Whether it began minutes ago, and its logs show that it has not finished starting.',
+              type: bool}
             watchdog: {description: Whether the watchdog is running., type: bool}
             host_id: {description: The host's UUID in NSDB., type: str}
             version: {description: 'Version of the first installed package among midolman, midonet-cluster and midonet-api.',

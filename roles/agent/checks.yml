@@ -45,6 +45,30 @@ checks:
       warn: Check again in 30 seconds. If both are still running, stop the older one.
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
 
+  - id: agent.process.started
+    label: agents still starting
+    asserts: The agent has finished starting.
+    layer: simulation
+    effect: true
+    groups: [compute, gateway]
+    subjects: facts.agent
+    subject: {kind: host}
+    skip_when: not running
+    skip_reason: no agent is running
+    fails_when: starting and facts.nsdb.zookeeper_sessions < 1
+    # The rest of a start takes seconds, and an event log that was emptied looks the same.
+    info_when: starting
+    message:
+      fail:
+        - "the agent on {host} is still starting after {uptime_s:duration}: it waits for ZooKeeper at {config.zookeeper_servers}"
+        - "the agent on {host} is still starting after {uptime_s:duration}: it waits for ZooKeeper"
+      info: "the agent on {host} is still starting after {uptime_s:duration}: it has reached ZooKeeper, and is setting up its datapath and ports"
+    remedy:
+      fail: Make ZooKeeper reachable from {host}. The agent then finishes starting by itself; a restart does not help.
+      info: Wait a minute and run again. If the agent is still starting, read the end of /var/log/midolman/midolman.log on {host}.
+    unknown_reason: the agent started minutes ago, and its log was not read
+    proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
+
   - id: agent.process.wdog
     label: missing watchdogs
     asserts: A watchdog restarts the agent if it exits.
@@ -154,6 +178,8 @@ checks:
       fail:
         - when: semicolons
           text: the agent's ZooKeeper servers are separated by semicolons instead of commas
+        - when: starting and not same_zookeeper_servers
+          text: "the agent cannot finish starting: it waits for ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}"
         - when: not same_zookeeper_servers or not same_root_key
           text: the agent uses ZooKeeper at {zookeeper_servers} (root {root_key}), but most agents use {common_zookeeper_servers} (root {common_root_key})
         - when: not same_zookeeper_servers

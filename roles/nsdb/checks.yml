@@ -48,7 +48,10 @@ checks:
     skip_reason: the agent keeps restarting for another reason and was caught between restarts
     fails_when: zookeeper_sessions < 1
     log: agent
-    message: no process on {host} is connected to ZooKeeper
+    message:
+      - when: facts.agent.starting
+        text: the agent on {host} is still starting, and waits for its first session with ZooKeeper
+      - no process on {host} is connected to ZooKeeper
     remedy: If the process is running and the servers accept connections, search its log for session errors and check the quorum.
     proof:
       run: ss -tn state established dport = :2181

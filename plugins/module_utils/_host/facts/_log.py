@@ -162,14 +162,20 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
 def _reaches_back_s(log: logs.Log) -> Optional[float]:
     """The period that all log files cover, or None if they were read from the start. Falls back to a file's oldest record."""
     now = log["now_s"]
-    if now is None or not log["since_s"]:
+    partly_read = {file: since for file, since in log["since_s"].items() if not _is_console_copy(file, log)}
+    if now is None or not partly_read:
         return None
     oldest_by_file: Dict[Optional[str], float] = {}
     for record in log["records"]:
         if record["time_s"] is not None:
             oldest_by_file.setdefault(record["file"], record["time_s"])
-    beginnings = [oldest_by_file.get(file, now) if since is None else since for file, since in log["since_s"].items()]
+    beginnings = [oldest_by_file.get(file, now) if since is None else since for file, since in partly_read.items()]
     return round(max(0.0, now - max(beginnings)), 3)
+
+
+def _is_console_copy(file: str, log: logs.Log) -> bool:
+    """Tomcat's console repeats the API's own log, among a dump of every request. However fast it fills, that log still tells."""
+    return file.endswith("/catalina.out") and any(other.endswith("/midonet-api.log") for other in log["files"])
 
 
 def _relevant_records(log: logs.Log, skip_event_logs: bool) -> List[logs.Record]:

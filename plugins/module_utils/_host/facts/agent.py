@@ -118,6 +118,7 @@ class Agent(TypedDict):
     count: Annotated[int | None, "Agent processes (count)."]
     pid: Annotated[int | None, "PID of the newest agent."]
     uptime_s: Annotated[int | None, "Uptime of the newest agent, in seconds."]
+    starting: Annotated[bool | None, "It began minutes ago, and its logs show that it has not finished starting."]
     watchdog: Annotated[bool | None, "The watchdog is running."]
     host_id: Annotated[str | None, "The host's UUID in NSDB."]
     version: Annotated[str | None, "Version of the first installed package among midolman, midonet-cluster and midonet-api."]
@@ -208,6 +209,11 @@ _ZOOKEEPER_PORT = 2181
 _CASSANDRA_PORT = 9042
 # The watchdog logs an unresponsive child, kills it, and then logs its death. That is one restart.
 _SAME_RESTART_S = 60
+_LONGEST_START_S = 300
+# ZooKeeper's client logs this every few seconds until it has had its first session.
+_NEVER_CONNECTED = "Session 0x0 for server"
+_LONGEST_RETRY_S = 30
+_COLLECTION_LAG_S = 5  # between reading the list of processes and the log
 
 
 def build(evidence: Evidence) -> Agent:
@@ -231,6 +237,7 @@ def build(evidence: Evidence) -> Agent:
         count=processes.agents,
         pid=processes.pid,
         uptime_s=processes.uptime_s,
+        starting=_is_starting(evidence, processes, log),
         watchdog=processes.watchdog,
         host_id=uuid,
         packages=packages,
@@ -460,6 +467,24 @@ def _starts_last_hour(log: Optional[logs.Log], end_is_missing: bool) -> Optional
     if log["now_s"] is None or not _log.has_event_log(log):
         return None
     return sum(_log.is_in_last_hour(record["time_s"], log["now_s"]) for record in log["records"] if _is_start(record))
+
+
+def _is_starting(evidence: Evidence, processes: _Processes, log: Optional[logs.Log]) -> Optional[bool]:
+    """Only up to 2015.06 does the event log tell the end of a start. Of 5.x, only the wait for ZooKeeper can be seen."""
+    if processes.running is None:
+        return None
+    if not processes.running or (processes.uptime_s or 0) > _LONGEST_START_S:
+        return False
+    if log is None or log["now_s"] is None or processes.uptime_s is None or _log.lacks_end(evidence, _LOG):
+        return None
+    now_s = log["now_s"]
+
+    def logged_within(seconds: float) -> List[logs.Record]:
+        return [record for record in log["records"] if record["time_s"] is not None and now_s - record["time_s"] <= seconds]
+
+    if evidence.generation == "legacy" and _log.has_event_log(log):
+        return not any(map(_is_start, logged_within(processes.uptime_s + _COLLECTION_LAG_S)))
+    return any(_NEVER_CONNECTED in record["message"] for record in logged_within(min(processes.uptime_s, _LONGEST_RETRY_S)))
 
 
 def _is_start(record: logs.Record) -> bool:

@@ -63,6 +63,7 @@ rules:
     underlay.packets.discarded, underlay.ping.duplicates, api.same_cloud, bgp.peer.address,
     underlay.resource.iowait, underlay.resource.load, underlay.link.qdisc, underlay.neigh.static, underlay.kernel.messages,
     agent.jvm.memory, zookeeper.config.timeout, zookeeper.open_files, zookeeper.log.errors, underlay.process.state,
+    agent.process.started,
   ]
   # A fault makes services log all sorts of things, so what they keep logging is a cause only if nothing else has failed. Otherwise it is
   # a warning, or a symptom where an edge says so. One message on several hosts is one cause.
@@ -818,6 +819,10 @@ edges:
       source: ping counts duplicate replies
 
   underlay.addr.tunnel_ip:
+    - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
+      join: same
+      because: The tunnel port cannot send from an address that the host does not have.
+      source: as with a wrong address in the zone
     - explains: [overlay.tunnel.delivery, overlay.tunnel.destination]
       join: pair
       because: Tunnels lead to an unassigned address.
@@ -886,6 +891,11 @@ edges:
       because: Without a default route the host cannot answer other subnets.
 
   underlay.route.peers:
+    - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
+      join: same
+      because: The tunnel port counts each packet that it has no route for.
+      source: seen on a real agent of 2015.06
+      when: [{cause: purpose, in: [tunnel]}]
     - explains: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
       join: centre
       because: The route that diverts tunnels diverts connections to servers, too.
@@ -1546,6 +1556,10 @@ edges:
       because: Agents that use different UDP ports cannot exchange tunnel traffic.
 
   overlay.zone.address:
+    - explains: [overlay.tunnel.errors, overlay.tunnel.dropped]
+      join: all
+      because: Tunnel ports count the packets that they cannot send from or to a wrong address.
+      source: seen on a real agent of 2015.06
     - explains: [overlay.tunnel.delivery, overlay.tunnel.destination]
       join: pair
       because: Tunnels lead to the wrong address.
@@ -1650,6 +1664,11 @@ edges:
     - explains: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
       join: same
       because: The agent is configured for another NSDB.
+    - explains: [underlay.neigh.peers, underlay.route.peers]
+      join: same
+      because: The host only tries this address because of the wrong list.
+      source: seen on a real agent of 2015.06
+      when: [{effect: purpose, in: [zookeeper]}]
     - explains: [api.same_cloud]
       join: all
       because: The agents are configured for another NSDB than the API.
@@ -1714,10 +1733,25 @@ edges:
       join: same
       because: A stopped agent writes no log.
 
+  agent.process.started:
+    - explains: [overlay.datapath.exists, overlay.datapath.base_ports, overlay.datapath.bound_ports, vm.tap.datapath, agent.bindings.port_active,
+                 overlay.host.alive, bgp.process, bgp.namespace, bgp.session, bgp.uplink.plugged, agent.metadata.proxy]
+      join: same
+      because: The agent makes the datapath only after ZooKeeper has answered, and adds its ports and BGP after that.
+      source: seen on a real agent of 2015.06
+    - explains: [overlay.tunnel.delivery]
+      join: pair
+      because: An agent that is still starting handles no tunnel packets.
+      source: as with a stopped agent
+
   agent.process.uptime:
     - explains: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
       join: same
       because: An agent in a restart loop takes these down each time.
+    - explains: [agent.process.started]
+      join: same
+      because: An agent in a restart loop is often caught starting.
+      source: seen on a real agent of 2015.06
     - explains: [bgp.process, bgp.namespace, bgp.uplink.plugged]
       join: same
       because: The BGP daemons are killed whenever the agent starts.
@@ -1772,6 +1806,10 @@ edges:
           in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]
 
   nsdb.zookeeper.session:
+    - explains: [agent.process.started]
+      join: same
+      because: The agent does not finish starting before it has a session.
+      source: seen on a real agent of 2015.06
     - explains: [agent.log.errors]
       join: same
       because: Without a session, every read and write of the agent fails.

@@ -39,7 +39,7 @@ from ....module_utils._host.parsers._parsed import blank
 from ..speed.packed import Packer
 from ..speed.sharing import shared, shared_by_key
 from . import ip
-from .addresses import is_everywhere
+from .addresses import host_of, is_everywhere
 
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(
@@ -48,7 +48,7 @@ _KEPT_SUBSYSTEMS = frozenset(
 )
 _NEVER_PACKED = ("about", "topology", "flows", "has_nftables", "tunnel_seconds")
 _PER_HOST_FIELDS = ("name", "hostname", "address", "uptime_s")
-_AGENT_FIELDS = ("running", "uptime_s", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s", "pipeline")
+_AGENT_FIELDS = ("running", "uptime_s", "starting", "packages", "jvm_error", "last_output", "ended_by", "ended_age_s", "pipeline")
 _LINK_FIELDS = ("name", "kind", "admin_up", "carrier", "mtu", "master", "parent", "mac", "flags")
 _LINK_DETAILS = ("oper_state", "qdisc", "rx_packets", "rx_errors", "tx_errors", "delta")
 _TAP_FIELDS = ("name", "kind", "admin_up", "carrier", "oper_state", "mtu", "master", "mac")
@@ -262,10 +262,14 @@ class Host:
         return self.process_age_s("bgpd")
 
     def servers(self, service: str) -> list[str]:
-        """The "zookeeper" or "cassandra" servers in the agent's configuration."""
+        """The "zookeeper" or "cassandra" servers that the host's agent or API server is configured with."""
         if service == "zookeeper":
-            return self.agent_config["zookeeper_servers"] or []
-        return self.agent_config["cassandra_servers"] or []
+            api_config = self.api["config"]
+            return self.agent_config["zookeeper_servers"] or (api_config and api_config["zookeeper_servers"]) or []
+        settings = self.facts["agent_settings"]
+        central = (settings["cassandra_servers"] or []) if settings and self.is_agent else []
+        # Where nobody has set the servers, mn-conf gives a loopback address.
+        return self.agent_config["cassandra_servers"] or [server for server in central if not ip.is_loopback(host_of(server))]
 
     # --- what is missing, and why
 

@@ -16,10 +16,8 @@ from .nsdb import zookeeper
 from .overlay import tunnels
 from .overlay.tunnels import Endpoint
 from .round_two import RoundTwo
-from .server_ports import cassandra_port, zookeeper_port
 from .underlay import reachability
 from .underlay.routing import egress
-from .values import most_common
 
 
 def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
@@ -29,15 +27,14 @@ def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False)
     sliced     the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
     """
     peers = tunnels.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
-    default_servers = {service: _default_servers(fleet, service) for service in ("zookeeper", "cassandra")}
     round_two: dict[str, RoundTwo] = {}
     for host in fleet.hosts:
         parameters = _tunnel_probes(endpoints.get(host.name), peers.get(host.name, []))
-        parameters.update(_server_probes(fleet, host, default_servers))
+        parameters.update(_server_probes(fleet, host))
         parameters = _drop_invalid(parameters)
         if parameters:
             round_two[host.name] = parameters
-    api_addresses = list(_api_addresses(fleet, default_servers["zookeeper"]))
+    api_addresses = list(_api_addresses(fleet))
     for name, pings in reachability.plan(fleet, round_two, api_addresses).items():
         round_two.setdefault(name, {}).update(_drop_invalid(pings))
     return round_two
@@ -74,49 +71,28 @@ def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
     return parameters
 
 
-def _server_probes(fleet: Fleet, host: Host, default_servers: Mapping[str, list[str]]) -> RoundTwo:
+def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
     """The servers that a host connects to: as a client, and as a voter of ZooKeeper."""
     parameters = RoundTwo()
     if host.is_agent or host.is_in("api"):
-        parameters["zookeeper_servers"] = host.servers("zookeeper") or default_servers["zookeeper"]
+        parameters["zookeeper_servers"] = _zookeeper_servers(host)
     if host.is_agent:
-        parameters["cassandra_servers"] = host.servers("cassandra") or default_servers["cassandra"]
+        parameters["cassandra_servers"] = host.servers("cassandra")
     if host.is_in("compute"):
         parameters["nova_server"] = metadata.nova_server(host) or ""
     parameters["zookeeper_peers"] = [zookeeper.election_address(voter) for voter in zookeeper.other_voters(fleet, host)]
     return parameters
 
 
-def _default_servers(fleet: Fleet, service: str) -> list[str]:
-    """The servers for a host that names none: those that most agents have, or else the addresses that the servers report."""
-    configured = (host.servers(service) for host in fleet.hosts)
-    usual = most_common(tuple(server_list) for server_list in configured if server_list)
-    return list(usual or _reported_servers(fleet, service))
+def _zookeeper_servers(host: Host) -> list[str]:
+    """Those in the host's own configuration, or else those that it is connected to. Another host's list may be wrong."""
+    return host.servers("zookeeper") or sorted({session["server"] for session in host.nsdb["sessions"] or ()})
 
 
-def _reported_servers(fleet: Fleet, service: str) -> Iterator[str]:
-    for host in fleet.in_group(service):
-        if service == "zookeeper":
-            address = _first_address(host)
-            port = zookeeper_port(host)
-        else:
-            address = _cassandra_address(host)
-            port = cassandra_port(host)
-        if address:
-            yield f"{address}:{port}"
-
-
-def _cassandra_address(host: Host) -> str:
-    configured = host.cassandra_config["rpc_address"]
-    if configured and not is_everywhere(configured, ""):
-        return configured
-    return _first_address(host)
-
-
-def _api_addresses(fleet: Fleet, zookeeper_servers: list[str]) -> Iterator[str]:
+def _api_addresses(fleet: Fleet) -> Iterator[str]:
     """An address of each API server. Of its networks, agents certainly share the one that leads to ZooKeeper."""
-    zookeeper_address = host_of(zookeeper_servers[0]) if zookeeper_servers else ""
     for host in fleet.in_group("api"):
+        zookeeper_address = next(map(host_of, _zookeeper_servers(host)), "")
         address = egress(host, zookeeper_address).source or _first_address(host)
         if address:
             yield address

@@ -60,8 +60,11 @@ _STAGES = (
     _Stage("output", r"towards remote host (\S+)", "remote", False),
     _Stage("flow", r"skipping flow creation", "no_flow", False),
 )
-_CHAIN = re.compile(rf"Testing against Chain \[name=(.{{1,200}}?) id={_UUID}")
-_DROPPING_RULE = re.compile(rf"Condition matched on device \S+ chain {_UUID} with action (DROP|REJECT) and condition \((.*)\)")
+# Each with the words of 5.x, then those of 2015.06.
+_CHAIN = re.compile(rf"(?:Testing against Chain \[name=|Processing chain with name )(.{{1,200}}?) (?:id=|and ID ){_UUID}")
+_DROPPING_RULE = re.compile(
+    rf"Condition matched on device \S+ chain {_UUID} with action (DROP|REJECT) and (?:condition |match Condition \[)\((.*)\)"
+)
 # The chains that MidoNet makes for a Neutron port. They jump to its security groups, and drop what none of these accepts.
 _NEUTRON_CHAIN = re.compile(rf"OS_PORT_{_UUID}_(INBOUND|OUTBOUND|ANTI_SPOOF)")
 
@@ -95,22 +98,21 @@ def _is_between(messages: list[str], addresses: Sequence[Sequence[str]]) -> bool
 
 
 def _steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Step]:
-    """The steps of one packet. The rule that matched is logged before the filter's verdict."""
+    """The steps of one packet. 5.x logs the filter's verdict after the rule that matched; 2015.06 may log only the rule."""
     chains: dict[str, str] = {}
-    rule: _Step | None = None
+    rule_is_known = False
     for message in messages:
         if chain := _CHAIN.search(message):
             chains[chain[2]] = chain[1]
         if matched := _DROPPING_RULE.search(message):
             chain_id, action, condition = matched.groups()
-            rule = _rule_step(chain_id, names.get(chain_id) or chains.get(chain_id, chain_id), f"{action} ({condition})", names)
+            yield _rule_step(chain_id, names.get(chain_id) or chains.get(chain_id, chain_id), f"{action} ({condition.strip()})", names)
+            rule_is_known = True
         for stage in _STAGES:
-            if not (found := re.search(stage.pattern, message)):
-                continue
-            what = "".join(found.groups())
-            if stage.text == "refused" and rule:
-                yield rule
-            else:
+            found = re.search(stage.pattern, message)
+            repeats_rule = stage.text == "refused" and rule_is_known
+            if found and not repeats_rule:
+                what = "".join(found.groups())
                 yield _Step(stage.name, t(f"simulation.{stage.text}", what=names.get(what, what)), stage.drops)
 
 

@@ -22,6 +22,7 @@
   truth: midolman.conf on gw1 names 192.0.2.110:2181, where nothing is, so the agent never finishes starting
   exit: 2
   causes: [agent.config.zk_hosts gw1]
+  says: ["cannot finish starting: it waits for ZooKeeper at 192.0.2.110:2181"]
 2015.06-blackhole:
   truth: compute1 has a blackhole route to gw1's tunnel address
   exit: 2
@@ -30,6 +31,7 @@
   truth: iptables on gw1 drops incoming GRE
   exit: 2
   causes: [underlay.firewall.ports gw1]
+  never: [the log covers only]
 2015.06-not-in-zone:
   truth: compute1 was removed from the tunnel zone
   exit: 2
@@ -41,7 +43,7 @@
 2015.06-bgpd-killed:
   truth: the agent's bgpd on gw1 was killed, and the agent does not restart it
   exit: 2
-  causes: [bgp.daemon gw1]
+  causes: [bgp.process gw1]
 2015.06-vm-mtu-1500:
   truth: the DHCP subnet of net1 gives MTU 1500, over GRE on an underlay of 1500
   exit: 2
@@ -60,13 +62,14 @@
   vars: {midonet_from: 10.0.0.11, midonet_to: 203.0.113.9}
   exit: 0
 2015.06-healthy-trace-tools-with-sudo:
-  truth: healthy; traced with a probe, a capture and the tracer through sudo, and the undo timers were killed
+  truth: healthy; traced with a probe, a capture and the tracer through sudo; mm-dpctl timed out, so that no flow proves the path
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
-  exit: 0
+  exit: 2
+  says: [Nothing is known to be broken]
 2015.06-chain-drops-icmp:
   truth: chain guard, the outbound filter of the port of 10.0.1.13, drops ICMP from 10.0.0.11
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
   exit: 2
-  says: [guard]
+  says: [chain guard, "DROP (ethertype=2048 proto=1 ip-src=10.0.0.11/32)"]

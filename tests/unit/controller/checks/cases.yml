@@ -272,6 +272,13 @@
    append: "[wdog] 2026-11-22 12:04:32 Child died with status 2\n[wdog] 2026-11-22 12:08:32 Child died with status 2\n"}
 - {check: agent.process.uptime, host: c1, item: agent.watchdog_log, expect: unknown}
 
+- {check: agent.process.started, host: c1, item: agent.log, expect: fail, says: "still starting after 20 s: it waits for ZooKeeper at",
+   replace: ["### /var/log/midolman/midolman.event.log", &never_connected "2026.11.22 12:14:05.000 WARN  [main-SendThread(10.0.0.16:2181)] ClientCnxn -  Session 0x0 for server null, unexpected error, closing socket connection and attempting reconnect\n"],
+   and: [&young_agent {host: c1, item: agent.processes, replace: ["02:00:00", "00:20"]}, {host: c1, item: nsdb.sessions, text: ""}]}
+- {check: agent.process.started, host: c1, item: agent.log, expect: info, says: it has reached ZooKeeper, replace: ["### /var/log/midolman/midolman.event.log", *never_connected], and: [*young_agent]}
+- {check: agent.process.started, host: c1, item: agent.processes, expect: pass, note: young but started, replace: ["02:00:00", "00:20"]}
+- {check: agent.process.started, host: c1, item: agent.log, expect: unknown, and: [*young_agent]}
+
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: unknown, note: whether it is wanted is not known, says: midolman-env.sh, replace: ["/usr/bin/wdog", "/bin/true"], and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}]}
 - {check: agent.process.wdog, host: c1, item: agent.processes, expect: warn, says: wdog, replace: ["/usr/bin/wdog", "/bin/true"],
    and: [{host: c1, item: agent.config, regex: ['(?s)### \S*midolman-env.sh.*', '']}, {host: c1, item: agent.config, replace: ["### /etc/midolman/midolman.conf", "### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE=2048M\n### /etc/midolman/midolman.conf"]}]}

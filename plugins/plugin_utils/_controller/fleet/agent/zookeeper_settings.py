@@ -16,6 +16,7 @@ from ..values import most_common
 
 class ZookeeperSettings(TypedDict):
     zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."]
+    starting: Annotated[bool | None, "The agent has not finished starting."]
     semicolons: Annotated[bool, "Whether semicolons separate them instead of commas."]
     common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."]
     same_zookeeper_servers: Annotated[bool | None, "Whether the agent has that list."]
@@ -42,6 +43,7 @@ class FleetSettings:
         root_key = host.agent_config["root_key"]
         settings: ZookeeperSettings = {
             "zookeeper_servers": servers or None,
+            "starting": host.agent["starting"],
             "semicolons": ";" in "".join(servers),
             "common_zookeeper_servers": list(self._common_servers) or None,
             "same_zookeeper_servers": self._uses_common_servers(host, servers),

@@ -228,11 +228,4 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:
     """Whether an agent on another host is configured to use Cassandra."""
-    return any(_uses_cassandra(host) for host in fleet.agents if host is not node)
-
-
-def _uses_cassandra(host: Host) -> bool:
-    if host.servers("cassandra"):
-        return True
-    settings = host.facts["agent_settings"]
-    return bool(settings and settings["cassandra_servers"])
+    return any(host.servers("cassandra") for host in fleet.agents if host is not node)

@@ -74,7 +74,8 @@ def _connections(fleet: Fleet, service: _Service) -> Iterable[ServerConnection]:
 
 
 def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
-    results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in host.nsdb[service] or ()}
+    attempts = [attempt for attempt in host.nsdb[service] or () if _may_use(fleet, host, service, attempt["server"])]
+    results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in attempts}
     servers = list(dict.fromkeys([*host.servers(service), *results]))
     if not servers:
         # Without the agent's server list, we don't know which Cassandra servers it should have reached.
@@ -104,6 +105,12 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
             }
         )
     return connections
+
+
+def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:
+    """In older records, a host may have tried an address from another host's configuration."""
+    configured = host.servers(service)
+    return not configured or server in configured or bool(fleet.named(host_of(server)))
 
 
 def _why_not_tried(host: Host, service: _Service) -> str | None:
