@@ -65,10 +65,10 @@ def _findings_to_draw(results: Iterable[CheckResults]) -> Iterator[Finding]:
                 yield from role_results.quiet_of(check)
 
 
-def _working_tunnels(results: Iterable[CheckResults]) -> Iterator[tuple[str, str]]:
+def _working_tunnels(results: Iterable[CheckResults]) -> Iterator[tuple[str, str, str]]:
     for role_results in results:
         for check in TUNNEL_CHECKS:
-            yield from role_results.passed_pairs(check)
+            yield from ((check, host, peer) for host, peer in role_results.passed_pairs(check))
 
 
 def _quotes_from(record: Record) -> Quote:

@@ -42,7 +42,7 @@ def html(
     quote: Quote | None = None,
     labels: Mapping[str, Mapping[str, str]] | None = None,
     probes: Iterable[Finding] = (),
-    fine: Iterable[tuple[str, str]] = (),
+    passed: pictures.Passed = (),
     meanings: Mapping[str, Mapping[str, str]] | None = None,
 ) -> str:
     """The report of `diagnosis` as a complete HTML document.
@@ -50,12 +50,12 @@ def html(
     quote   gives the evidence to show
     labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
     probes  findings of pictures.PICTURE_CHECKS, including passes
-    fine    (host, peer) of further tunnel checks that passed
+    passed  (check, host, peer) of further tunnel checks that passed
     meanings  by check and field, what a finding's value means
     """
     labels = labels or {}
     causes = diagnosis["causes"][:_CAUSES]
-    drawn = pictures.draw(diagnosis, probes, labels, fine)
+    drawn = pictures.draw(diagnosis, probes, labels, passed)
     sections = _host_sections(diagnosis, drawn["states"], quote)
     lists = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
 

@@ -20,7 +20,9 @@ from .plain import natural
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
-TUNNEL_STATES = ("lost", "narrow", "slow", "fine", "untested")
+TUNNEL_STATES = ("lost", "narrow", "slow", "pinged", "fine", "untested")
+# Only these checks see tunnel packets arrive. The others send pings, which pass where a firewall drops the tunnel's port.
+_OF_TUNNEL_PACKETS = ("overlay.tunnel.delivery", "overlay.tunnel.large")
 
 # The state of a tunnel when this check fails between its ends.
 TUNNEL_CHECKS = {
@@ -46,6 +48,7 @@ _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
 _CLOCK_BINS = ("< 10 ms", "< 100 ms", "< 1 s", "< 10 s", "≥ 10 s")
 
 Labels = Mapping[str, Mapping[str, str]]
+Passed = Iterable[tuple[str, str, str]]  # check, host and peer of tunnel checks that passed
 
 
 @dataclass(frozen=True)
@@ -66,8 +69,8 @@ class Cell(NamedTuple):
 
     @property
     def minority(self) -> bool:
-        """Whether most of the tunnels are in a better state."""
-        return self.number * 2 < self.total
+        """Whether it is a failure, and most of the tunnels are in a better state."""
+        return self.state != "pinged" and self.number * 2 < self.total
 
 
 @dataclass(frozen=True)
@@ -96,7 +99,7 @@ class Branch(NamedTuple):
     children: list[Branch]
 
 
-def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, fine: Iterable[tuple[str, str]] = ()) -> dict[str, Any]:
+def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, passed: Passed = ()) -> dict[str, Any]:
     """All pictures of the fleet by name. `findings` are those of PICTURE_CHECKS, including passes; they are read once."""
     by_check: dict[str, list[Finding]] = {check: [] for check in PICTURE_CHECKS}
 
@@ -107,7 +110,7 @@ def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labe
             elif finding.status != "skipped":
                 by_check[finding.check].append(finding)
 
-    measured = tunnels(probes(), fine)
+    measured = tunnels(probes(), passed)
     states = host_states(diagnosis)
     quorum = (finding.status for finding in by_check["zookeeper.quorum"] if finding.status in ("pass", "warn", "fail"))
     return {
@@ -193,17 +196,24 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
     return sorted(rows, key=badness)
 
 
-def tunnels(findings: Iterable[Finding], fine: Iterable[tuple[str, str]] = ()) -> dict[tuple[str, str], str]:
-    """The worst state that was measured from finding host to another."""
-    states = dict.fromkeys(fine, "fine")
+def tunnels(findings: Iterable[Finding], passed: Passed = ()) -> dict[tuple[str, str], str]:
+    """The state from one host to another: its worst failure, or else the best evidence that it works."""
+    failures: dict[tuple[str, str], str] = {}
+    further_passes = []
     for finding in findings:
         ends = (finding.subject.host, finding.subject.peer)
         if finding.status == "pass":
-            states.setdefault(ends, "fine")
+            further_passes.append((finding.check, *ends))
         elif finding.status in ("fail", "warn"):
             state = TUNNEL_CHECKS[finding.check] if finding.status == "fail" else "slow"
-            states[ends] = min(state, states.get(ends, state), key=TUNNEL_STATES.index)
-    return {ends: state for ends, state in states.items() if all(ends)}
+            failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
+    working: dict[tuple[str, str], str] = {}
+    for check, host, peer in chain(passed, further_passes):
+        if check in _OF_TUNNEL_PACKETS:
+            working[host, peer] = "fine"
+        else:
+            working.setdefault((host, peer), "pinged")
+    return {ends: state for ends, state in (working | failures).items() if all(ends)}
 
 
 def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | None:
@@ -230,7 +240,7 @@ def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]
     """The ends with the most faulty tunnels, as many as the matrix has rows, in natural order."""
     faults = dict.fromkeys(end_of.values(), 0)
     for (host, peer), state in states.items():
-        if state != "fine":
+        if state not in ("pinged", "fine"):
             faults[end_of[host]] += 1
             faults[end_of[peer]] += 1
     worst_first = sorted(faults, key=lambda end: (-faults[end], natural(end)))

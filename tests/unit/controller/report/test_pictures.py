@@ -187,3 +187,8 @@ def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:
     options = """--limit 'rack1:!a' -e '{"midonet_layers": ["bgp"]}' -e midonet_compute_group=nova"""
     assert as_given(given) == ("-i 'prod; reboot' --become", options)
     assert as_given({"remote_user": "{{ 6 * 7 }}", "midonet_layers": ["{% x %}"]}) == ("-i INVENTORY", "")
+
+
+def test_a_ping_is_not_a_tested_tunnel():
+    passed = [("overlay.tunnel.delivery", "a", "b"), ("underlay.ping.peer", "a", "b"), ("underlay.ping.peer", "b", "a")]
+    assert tunnels([], passed) == {("a", "b"): "fine", ("b", "a"): "pinged"}
