@@ -32,6 +32,11 @@ def label_of(check_id: str) -> str:
     return str(_checks().get(check_id, {}).get("label", check_id))
 
 
+def assertion_of(check_id: str) -> str:
+    """The sentence that the check asserts; empty for an operator's own check."""
+    return str(_checks().get(check_id, {}).get("asserts", ""))
+
+
 def is_rate(check_id: str) -> bool:
     """Whether the check measures a rate or a loss, so that one clean sample does not show that its fault is gone."""
     return bool(_checks().get(check_id, {}).get("rate"))

@@ -15,9 +15,10 @@ from typing import Any
 
 from ..commands import with_labels
 from ..texts import count, t, term
-from .check_details import label_of
+from .check_details import assertion_of, label_of
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
+_PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
 _LONGEST_NAME = 60  # columns of one name in a list
 _MOST_MARKS = 3  # combining marks that may follow each other
@@ -201,15 +202,27 @@ def why(reason: str) -> str:
     return plain(with_labels(reason))
 
 
-def checks_named(checks: Collection[str]) -> str:
-    """The label of a single check, or the number of several."""
-    return label(*checks) if len(checks) == 1 else count(len(checks), "check")
+def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
+    """A sentence about checks that could not run. One is named by what it asserts, because its label would read as an alarm."""
+    if len(checks) > 1:
+        return t("gap.not_checked", what=count(len(checks), "check"), hosts=host_names, reason=why(reason))
+    return t("gap.one_not_checked", what=_question(*checks), hosts=host_names, reason=why(reason))
+
+
+def _question(check: str) -> str:
+    """ "whether the datapath exists", or the ID of an operator's own check."""
+    first_word, space, rest = assertion_of(check).rstrip(".").partition(" ")
+    if not first_word:
+        return plain(check)
+    is_name = first_word.startswith(_PLAIN_NAMES) or first_word[1:] != first_word[1:].lower()
+    return t("gap.whether", assertion=f"{first_word if is_name else first_word.lower()}{space}{rest}")
 
 
 def perhaps_from(suspect: Mapping[str, Any]) -> str:
     """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
-    key = "cause.unlinked" if suspect["judged"] else "cause.unchecked"
-    return t(key, check=label(suspect["check"]), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
+    if not suspect["judged"]:
+        return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
+    return t("cause.unlinked", check=label(suspect["check"]), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
 
 
 def with_commands(remedy: str) -> list[tuple[str, bool]]:

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ..texts import t
 from .entries import impact_of, silent_hosts
 from .page import Page
-from .plain import checks_named, hosts, label, perhaps_from, plain, shorten, why, width_of, wrap
+from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
 from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
@@ -247,9 +247,9 @@ class _Screen(Page):
         if len(groups) == most + 1:  # one more reason takes no more room than its summary
             most += 1
         for number, group in enumerate(groups[:most]):
-            what = checks_named(group["checks"])
-            text = t("gap.not_checked", what=what, hosts=hosts(group["hosts"], 3), reason=why(group["reason"]))
-            self.put(" ?  ", text, "yellow", most=2 if number < _UNKNOWN else 1)
+            text = not_checked(group["checks"], hosts(group["hosts"], 3), group["reason"])
+            assertion_lines = int(len(group["checks"]) == 1)
+            self.put(" ?  ", text, "yellow", most=assertion_lines + (2 if number < _UNKNOWN else 1))
         omitted = groups[most:]
         if omitted:
             names = set().union(*(group["hosts"] for group in omitted))

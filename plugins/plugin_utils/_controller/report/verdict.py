@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from ..model import Finding
 from ..texts import count, t
-from .plain import checks_named, hosts, listed, natural, plain, why
+from .plain import hosts, listed, natural, not_checked, plain
 from .types import NotChecked, Outcome
 
 FAULTS: Final = "faults"
@@ -72,7 +72,7 @@ def _essential_gap(findings: Sequence[Finding], unchecked: Iterable[Finding]) ->
     text = first.reason
     if first.message != first.reason:
         checks = {finding.check for finding in unchecked if finding.reason == first.reason}
-        text = t("gap.not_checked", what=checks_named(checks), hosts=hosts(names), reason=why(first.reason))
+        text = not_checked(checks, hosts(names), first.reason)
     return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
 
 
@@ -102,8 +102,6 @@ def scope(kind: str, layers: Sequence[str], hosts_left_out: int) -> str:
     parts = []
     if kind == "smoke":
         parts.append(t("gap.smoke"))
-    if kind == "watch":
-        parts.append(t("gap.watch"))
     if layers:
         parts.append(t("gap.layers", layers=", ".join(layers)))
     if hosts_left_out:
