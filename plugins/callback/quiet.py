@@ -92,7 +92,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             return  # a run that waits prints its own lines
         if _runs(task, "collect") and self._run:
             if self._progress is None:
-                self._progress = Progress(self._run["hosts"], self._run["watch_s" if task.args.get("watch") else "deadline"])
+                watches = bool(task.args.get("watch"))
+                self._progress = Progress(self._run["hosts"], self._run["watch_s" if watches else "deadline"], watches=watches)
             self._progress.asked(host.get_name(), time.monotonic())
         elif _runs(task, "diagnose", "verdict"):
             self._run = {}

@@ -92,3 +92,9 @@ def test_a_cause_that_could_not_be_checked_does_not_end_with_0(
 ) -> None:
     changed = recheck.changes(pipeline.compare(records["outage"], records["healthy"]), watched_s)
     assert after_recheck(Verdict("healthy", False, "healthy"), changed, {})[:2] == (outcome, exceeded)
+
+
+def test_each_outage_is_a_line(records: dict[str, Record]) -> None:
+    assert pipeline.outages_so_far(records["healthy"], "zk1") == []
+    lines = [line for line in pipeline.outages_so_far(records["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]
+    assert len(set(lines)) == len(lines) >= 3

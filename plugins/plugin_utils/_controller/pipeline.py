@@ -23,12 +23,14 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ...module_utils._host.facts import SUBSYSTEMS
 from . import fleet
 from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
 from .analysis.results import certain_causes, results_by_role
 from .analysis.rules import Rules, collection_checks, limits_of, parts_of, roles, roles_of
+from .fleet import watch
 from .host_facts import facts_of
 from .model import Finding
 from .record.findings import CheckResults
@@ -47,6 +49,7 @@ __all__ = [
     "diagnose",
     "evaluate",
     "every_finding",
+    "outages_so_far",
     "parts_of",
     "plan",
     "render",
@@ -82,14 +85,14 @@ def plan(record: Record, servers: Record | None = None, prepared: Path | None = 
     facts = LoadedFacts(record, checks, prepared)
     params = {}
     certain = []
-    watch = None
+    to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
         params = fleet.plan_whole(facts.hosts)
         if record.manifest.get("watch_s"):
-            watch = fleet.plan_watch(facts.hosts)
+            to_watch = fleet.plan_watch(facts.hosts)
         if checks:
             certain = certain_causes(checks, facts, rules)
-    return Plan(params, certain, watch)
+    return Plan(params, certain, to_watch)
 
 
 def _plan_slice(record: Record, servers: Record | None, prepared: Path | None) -> Plan:
@@ -167,6 +170,11 @@ def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dic
         after.write_json("comparison.json", result)
         after.write_text("comparison.html", comparison_html(result))
     return result
+
+
+def outages_so_far(record: Record, host: str) -> list[str]:
+    """A line for each outage that a host has seen in a watch that is still running."""
+    return watch.outages(host, facts_of(record, host, skip=SUBSYSTEMS.keys() - {"watch"})["watch"] or ())
 
 
 def seconds_watched(record: Record, hosts: Iterable[str]) -> int:

@@ -24,10 +24,12 @@ from .. import pipeline
 from ..commands import CommandError, select
 from ..record.names import safe_name
 from ..record.record import AnswerState, Record, RecordError
+from ..report.plain import plain
 from ..speed.garbage import freeze_before_forking
 from ..speed.packed import LARGE_FLEET
 from ..speed.prepared import prepare
-from . import common, layers, watch
+from ..texts import t
+from . import common, display, layers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
@@ -162,6 +164,7 @@ class ActionModule(HostAction):
             return _task_result("complete", "")
         patient = {**options, "host_deadline": options["host_deadline"] + watch.CALL_S}
         end = time.monotonic() + plan["seconds"]
+        shown: set[str] = set()
         for round_number in range(watch.FIRST_ROUND, watch.FIRST_ROUND + math.ceil(plan["seconds"] / watch.CALL_S)):
             started = time.monotonic()
             seconds = min(watch.CALL_S, math.ceil(end - started))
@@ -174,10 +177,19 @@ class ActionModule(HostAction):
                 record.write_answer(host, groups, round_number, redacted.state, redacted.reason, outputs)
             except RecordError as error:
                 return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=1)
+            self._show_new_outages(record, host, shown)
             if not options["replay"]:  # after a call that failed at once, try again when it would have ended
                 time.sleep(max(0, started + seconds - time.monotonic()))
         entry = record.host(host)
         return _task_result(entry.state, entry.reason, asked=1, answered=int(entry.state == "complete"))
+
+    def _show_new_outages(self, record: Record, host: str, shown: set[str]) -> None:
+        """Print the host's outages that are not in `shown`, and add them to it."""
+        with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; the watch must go on
+            for outage in pipeline.outages_so_far(record, host):
+                if outage not in shown:
+                    shown.add(outage)
+                    self.say(f"{display.erase_line()}{t('word.watch'):<7} {plain(outage)}")
 
     def _choose_commands(
         self, arguments: Mapping[str, Any], options: Mapping[str, Any], groups: list[str], round_number: int, params: Mapping[str, Any]
@@ -232,8 +244,6 @@ def _prepare_facts(record: Record, host: str, groups: list[str], round_number: i
 
 def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
-    if kind == "watch":
-        return without_java(commands)
     changes_by_id = _ADAPTED.get(kind)
     if not changes_by_id:
         return commands
@@ -243,12 +253,6 @@ def adapt_to_playbook(commands: list[Command], kind: str) -> list[Command]:
         if changes is not None:
             adapted.append(replace(command, **changes))
     return sorted(adapted, key=lambda command: command.id != "overlay.path")
-
-
-def without_java(commands: list[Command]) -> list[Command]:
-    """The commands that start no JVM, and do not depend on one that does."""
-    left_out = {command.id for command in commands if command.java}
-    return [command for command in commands if left_out.isdisjoint((command.id, command.after))]
 
 
 def spare_the_api(commands: list[Command], listing: Output | None) -> tuple[list[Command], list[Output]]:

@@ -16,7 +16,10 @@ from typing import Any
 
 from ansible.utils import color
 
+from .progress import ERASE_LINE
+
 _WIDTH = shutil.get_terminal_size((100, 24)).columns
+_IS_TERMINAL = os.isatty(1) and os.environ.get("TERM") != "dumb"
 _COLOURED = bool(color.ANSIBLE_COLOR)
 
 # The range of readable widths.
@@ -27,6 +30,11 @@ _WIDEST = 160
 def width() -> int:
     """Columns to print on."""
     return max(_NARROWEST, min(_WIDTH, _WIDEST))
+
+
+def erase_line() -> str:
+    """What a worker prints first, so that its line replaces the progress counter."""
+    return ERASE_LINE if _IS_TERMINAL else ""
 
 
 def coloured(setting: str) -> bool:

@@ -13,11 +13,12 @@ import time
 from ..report.plain import plain
 from ..texts import t
 
-_ERASE = "\r\x1b[K"
+ERASE_LINE = "\r\x1b[K"
 _HOSTS_NAMED = 3
 # Seconds between two updates.
 _TERMINAL_S = 0.2
 _LOG_S = 10.0
+_WATCH_LOG_S = 60.0
 
 
 class Progress:
@@ -26,8 +27,10 @@ class Progress:
     Its thread writes to the file descriptor directly: Ansible forks its workers meanwhile, and they must not inherit a held lock.
     """
 
-    def __init__(self, hosts: int, deadline_s: float, output: int = 1) -> None:
+    def __init__(self, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
+        """watches: the hosts answer only at the end, so that the line says who is being watched, and comes less often in a log."""
         self._hosts = hosts
+        self._watches = watches
         self._deadline_s = deadline_s
         self._output = output
         self._terminal = os.isatty(output) and os.environ.get("TERM") != "dumb"
@@ -51,20 +54,23 @@ class Progress:
     def line(self, now: float) -> str:
         """ "812 of 1,000 answered, waiting for compute7, compute8, 21 s left". The time is known once the last host has been asked."""
         waiting = dict(self._waiting)  # a copy, because the main thread changes it
-        parts = [t("progress.answered", n=self._answered, hosts=self._hosts)]
-        if waiting:
-            names = list(waiting)
-            parts.append(t("progress.waiting", hosts=", ".join(names[:_HOSTS_NAMED]), more=len(names[_HOSTS_NAMED:])))
-            all_asked = self._done + len(waiting) >= self._hosts
-            if all_asked:
-                last_deadline = max(waiting.values()) + self._deadline_s
-                parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
+        parts = [t("progress.watching", n=len(waiting))] if self._watches else self._answers(list(waiting))
+        all_asked = self._done + len(waiting) >= self._hosts
+        if waiting and (all_asked or self._watches):
+            last_deadline = max(waiting.values()) + self._deadline_s
+            parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
         return plain(", ".join(parts))
+
+    def _answers(self, missing: list[str]) -> list[str]:
+        parts = [t("progress.answered", n=self._answered, hosts=self._hosts)]
+        if missing:
+            parts.append(t("progress.waiting", hosts=", ".join(missing[:_HOSTS_NAMED]), more=len(missing[_HOSTS_NAMED:])))
+        return parts
 
     def erase(self) -> None:
         """Make room for another line."""
         if self._terminal:
-            self._write(_ERASE)
+            self._write(ERASE_LINE)
 
     def stop(self) -> None:
         """Remove the counter for good."""
@@ -73,12 +79,13 @@ class Progress:
         self.erase()
 
     def _run(self) -> None:
-        interval_s = _TERMINAL_S if self._terminal else _LOG_S
+        log_interval_s = _WATCH_LOG_S if self._watches else _LOG_S
+        interval_s = _TERMINAL_S if self._terminal else log_interval_s
         while not self._stopped.wait(interval_s):
             line = self.line(time.monotonic())
             if self._terminal:
                 columns = shutil.get_terminal_size().columns
-                self._write(_ERASE + line[: columns - 1])
+                self._write(ERASE_LINE + line[: columns - 1])
             else:
                 self._write(line + "\n")
 

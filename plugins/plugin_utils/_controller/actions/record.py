@@ -191,7 +191,7 @@ class ActionModule(FleetAction):
                 "watch_s": watch_s,
             }
         )
-        if record.manifest.get("kind") == "watch":  # unlike a watch, a recheck runs all commands
+        if record.manifest.get("kind") == "watch":  # a recheck decides for itself whether to watch
             record.update_manifest({"kind": "troubleshoot"})
         commands = common.commands_of_run(settings.options)
         planned = [record.manifest["hosts"][host] for host in hosts]

@@ -94,6 +94,13 @@ def build(fleet: Fleet) -> Lists:
     return {"watched": (entries, about(evidence=[COMMAND]))}
 
 
+def outages(host: str, all_series: Iterable[Series]) -> list[str]:
+    """A line for the beginning of each outage that one host has seen, oldest first. It stays the same while the outage lasts."""
+    tracks = [_Track(host, "", series) for series in all_series]
+    beginnings = sorted((episode["start_s"], track.label, episode["state"]) for track in tracks for episode in track.outages)
+    return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
+
+
 def _watch_failed(host: Host) -> bool:
     return host.state("watch") == "unknown" and "watch" in host.about
 

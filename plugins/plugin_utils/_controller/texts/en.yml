@@ -105,6 +105,7 @@ progress:
   asking: asking
   deadline: at most {seconds} s per host in each round
   round: collect {n}
+  watching: watching {n:host}
   answered: "{n} of {hosts} answered"
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
@@ -119,9 +120,7 @@ cause:
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   differs: "{host} stands out: {difference}"
-  unchecked:
-    - "may be a symptom of {check} on {hosts}, which was not checked: {reason}"
-    - "may be a symptom of {check}, which was not checked: {reason}"
+  unchecked: "may be a symptom of something {gap}"
   unlinked:
     - "may be a symptom of {check} on {hosts} ({reason}), but the evidence to link them is missing"
     - "may be a symptom of {check} ({reason}), but the evidence to link them is missing"
@@ -197,6 +196,8 @@ verdict:
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
+  one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
+  whether: whether {assertion}
   silent: "{n:host} did not answer: {hosts}"
   silent_fix: restore access and run again
   root: "{n:check needs} root on {hosts}"
@@ -208,7 +209,6 @@ gap:
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
-  watch: nodetool not run
   smoke: traffic between hosts not tested
   layers: only {layers}
   limit: "{n:host} left out by --limit"
@@ -254,6 +254,7 @@ watch:
     - "{length} at irregular intervals ({times} times in {watched} s, first at {first})"
   meanwhile: ["; at the same moments: {things} and {more} more", "; at the same moments: {things}", ""]
   timeline: Timeline (UTC)
+  outage: "{time}  {thing}: {state}"
 
 watched:
   host: all pings of {host}
@@ -334,7 +335,7 @@ picture:
   not_measured: not measured
 
 host: {cause: at fault, silent: no answer, affected: affected, warning: warning, partial: partly checked, fine: nothing found}
-tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, fine: reachable, untested: not tested}
+tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: only pings tested, fine: tunnel packets arrived, untested: not tested}
 
 trace:
   title: Trace
