@@ -18,6 +18,7 @@ from simulator.model import Agent, Conversation, Fleet, Host, Link, Route, drawn
 
 Outcome = Literal["open", "refused", "timeout", "unreachable"]
 
+_NEVER_CONNECTED = "Session 0x0 for server null, unexpected error, closing socket connection and attempting reconnect"
 _RESTART_EVERY = 32  # seconds from one start of an agent without ZooKeeper to the next
 _EXIT_WITHOUT_ZOOKEEPER = 29
 _SESSION_AFTER = 10  # seconds from the start of an agent to its session
@@ -445,8 +446,12 @@ def _restart_loop(host: Host, status: int, logger: str, message: str, age: int) 
     ends = range(age - 30, 1, -_RESTART_EVERY)
     agent.restarts += [(ago, status) for ago in ends]
     agent.log += [(ago, "ERROR", logger, message) for ago in ends]
-    agent.events += [(ago - 1, "INFO", "Service", "START Service started.") for ago in ends]
     agent.uptime_s = ends[-1] if ends else agent.uptime_s
+    if status != _EXIT_WITHOUT_ZOOKEEPER:
+        agent.events += [(ago - 1, "INFO", "Service", "START Service started.") for ago in ends]
+    elif ends:
+        # Like a real agent (tests/recorded/agent-2015.06), it does not finish starting without ZooKeeper.
+        agent.log.append((1, "WARN", "ClientCnxn", _NEVER_CONNECTED))
 
 
 def _unresolved(found: World, host: Host) -> None:

@@ -19,7 +19,7 @@ _WHAT_TO_SET = (
     "Source an administrator's openrc file (OS_*), or set OS_CLOUD to an entry of clouds.yaml, OS_TOKEN to a Keystone token, or "
     "MIDO_USER, MIDO_PASSWORD and MIDO_PROJECT_ID"
 )
-_NEEDS_ADMIN = "its user needs the admin role in its project, and the API must reach Keystone"
+_WHY_REFUSED = "its user needs the admin role in its project, or it has expired, or the API cannot reach Keystone"
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ def read_as_administrator(client: Client, settings: Settings, read: Callable[[],
         try:
             return read()
         except Refused:
-            refusals.append(f"{client.url} refused {login.name}: {_NEEDS_ADMIN}")
+            refusals.append(f"{client.url} refused {login.name}: {_WHY_REFUSED}")
     client.token = ""
     try:
         return read()
@@ -100,7 +100,7 @@ def _keystone_token(settings: Settings) -> str:
     except HttpError as error:
         raise Refused(f"Keystone answered {error.http_status}: check the user, password and project, and the domains of both") from None
     except Exception as error:  # the text of an error may quote a password, so only its type is shown
-        raise Refused(f"the login at Keystone failed ({type(error).__name__}): check OS_AUTH_URL, or clouds.yaml") from None
+        raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
 
 
 def _choose_cloud(wanted: str, known: list[str]) -> str:
