@@ -170,6 +170,10 @@ bench-linear: .venv/.lint ## check that every parser takes linear time and memor
 live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces
 	@tools/live.sh .venv
 
+.PHONY: live-tools
+live-tools: .venv/.lint ## run the opt-in tools as root, through sudo and through su, kill them half-way, and compare the hosts (root; 25 minutes)
+	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/tools $(ARGS)
+
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
 	@if [ -x /usr/bin/linux.uml ]; then $(MAKE) .cache/kernel-tools; fi
 	.venv/bin/python -m pytest -rs tests/kernel $(ARGS)

@@ -9,5 +9,9 @@
   ansible.builtin.import_playbook: _find.yml
   vars: {midonet_run_kind: locate}
 
+- name: See whether the timer of the debug logging is running
+  ansible.builtin.import_playbook: _tools.yml
+  vars: {midonet_run_undo: true}
+
 - name: Show where it is
   ansible.builtin.import_playbook: _path.yml

@@ -450,6 +450,33 @@ checks:
     remedy: "If it is no longer needed, disable it: `midonet-cli -e tracerequest {key} set enabled false`."
     proof: {module: topology_info, group: api}
 
+  - id: agent.tools.left
+    label: opt-in tools not undone
+    asserts: The opt-in tools of earlier runs were undone.
+    layer: simulation
+    groups: [compute, gateway]
+    subjects: facts.files.leftovers
+    subject: {kind: file, name: directory}
+    none_reason: no earlier run has left anything
+    warns_when: known(directory)
+    message:
+      - when: tool == 'debug'
+        text: "an earlier run switched on debug logging on {host} {age_s:duration} ago, and no timer will switch it off ({directory})"
+      - when: tool == 'mm_trace'
+        text: "an earlier run added a tracer to the agent on {host} {age_s:duration} ago, and no timer will remove it ({directory})"
+      - when: tool == 'capture'
+        text: "an earlier run left a packet capture on {host} {age_s:duration} ago ({directory})"
+      - when: tool == 'probe'
+        text: "an earlier run left a probe on {host} {age_s:duration} ago ({directory})"
+      - "an earlier run left {directory} on {host}"
+    remedy:
+      - when: has_undo_script
+        text: Run `sh {directory}/undo` on {host}, as root. It undoes the change, ends the tool's processes and removes its files.
+      - >-
+        {directory} has no undo script. On {host}, look for a tracer with `mm-trace list`, for DEBUG with `mn-conf get -h local agent.loggers.root`,
+        and for processes that still run in that directory. Then remove it.
+    proof: {run: 'ls -ld {name}', output: agent.files, line: midonet-undo}
+
   - id: agent.log.errors
     label: agent log errors
     asserts: The agent has logged no recent errors, and repeats no warning.

@@ -59,8 +59,8 @@ commands:
     redact: table
 
   - id: vm.undo
-    label: the read-out of captures, tracers and probes
-    describes: After midonet_capture, midonet_mm_trace or midonet_probe only. Prints their results and has their timers undo them at once.
+    label: the read-out of the opt-in tools
+    describes: After the opt-in tools only. Prints their results, undoes all but the debug logging at once, and lists what is left.
     groups: [compute, gateway]
     effect: changes
     needs: [tool_run]

@@ -22,4 +22,10 @@ for file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midon
   /var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do
   [ ! -e "$file" ] || set -- "$@" "$file"
 done
+# What the opt-in tools of earlier runs left: the script that undoes each, or else its directory.
+for place in /var/run/midonet-undo.*; do
+  ! has_timer "$place" || continue
+  [ ! -s "$place/undo" ] || place=$place/undo
+  [ ! -e "$place" ] || set -- "$@" "$place"
+done
 [ $# -eq 0 ] || stat -L -c '%Y %s %a %U %n' "$@"

@@ -30,6 +30,9 @@ pair() {
   printf ' or ((%s) and (%s)%s)))' "$(among $(($1 + 12)) $3)" "$(among $(($1 + 16)) $2)" "$from_port"
   printf ' or (ip[%s] = 1 and (ip[%s] = 3 or ip[%s] = 11) and (%s))' $(($1 + 9)) $(($1 + 20)) $(($1 + 20)) "$(among $(($1 + 44)) $3)"
 }
+# tcpdump has no time limit of its own.
+limit=
+! timeout 5 true 2>/dev/null || limit='timeout 60'
 work=
 for point in $capture_points; do
   link=${point#*:}
@@ -50,7 +53,7 @@ for point in $capture_points; do
       ;;
   esac
   # Through a pipe: AppArmor lets tcpdump write only to some files.
-  work="$work tcpdump -i '$link' -p -n -q -e -tt -x -l -s 112 -c 1000 '$filter' 2>&1 | cat >'$point' &"
+  work="$work $limit tcpdump -i '$link' -p -n -q -e -tt -x -l -s 112 -c 1000 '$filter' 2>&1 | cat >'$point' &"
 done
 directory=/var/run/midonet-undo.$tool_run.capture
 undo_later "$directory" 60 : "$work" || exit

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Send Ethernet frames twice a second until killed. Arguments: pairs of an interface and a frame in hexadecimal.
+"""Send Ethernet frames twice a second for a minute. Arguments: pairs of an interface and a frame in hexadecimal.
 
 Runs on Python 2.7 and 3. probe.sh puts the code in single quotes, so it must not contain any.
 """
@@ -8,14 +8,18 @@ Runs on Python 2.7 and 3. probe.sh puts the code in single quotes, so it must no
 from __future__ import absolute_import, division, print_function
 
 import binascii
+import signal
 import socket
 import sys
 import time
 
 IPV4 = 0x0800
+LIMIT_S = 60
 
 
 def main():
+    signal.signal(signal.SIGALRM, signal.SIG_DFL)
+    signal.alarm(LIMIT_S)
     raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
     raw.setblocking(False)
     while True:

@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# vm.undo: After midonet_capture, midonet_mm_trace or midonet_probe only. Prints their results and has their timers undo them at once.
+# vm.undo: After the opt-in tools only. Prints their results, undoes all but the debug logging at once, and lists what is left.
 #
 # shellcheck disable=SC2034  # some variables are read by other parts of the script, or only fill a position
 # shellcheck disable=SC2035  # the file names start with a letter
@@ -23,8 +23,26 @@ for directory in "/var/run/midonet-undo.$tool_run".*; do
   : >stop
 done
 cd /
+# What earlier runs left goes too.
+for directory in /var/run/midonet-undo.*; do
+  undo_abandoned "$directory"
+done
+is_undoing() {
+  for directory in "/var/run/midonet-undo.$tool_run".*; do
+    ! has_timer "$directory" || return 0
+  done
+  return 1
+}
 for second in 1 2 3 4 5 6 7 8 9 10 11 12; do
-  set -- "/var/run/midonet-undo.$tool_run".*
-  [ -e "$1" ] || { section undone; exit; }
+  is_undoing || break
   sleep 1
 done
+section left
+for directory in "/var/run/midonet-undo.$tool_run".* /var/run/midonet-undo.debug; do
+  if has_timer "$directory"
+  then echo "timer $directory"
+  elif [ -e "$directory" ]
+  then echo "abandoned $directory"
+  fi
+done
+section end

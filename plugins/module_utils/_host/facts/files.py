@@ -39,11 +39,19 @@ class NeededFile(TypedDict):
     exists: Annotated[bool | None, "It exists; null if a directory is not readable."]
 
 
+class Leftover(TypedDict):
+    directory: Annotated[str, "The tool's directory."]
+    tool: Annotated[str, "The tool: debug, mm_trace, capture or probe."]
+    has_undo_script: Annotated[bool, "The directory holds the script that undoes the tool."]
+    age_s: Annotated[int | None, "Time since the tool was started, in seconds."]
+
+
 class Files(TypedDict):
     """Configuration and log files of MidoNet and its dependencies."""
 
     found: Annotated[list[File], "The files that exist."]
     needed: Annotated[list[NeededFile], "Configuration files required by this host's services."]
+    leftovers: Annotated[list[Leftover], "Opt-in tools of earlier runs that were not undone, and have no timer."]
 
 
 class _Requirement(NamedTuple):
@@ -67,6 +75,8 @@ _LOCATIONS = {
     "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/",
     "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
 }
+# /var/run/midonet-undo.RUN.TOOL, or its undo script; debug has no RUN.
+_LEFTOVER = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<script>/undo)?")
 _REQUIREMENTS = (
     _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
     _Requirement("agent", ("midolman-env.sh",), groups=("compute", "gateway")),
@@ -84,10 +94,21 @@ def build(evidence: Evidence) -> Files:
     for line in errors.splitlines():
         if line.strip():
             evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
-    files = [_file(status, listing["now_s"]) for status in listing["files"]]
+    listed = [_file(status, listing["now_s"]) for status in listing["files"]]
+    files = [file for file in listed if not _LEFTOVER.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
     list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
-    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete))
+    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), leftovers=_leftovers(listed))
+
+
+def _leftovers(files: List[File]) -> List[Leftover]:
+    leftovers = []
+    for file in files:
+        match = _LEFTOVER.fullmatch(file["path"])
+        if match:
+            has_script = bool(match["script"])
+            leftovers.append(Leftover(directory=match["directory"], tool=match["tool"], has_undo_script=has_script, age_s=file["age_s"]))
+    return leftovers
 
 
 def _file(status: file_status.File, now: Optional[int]) -> File:

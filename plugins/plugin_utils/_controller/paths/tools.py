@@ -8,7 +8,7 @@ import ipaddress
 import re
 import struct
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 from typing import Any, NamedTuple
@@ -34,6 +34,13 @@ class Task(NamedTuple):
     command: str
     params: dict[str, Any]
     does: str
+
+
+class _Leftover(NamedTuple):
+    """A tool that was still in place at the end of the read-out."""
+
+    directory: str
+    has_timer: bool  # seen running, in a later call than the one that armed it
 
 
 @dataclass
@@ -193,11 +200,12 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End], names: 
     parts = dict(zip(pieces[1::2], pieces[2::2], strict=True))
     started = {item.removeprefix("vm."): output for (item, number), output in sorted(outputs.items()) if number == START}
     results = Results(captured="capture" in started, probed="probe" in started)
+    left = _leftovers(parts, started)
     for tool, output in started.items():
         if output.state != "ok":
             lines = [t("tool.not_started", why=_first_error(output))]
         elif tool == "debug":
-            lines = [t("tool.debugging")]
+            lines = [_debugging(left)]
         elif tool not in parts:
             lines = [t("tool.no_result")]
         elif tool == "capture":
@@ -207,9 +215,40 @@ def read(outputs: Mapping[tuple[str, int], Output], ends: Sequence[End], names: 
         else:
             lines = [_probed(parts[tool].strip())]
         results.lines += [(tool, line) for line in lines]
-    if started.keys() - {"debug"}:
-        results.lines.append(("undo", t("tool.undone") if "undone" in parts else t("tool.not_undone")))
+    results.lines += [("undo", line) for line in _undo_lines(left, started)]
     return results
+
+
+def _leftovers(parts: Mapping[str, str], started: Collection[str]) -> dict[str, _Leftover] | None:
+    """By tool, what the read-out found still in place. None if it did not get that far."""
+    if "end" not in parts:
+        # Older records only confirm that the other tools were undone.
+        return {} if "undone" in parts and "debug" not in started else None
+    lines = re.findall(r"^(timer|abandoned) (\S+\.(\w+))$", parts.get("left", ""), flags=re.MULTILINE)
+    return {tool: _Leftover(directory, state == "timer") for state, directory, tool in lines if tool in started}
+
+
+def _debugging(left: Mapping[str, _Leftover] | None) -> str:
+    if left is None:
+        return t("tool.debug_set")
+    if "debug" not in left:
+        return t("tool.debug_ended")
+    return t("tool.debugging" if left["debug"].has_timer else "tool.debug_set")
+
+
+def _undo_lines(left: Mapping[str, _Leftover] | None, started: Collection[str]) -> list[str]:
+    """How the undo went. Debug logging is meant to outlast the run, so it only gets a line if its timer was not seen."""
+    if left is None:
+        return [t("tool.not_undone")] if started else []
+    lines = []
+    for tool, leftover in left.items():
+        if not leftover.has_timer:
+            lines.append(t("tool.abandoned", tool=tool, directory=leftover.directory))
+        elif tool != "debug":
+            lines.append(t("tool.undoing", tool=tool))
+    if not lines and set(started) - {"debug"}:
+        return [t("tool.undone")]
+    return lines
 
 
 def _first_error(output: Output) -> str:

@@ -713,11 +713,15 @@ tool:
   tunnel: the tunnel interface
   not_started: 'failed to start: {why}'
   debugging: 'the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop'
+  debug_ended: 'the log level is already restored: the time was up, or the timer had been killed'
+  debug_set: the log level was set to DEBUG
   no_result: 'no result: the host did not answer, or the 60 s had passed'
   failed: 'failed: {why}'
   sent: sent
   undone: done
-  not_undone: 'not confirmed: left to the timers in /var/run/midonet-undo.*'
+  undoing: '{tool} is not undone yet; its timer is running and will finish that'
+  abandoned: '{tool} could not be undone: run `sh {directory}/undo` on this host'
+  not_undone: 'not confirmed, and no timer was seen: run troubleshoot, which names whatever is left'
   packets: '{n} from {a} to {b}'
   not_simulated: 'no packet was simulated: packets that match an installed flow don''t reach the agent, so open a new connection'
   simulated: 'packets simulated: {n}'

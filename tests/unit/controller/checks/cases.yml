@@ -356,6 +356,10 @@
 - {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", name: ping, expect: pass, note: switched off, regex: ['(TraceRequest-v1\+json\s+)\[\]', '\1[{"id": "7b01c3c4-0d5e-4f60-8171-8293a4b5c6d7", "name": "ping", "deviceType": "PORT", "deviceId": "11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000", "creationTimestampMs": 1795230847000, "enabled": false}]']}
 - {check: agent.trace.left_on, host: a1, item: topology.rest, at: "", expect: unknown, says: topology.rest}
 
+- {check: agent.tools.left, host: c1, item: agent.files, expect: warn, says: switched on debug logging, append: "1795313247 512 600 root /var/run/midonet-undo.debug/undo\n"}
+- {check: agent.tools.left, host: c1, item: agent.files, expect: warn, says: added a tracer, append: "1795313247 60 700 root /var/run/midonet-undo.r1.mm_trace\n"}
+- {check: agent.tools.left, host: c1, item: agent.files, expect: unknown}
+
 - {check: agent.log.errors, host: c1, item: agent.log, expect: warn,
    replace: ["+0900\n", "+0900\n2026.11.22 12:12:25.123 ERROR [main] o.m.Something - something went wrong\n"]}
 - {check: agent.log.errors, host: c1, item: agent.log, expect: pass, note: survived,

@@ -115,7 +115,7 @@ def follow(*arguments: Any, **options: Any) -> paths.Path:
 
 
 def results(tool: str, text: str) -> paths.tools.Results:
-    outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### undone\n")}
+    outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### left\n### end\n")}
     return paths.tools.read(outputs, [end for end, _host in both(topology())], paths.names_by_id(topology()))
 
 

@@ -28,9 +28,9 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
     (directory / "tunnel:172.16.2.44").write_text("tcpdump: data link type LINUX_SLL2\n" + (RECORDED / "tunnel.txt").read_text())
     text = UNDO.commands["any"].replace("/var/run", str(tmp_path)).replace("sleep 1", ":")
     output = Run([replace(UNDO, commands={"any": text})], shell, params={"tool_run": "r1"}).outputs["vm.undo"]
-    captures, errors = packets.read(output.stdout)
+    captures, errors = packets.read(output.stdout.partition("### left")[0])
     tap, tunnel = captures["from:tap0"], captures["tunnel:172.16.2.44"]
-    assert (errors, output.stderr, tap.full, tunnel.full, (directory / "stop").exists()) == ({}, "", False, True, True)
+    assert (errors, output.stderr, tap.full, tunnel.full, directory.exists()) == ({}, "", False, True, False)
 
     sent = [one for one in tap.packets if one.source == "10.0.0.41" and one.protocol != packets.ARP]
     assert [(one.protocol, one.size, one.ports[1]) for one in sent] == [

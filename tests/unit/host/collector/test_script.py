@@ -6,6 +6,7 @@ import contextlib
 import os
 import pty
 import shutil
+import signal
 import socket
 import subprocess
 import threading
@@ -576,6 +577,31 @@ def test_a_reader_that_goes_away_ends_everything(shell):
     process.stdout.close()
     process.wait(timeout=20)
     end = time.monotonic() + 3
+    while processes_with(key) and time.monotonic() < end:
+        time.sleep(0.1)
+    assert processes_with(key) == []
+
+
+def test_a_guarded_command_takes_its_children_along(shell):
+    # Like mm-dpctl, the wrapper does not exec its program, which would keep the pipe open.
+    wrapper = """c_guarded 1 sh -c '(trap "" TERM; sleep 351); :' | cat; echo went on"""
+    run = Run([item("wrapper", wrapper, timeout_s=15)], shell)
+    assert (run.outputs["wrapper"].state, run.outputs["wrapper"].stdout) == ("ok", "went on\n")
+
+
+@pytest.mark.parametrize("cut", [lambda pid: os.killpg(pid, signal.SIGHUP), lambda pid: os.kill(pid, signal.SIGKILL)], ids=["hangup", "killed"])
+def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, cut, tmp_path):
+    nonce = os.urandom(16).hex()
+    key = script.process_key(nonce)
+    text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; sleep 361; :", timeout_s=2)], nonce, 30)
+    environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
+    with subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:
+        process.stdin.write(text.encode())
+        process.stdin.close()
+        while not (tmp_path / "begun").exists() and process.poll() is None:
+            time.sleep(0.05)
+        cut(process.pid)
+    end = time.monotonic() + 15
     while processes_with(key) and time.monotonic() < end:
         time.sleep(0.1)
     assert processes_with(key) == []

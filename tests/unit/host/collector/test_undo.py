@@ -4,23 +4,96 @@
 
 from __future__ import annotations
 
+import os
+import signal
+import subprocess
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from support import Run, item, processes_with
+from support import Run, available_shells, item, processes_with
+
+
+def eventually(condition: Callable[[], object]) -> bool:
+    deadline = time.monotonic() + 30
+    while not condition() and time.monotonic() < deadline:
+        time.sleep(0.1)
+    return bool(condition())
+
+
+class Tool:
+    """A tool whose undo adds a line to the file "undone"."""
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.lock = path / "lock"
+
+    def arm(self, seconds: int = 600, undo: str = "echo >>../undone", then: str = ":", **more: object) -> Run:
+        command = f"undo_later {self.lock} {seconds} '{undo}' 'sleep 600' && {then}"
+        return Run([item("arm", command)], env={"TIMER_OF": str(self.path)}, **more)
+
+    def has_timer(self) -> bool:
+        return Run([item("look", f"has_timer {self.lock}")]).outputs["look"].exit_code == 0
+
+    def kill_timer(self) -> None:
+        os.killpg(int((self.lock / "timer").read_text()), signal.SIGKILL)
+
+    def is_undone(self, times: int = 1) -> bool:
+        is_gone = eventually(lambda: not processes_with(f"TIMER_OF={self.path}"))
+        return is_gone and not self.lock.exists() and (self.path / "undone").read_text() == "\n" * times
+
+
+@pytest.fixture
+def tool(tmp_path: Path) -> Iterator[Tool]:
+    yield Tool(tmp_path)
+    subprocess.run(["sh", tmp_path / "lock/undo"], capture_output=True, check=False)
 
 
 @pytest.mark.parametrize("seconds", [1, 600], ids=["expired", "stopped"])
-def test_the_timer_survives_a_killed_command(seconds: int, tmp_path: Path) -> None:
-    command = f"undo_later {tmp_path}/lock {seconds} 'touch ../undone' 'sleep 600' && sh -c 'kill -9 $PPID'"
-    Run([item("change", command)], env={"TIMER_OF": str(tmp_path)})
+def test_the_timer_survives_a_killed_command(seconds: int, tool: Tool) -> None:
+    tool.arm(seconds, then="sh -c 'kill -9 $PPID'")
     if seconds > 1:
-        assert not (tmp_path / "undone").exists()
-        assert "could not be armed" in Run([item("again", command)]).outputs["again"].stderr
-        (tmp_path / "lock/stop").touch()
-    deadline = time.monotonic() + 60
-    while processes_with(f"TIMER_OF={tmp_path}") and time.monotonic() < deadline:
-        time.sleep(0.1)
-    assert not processes_with(f"TIMER_OF={tmp_path}")
-    assert [path.name for path in tmp_path.iterdir()] == ["undone"]
+        assert "could not be armed" in tool.arm().outputs["arm"].stderr
+        assert not (tool.path / "undone").exists()
+        (tool.lock / "stop").touch()
+    assert tool.is_undone()
+
+
+@pytest.mark.parametrize("shell", available_shells())
+def test_a_copy_of_the_mark_is_not_the_mark(shell: str, tool: Tool) -> None:
+    # sudo exports its command line, which sets the mark.
+    copies = 'export SUDO_COMMAND="/bin/sh -c MIDONET_COLLECTOR=$MIDONET_COLLECTOR /bin/sh -s"\n'
+    copies += 'export OLD_MIDONET_COLLECTOR=$MIDONET_COLLECTOR SAVED="\n$(env)\n"\n'
+    tool.arm(shell=shell, prefix=copies)
+    assert tool.has_timer()
+
+
+def test_the_tool_ends_without_its_timer(tool: Tool) -> None:
+    Run([item("arm", f"undo_later {tool.lock} 1 'echo >>../undone' 'sleep 600' && kill -9 $(cat {tool.lock}/timer)")])
+    assert not tool.has_timer()
+    assert eventually(lambda: not tool.lock.exists())
+    assert tool.is_undone()
+
+
+def test_the_next_run_undoes_a_tool_that_lost_its_timer(tool: Tool) -> None:
+    tool.arm()
+    tool.kill_timer()
+    assert tool.arm().outputs["arm"].state == "ok"
+    assert (tool.path / "undone").exists()
+    subprocess.run(["sh", tool.lock / "undo"], check=True)
+    assert tool.is_undone(times=2)
+
+
+def test_a_lock_with_the_pid_of_another_process_is_stale(tool: Tool) -> None:
+    tool.lock.mkdir()
+    (tool.lock / "timer").write_text(f"{os.getpid()}\n")
+    assert tool.arm().outputs["arm"].state == "ok"
+
+
+def test_a_timer_that_cannot_undo_no_longer_counts(tool: Tool) -> None:
+    tool.arm(seconds=1, undo="[ -e ../possible ] && echo >>../undone")
+    assert eventually(lambda: not tool.has_timer())
+    (tool.path / "possible").touch()
+    subprocess.run(["sh", tool.lock / "undo"], check=True)
+    assert tool.is_undone()

@@ -171,6 +171,10 @@ c_ticker() {
 #   e LANE              the command ended    t                     a second passed    q            all is over
 c_keeper() {
   exec >/dev/null 3>&-
+  # When the connection is cut, the keeper must be the last to go: it survives the signals, and is never its own victim.
+  trap '' HUP TERM
+  read -r c_pid c_rest </proc/self/stat
+  before="$before/proc/$c_pid "
   limit_a='' limit_b=''
   while read -r event a b c; do
     case $event in
@@ -211,8 +215,40 @@ c_watch() {
 }
 
 # c_find NUMBER WORKER: victims = the worker with all its descendants, and every orphan that carries the command's mark in its environment.
-# Only processes are looked at which did not exist when the collector began.
 c_find() {
+  c_scan
+  c_grow " $$ "
+  tree=$grown
+  victims=' '
+  case "$news " in *" $2 "*) victims=" $2 " ;; esac
+  for process in $news; do
+    case $tree in *" $process "*) continue ;; esac
+    c_environment "$process"
+    # A subshell shows the environment that its shell started with, where the mark has no number.
+    case $variables in
+      *"${nl}MIDONET_COLLECTOR=$key/"$1/* | *"${nl}MIDONET_COLLECTOR=$key/$nl"*) victims="$victims$process " ;;
+    esac
+  done
+  c_grow "$victims"
+  victims=${grown# }
+}
+
+# c_environment PID: variables = its environment with a newline around each variable, or empty if the key is nowhere in it. Only the
+# variable itself is the mark: others may hold a copy, as SUDO_COMMAND does. "read" drops the NULs between them, so this takes a fork.
+c_environment() {
+  variables=
+  while IFS= read -r line || [ -n "$line" ]; do
+    case $line in *"$key"*)
+      variables=$nl$(tr '\n\000' ' \n' <"/proc/$1/environ")$nl
+      break
+      ;;
+    esac
+    line=
+  done <"/proc/$1/environ"
+}
+
+# c_scan: news = the processes that did not exist when the collector began, and parent_PID = the parent of each.
+c_scan() {
   news=
   for process in /proc/[0-9]*; do
     case $before in *" $process "*) continue ;; esac
@@ -226,24 +262,6 @@ c_find() {
     eval "parent_${process#/proc/}=$line"
     news="$news ${process#/proc/}"
   done
-  c_grow " $$ "
-  tree=$grown
-  victims=' '
-  case "$news " in *" $2 "*) victims=" $2 " ;; esac
-  for process in $news; do
-    case $tree in *" $process "*) continue ;; esac
-    while IFS= read -r line || [ -n "$line" ]; do
-      case $line in
-        *"MIDONET_COLLECTOR=$key/"$1/*) victims="$victims$process " ;;
-        *"MIDONET_COLLECTOR=$key/"[0-9]*) ;;
-        *"MIDONET_COLLECTOR=$key/"*) victims="$victims$process " ;;
-        *) line=; continue ;;
-      esac
-      break
-    done <"/proc/$process/environ"
-  done
-  c_grow "$victims"
-  victims=${grown# }
 }
 
 # c_grow " PID PID ": grown = these and all their descendants.

@@ -8,7 +8,8 @@
 # shellcheck disable=SC2086  # lists of words are split on purpose
 
 #:: c_guarded
-# c_guarded SECONDS COMMAND…: run a command with a timeout (exit code 143). Standard input is passed through.
+# c_guarded SECONDS COMMAND…: run a command, and end it with all its descendants after a timeout (exit code 143). Standard input is passed
+# through.
 c_guarded() {
   exec 4<&0
   c_seconds=$1
@@ -20,7 +21,8 @@ c_guarded() {
     trap 'kill $!; exit' TERM
     sleep "$c_seconds" &
     wait $!
-    kill "$c_child"
+    trap '' TERM
+    c_end_family "$c_child"
   ) &
   c_guard=$!
   exec 4<&-
@@ -29,6 +31,17 @@ c_guarded() {
   kill "$c_guard" 2>/dev/null
   wait "$c_guard" 2>/dev/null
   return "$c_code"
+}
+
+# c_end_family PID: end a process and its descendants. A wrapper script such as mm-dpctl passes no signal on to its JVM.
+# shellcheck disable=SC2154  # c_grow sets grown
+c_end_family() {
+  c_scan
+  c_grow " $1 "
+  kill $grown
+  [ "$grown" != " $1 " ] || return 0
+  sleep 1
+  kill -KILL $grown
 }
 
 # c_network: set net to the first available TCP client. bash is preferred because nc has six variants.
