@@ -101,7 +101,8 @@ def argument_specs(role: Role) -> str:
             f"{role.name}_fail_on": {
                 "type": "raw",
                 "default": "never",
-                "description": "The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).",
+                "description": "The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). "
+                "Unless it is V(never), an essential check that is unknown fails the host too.",
             }
         }
     for one in role.thresholds:
@@ -145,7 +146,8 @@ def readme(role: Role) -> str:
                 f"    - role: midonet.diagnostics.{role.name}\n      vars:\n        {role.name}_fail_on: fail"
             ),
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
-            "`subject`, `message`, `remedy`, `reason` and `waived`. The role needs `strategy: linear` and changes nothing on hosts.",
+            "`subject`, `message`, `remedy`, `reason`, `essential` and `waived`. The role needs `strategy: linear` and changes nothing on hosts.\n"
+            "[Roles in your own playbook](../../docs/roles.md) explains `serial`, `--limit` and which hosts fail.",
         ]
     if role.items:
         parts += [

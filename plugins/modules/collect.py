@@ -30,6 +30,9 @@ options:
   role:
     description: The role, when it is used alone. It determines what to collect from a host that is in none of the five groups.
     type: str
+  host:
+    description: The host that the task is delegated to, if the answer is to be recorded as that host's.
+    type: str
   params:
     description: Values for the parameters of O(commands), overriding the record's plan.
     type: dict

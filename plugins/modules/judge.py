@@ -86,7 +86,7 @@ findings:
       returned: always
       type: str
     message:
-      description: What is wrong.
+      description: What is wrong, or why it could not be checked.
       returned: always
       type: str
     remedy:
@@ -97,10 +97,25 @@ findings:
       description: Why it could not be checked.
       returned: always
       type: str
+    essential:
+      description: Whether a run is incomplete without this check.
+      returned: always
+      type: bool
     waived:
       description: Whether a waiver covers it.
       returned: always
       type: bool
+members:
+  description: By group, the servers and gateways that the role checked.
+  returned: with O(findings=true)
+  type: dict
+  sample:
+    zookeeper: [zk1, zk2, zk3]
+accept_incomplete:
+  description: The value of C(midonet_accept_incomplete).
+  returned: with O(findings=true)
+  type: bool
+  sample: false
 """
 
 # The body is the action plugin of the same name, which runs on the controller; nothing of this file runs anywhere.

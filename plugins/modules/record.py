@@ -103,6 +103,12 @@ ask:
   type: list
   elements: str
   sample: [compute2]
+others:
+  description: The hosts of the record that are not in the current batch of C(serial).
+  returned: when a role opens the record
+  type: list
+  elements: str
+  sample: [zk2, zk3]
 problem:
   description: Why it could not be opened, in one line. Pass it to M(midonet.diagnostics.collect), which then fails the play.
   returned: when it could not be opened and the task runs once for all hosts

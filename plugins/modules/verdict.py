@@ -12,7 +12,7 @@ author:
 version_added: 1.0.0
 description:
   - Fails if the record has findings at or above C(midonet_fail_on), which makes C(ansible-playbook) exit with 2.
-  - Reports the host as unreachable if the collection itself failed, which gives exit code 4.
+  - Reports the host as unreachable if the collection itself failed, which gives exit code 4. For a role used alone, it fails instead.
 options:
   record:
     description: The record, as returned by M(midonet.diagnostics.record).
@@ -30,6 +30,13 @@ options:
     description: For a role used alone, the findings that M(midonet.diagnostics.judge) returned.
     type: list
     elements: dict
+  members:
+    description: For a role used alone, the hosts of each group, as M(midonet.diagnostics.judge) returned them. A failure on one fails all.
+    type: dict
+  accept_incomplete:
+    description: For a role used alone, pass even if an essential check is unknown.
+    type: bool
+    default: false
   fail_on:
     description: For a role used alone, the threshold.
     type: str

@@ -139,7 +139,10 @@ checks:
     skip_reason: each server runs standalone
     fails_when: not has_quorum or leader_count != 1
     warns_when: down_count > 0
+    # Only the leader can vouch for voters that are not in the run.
+    unknown_when: serving_count + down_count + unknown_count < voters and not (known(followers_synced) and followers_synced >= voters - 1)
     message:
+      unknown: "{reason}"
       fail:
         - when: short_by > 0 or not has_quorum
           text: "{serving_count} of {voters} voters are serving, {short_by} short of a quorum; not serving: {down}"

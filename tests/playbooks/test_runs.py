@@ -256,7 +256,7 @@ def test_a_wrong_option_of_a_role_alone(shop, option, said):
     (shop.path / "role.yml").write_text(ROLE)
     (shop.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")
     ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", option)
-    assert ended.code == 4, ended.output
+    assert ended.code == 2, ended.output
     assert said in ended.output
 
 

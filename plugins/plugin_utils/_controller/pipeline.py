@@ -30,6 +30,7 @@ from .analysis.material import gather_material
 from .analysis.reports import write_reports
 from .analysis.results import certain_causes, results_by_role
 from .analysis.rules import Rules, collection_checks, limits_of, parts_of, roles, roles_of
+from .checks import Check
 from .fleet import watch
 from .host_facts import facts_of
 from .model import Finding
@@ -44,6 +45,7 @@ from .speed.json_stream import json_pieces
 
 __all__ = [
     "Plan",
+    "checks_for",
     "collection_checks",
     "compare",
     "diagnose",
@@ -115,6 +117,11 @@ def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckRe
     """
     rules = Rules.of(record, same_run=True)
     return results_by_role(record, [role], rules, prepared=prepared)[role]
+
+
+def checks_for(record: Record) -> Sequence[Check]:
+    """The collection's checks and the operator's own, each with the role that evaluates it for this record."""
+    return Rules.of(record, same_run=True).checks
 
 
 def every_finding(record: Record) -> dict[str, CheckResults]:

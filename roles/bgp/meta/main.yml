@@ -8,4 +8,6 @@ galaxy_info:
     - name: GenericLinux
       versions: [all]
   galaxy_tags: [midonet, networking, troubleshooting]
+# A guard may stand both before and after another role.
+allow_duplicates: true
 dependencies: []

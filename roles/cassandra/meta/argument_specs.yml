@@ -14,7 +14,8 @@ argument_specs:
       cassandra_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). Unless
+          it is V(never), an essential check that is unknown fails the host too.
       cassandra_down_nodes_tolerated:
         type: raw
         default: 0

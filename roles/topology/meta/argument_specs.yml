@@ -14,4 +14,5 @@ argument_specs:
       topology_fail_on:
         type: raw
         default: never
-        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never).
+        description: The lowest severity that makes the role fail for a host. One of V(fail), V(warn) or V(never). Unless
+          it is V(never), an essential check that is unknown fails the host too.

@@ -66,14 +66,21 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
     def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
         """Result of the task when the user has to fix something."""
-        return self._defer_if_run_once(errors.refused(error))
+        return self._ending(errors.refused(error))
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Result of the task when our own code failed."""
-        return self._defer_if_run_once(errors.crashed(error))
+        return self._ending(errors.crashed(error))
 
-    def _defer_if_run_once(self, result: dict[str, Any]) -> dict[str, Any]:
-        """A task that runs once for all hosts cannot end with 4: it passes its problem to the next task, which can."""
+    def is_in_users_playbook(self) -> bool:
+        """Whether the task belongs to a role that is used alone."""
+        return False
+
+    def _ending(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Exit code 4 belongs to our playbooks. In the user's, the task fails like any other, so that `rescue` works."""
+        if self.is_in_users_playbook():
+            return errors.as_failure(result)
+        # A task that runs once for all hosts cannot end with 4: it passes its problem to the next task, which can.
         if self._task.run_once or self.BYPASS_HOST_LOOP:
             return {"changed": False, "record": "", "problem": result["msg"]}
         return result
@@ -126,7 +133,7 @@ class HostAction(FleetAction):
     def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
         with contextlib.suppress(Exception):
             record_module = importlib.import_module(_RECORD_MODULE)
-            host = task_vars["inventory_hostname"]
+            host = self._task.args.get("host") or task_vars["inventory_hostname"]
             round_number = int(self._task.args.get("round") or 1)
             record_module.Record.for_writing(record).write_answer(host, (), round_number, "failed", reason, ())
 
@@ -135,10 +142,10 @@ class InfoAction(BaseAction):
     """Behaves like an ordinary module: invalid arguments and crashes fail the task, and only connection errors are unreachable."""
 
     def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
-        return {"failed": True, "changed": False, "msg": errors.refused(error)["msg"]}
+        return errors.as_failure(errors.refused(error))
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        return {"failed": True, "changed": False, "msg": errors.crashed(error)["msg"]}
+        return errors.as_failure(errors.crashed(error))
 
 
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:

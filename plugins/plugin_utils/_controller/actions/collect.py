@@ -102,9 +102,14 @@ class HostAnswer:
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
 
+    def is_in_users_playbook(self) -> bool:
+        return bool(self._task.args.get("role"))
+
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if arguments.get("problem"):
             raise UserError(str(arguments["problem"]))
+        if arguments.get("host"):
+            task_vars = self._switch_to_delegate(str(arguments["host"]), task_vars)
         round_number = int(arguments.get("round") or 1)
         if not self.record_path():
             raise UserError("collect: record is empty: open one with midonet.diagnostics.record first")
@@ -122,6 +127,15 @@ class ActionModule(HostAction):
         if is_watch:
             return self._watch(record, groups, options, task_vars)
         return self._run_round(record, groups, options, arguments, task_vars)
+
+    def _switch_to_delegate(self, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """The variables of the host that the task is delegated to. Templates are evaluated with them from now on."""
+        delegates = task_vars.get("ansible_delegated_vars") or {}
+        if host not in delegates:
+            raise UserError(f"collect: host={host} needs delegate_to: {host}")
+        variables = {**delegates[host], "inventory_hostname": host}
+        self._templar = self._templar.copy_with_new_env(available_variables=variables)
+        return variables
 
     def _run_round(
         self, record: Record, groups: list[str], options: Mapping[str, Any], arguments: Mapping[str, Any], task_vars: Mapping[str, Any]

@@ -74,6 +74,11 @@ def internal_error_result(message: str, **more: Any) -> dict[str, Any]:
     return {"changed": False, "unreachable": True, "msg": message, **more}
 
 
+def as_failure(result: dict[str, Any]) -> dict[str, Any]:
+    """The result of an error as an ordinary failed task."""
+    return {"failed": True, "changed": False, "msg": result["msg"]}
+
+
 def refused(error: UserError) -> dict[str, Any]:
     """Task result for a user error."""
     return internal_error_result(one_line(without_secrets(str(error))), midonet_error="refused")

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..model import SERVERS
-from . import common
+from . import common, layers
 from .errors import UserError
 from .options import did_you_mean
 
@@ -45,6 +45,22 @@ def hosts_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hos
     members = _members_by_group(task_vars, common.group_names(options))
     fleet = set[str]().union(*members.values())
     return fleet - set(hosts)
+
+
+def hosts_of_batch(hosts: Mapping[str, dict[str, Any]], batch: Collection[str]) -> dict[str, dict[str, Any]]:
+    """The hosts that a role asks under `serial`: those of the batch, and the play's servers and gateways.
+
+    Other computes are left out, because asking all of them in every batch would take quadratic time.
+    """
+    return {name: entry for name, entry in hosts.items() if name in batch or layers.REDUNDANT_GROUPS.intersection(entry["groups"])}
+
+
+def servers_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hosts: Collection[str], role: str) -> list[str]:
+    """The inventory's servers and gateways that are not among the hosts. Only those that the role checks, if some of them are missing."""
+    members = _members_by_group(task_vars, common.group_names(options))
+    missing = {group: members[group].difference(hosts) for group in layers.REDUNDANT_GROUPS}
+    of_role = [names for group, names in missing.items() if names and group in layers.ROLES[role]]
+    return sorted(set[str]().union(*(of_role or missing.values())))
 
 
 def slice_of(hosts: Mapping[str, dict[str, Any]], number: int, count: int) -> dict[str, dict[str, Any]]:

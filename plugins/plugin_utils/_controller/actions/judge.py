@@ -6,20 +6,23 @@ from __future__ import annotations
 
 import contextlib
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from .. import pipeline
+from ..checks import Check
 from ..checks.errors import CheckError
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
 from ..record.record import Record
+from ..report import plain
 from ..report.screen import screen
 from ..texts import count, t
 from . import common, display, layers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
+from .inventory import servers_left_out
 
 # Compile once in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(CheckError):
@@ -49,8 +52,35 @@ class ActionModule(FleetAction):
         if arguments.get("findings"):
             # The role is used alone, so no later task prints the causes.
             self._print_causes(record, task_vars)
-            result["findings"] = [_as_dict(finding) for finding in evaluation.not_quiet()]
+            result |= self._for_verdict(record, role, evaluation.not_quiet(), task_vars)
         return result
+
+    def _for_verdict(self, record: Record, role: str, findings: Iterable[Finding], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """The findings of a role that is used alone, and what else decides which hosts fail."""
+        checks = pipeline.checks_for(record)
+        self._note_checks_of_other_roles(checks, role)
+        essential = {check.id for check in checks if check.essential}
+        how_to_ask = self._how_to_ask(record, role, task_vars)
+        return {
+            "findings": [_as_dict(finding, finding.check in essential, how_to_ask) for finding in findings],
+            "members": _members(record, role),
+            "accept_incomplete": bool(record.manifest.get("accept_incomplete")),
+        }
+
+    def _note_checks_of_other_roles(self, checks: Iterable[Check], role: str) -> None:
+        """An operator's check is never left out silently."""
+        ours = {check.id for check in pipeline.collection_checks()}
+        for check in checks:
+            if check.id not in ours and check.role != role:
+                self.note(t("role.other_check", check=check.id, role=check.role))
+
+    def _how_to_ask(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> str:
+        """The remedy for unknown findings if servers or gateways were not asked; otherwise empty."""
+        options = public.read(task_vars, self.template, [f"midonet_{group}_group" for group in layers.GROUPS])
+        left_out = servers_left_out(task_vars, options, record.hosts(), role)
+        if not left_out:
+            return ""
+        return t("role.add_to_limit" if task_vars.get("ansible_limit") else "role.add_to_play", hosts=plain.hosts(left_out))
 
     def _print_causes(self, record: Record, task_vars: Mapping[str, Any]) -> None:
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
@@ -69,16 +99,29 @@ def _count_phrases(counts: Mapping[str, int]) -> list[str]:
     return [t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts.get(status)]
 
 
-def _as_dict(finding: Finding) -> dict[str, Any]:
+def _members(record: Record, role: str) -> dict[str, list[str]]:
+    """The hosts of each redundant group that the role checks."""
+    hosts = record.manifest.get("hosts", {})
+    groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
+    return {group: [name for name, entry in hosts.items() if group in entry["groups"]] for group in groups}
+
+
+def _as_dict(finding: Finding, is_essential: bool, how_to_ask: str) -> dict[str, Any]:
     """Convert a finding to a dictionary for playbooks."""
     subject = finding.subject
+    message, remedy = finding.message, finding.remedy
+    if finding.status in ("unknown", "error"):
+        message = finding.reason
+    if finding.status == "unknown" and is_essential:
+        remedy = remedy or how_to_ask
     return {
         "check": finding.check,
         "status": finding.status,
         "host": subject.host,
         "subject": str(subject),
-        "message": finding.message,
-        "remedy": finding.remedy,
+        "message": message,
+        "remedy": remedy,
         "reason": finding.reason,
+        "essential": is_essential,
         "waived": finding.waiver is not None,
     }

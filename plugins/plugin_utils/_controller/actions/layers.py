@@ -14,6 +14,9 @@ from .. import COLLECTION
 # The five node groups of a cloud. Users map their own names with midonet_<group>_group.
 GROUPS: tuple[str, ...] = ("compute", "gateway", "zookeeper", "cassandra", "api")
 
+# The groups whose members stand in for each other. Whether one of them may be stopped depends on the others.
+REDUNDANT_GROUPS = frozenset(GROUPS) - {"compute"}
+
 # The groups that each role checks, lowest layer first. The report role checks the run itself.
 ROLES: dict[str, tuple[str, ...]] = {
     "underlay": GROUPS,

@@ -39,7 +39,7 @@ from . import common, current_run, display, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
-from .inventory import hosts_left_out, hosts_of_run, slice_of
+from .inventory import hosts_left_out, hosts_of_batch, hosts_of_run, slice_of
 from .path import refuse_unused_tools, vm_names
 from .record_dir import free_path, has_room, last_healthy, prune, records_in, unused_path
 from .settings import Settings, command_line_options
@@ -81,6 +81,9 @@ class ActionModule(FleetAction):
         settings = Settings(self, task_vars)
         options = settings.options
         hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
+        batch = set(task_vars.get("ansible_play_batch") or ())
+        if kind == "role":
+            hosts = hosts_of_batch(hosts, batch)
         if options["slice"]:
             if kind != "gather":
                 raise UserError("midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records")
@@ -126,6 +129,7 @@ class ActionModule(FleetAction):
         result = _result(record.path, len(hosts))
         if kind == "role":
             del result["ansible_facts"]
+            result["others"] = [host for host in hosts if host not in batch]
         elif kind == "gather":
             host_patterns = hosts if options["slice"] else common.group_names(options).values()
             result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)

@@ -21,6 +21,9 @@ _FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}
 class ActionModule(BaseAction):
     """Derives the verdict from a record, or from one role's findings."""
 
+    def is_in_users_playbook(self) -> bool:
+        return "findings" in self._task.args
+
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if arguments.get("problem"):
             raise errors.UserError(str(arguments["problem"]))
@@ -56,22 +59,42 @@ def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) ->
 
 
 def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -> dict[str, Any]:
-    """A standalone role's verdict for one host, from its own and fleet-wide findings."""
+    """A standalone role's verdict for one host: from its own findings, the fleet's, and those of the other members of its groups."""
     if crashes:
-        return errors.crash_result(crashes[0])
-    threshold = str(arguments.get("fail_on") or "never")
-    statuses = _FAILING_STATUSES.get(threshold, ())
-    failures = [finding for finding in arguments["findings"] or () if _fails_host(finding, host, statuses)]
+        return errors.as_failure(errors.crash_result(crashes[0]))
+    statuses = _FAILING_STATUSES.get(str(arguments.get("fail_on")), ())
+    findings = [finding for finding in arguments["findings"] or () if not finding["waived"]]
+    # A finding without a host is about the fleet.
+    own = [finding for finding in findings if finding["host"] in (host, "")]
+    others = _other_members(arguments.get("members") or {}, host)
+    of_others = [finding for finding in findings if finding["host"] in others]
+
+    failures = [finding for finding in own if finding["status"] in statuses]
+    if statuses:
+        failures += [finding for finding in of_others if finding["status"] == "fail"]
+    if statuses and not arguments.get("accept_incomplete"):
+        failures += filter(_is_essential_gap, [*own, *of_others])
     if not failures:
         return {"msg": "nothing at or above the threshold"}
-    first = failures[0]
-    fix = f"; fix: {first['remedy']}" if first.get("remedy") else ""
-    return {"failed": True, "msg": f"{first['check']}: {first['message']}{fix}{_and_more(failures)}"}
+    return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
 
 
-def _fails_host(finding: Mapping[str, Any], host: str, statuses: tuple[str, ...]) -> bool:
-    """A finding without a host is about the fleet, and fails every host."""
-    return finding["status"] in statuses and not finding["waived"] and finding["host"] in (host, "")
+def _other_members(members: Mapping[str, list[str]], host: str) -> set[str]:
+    """The hosts that share a redundant group with this one."""
+    groups = [names for names in members.values() if host in names]
+    return set[str]().union(*groups) - {host}
+
+
+def _is_essential_gap(finding: Mapping[str, Any]) -> bool:
+    return finding["status"] in ("unknown", "error") and bool(finding.get("essential"))
+
+
+def _describe(finding: Mapping[str, Any], host: str) -> str:
+    """Why a finding fails this host, and what to do."""
+    where = "" if finding["host"] in (host, "") else f" on {finding['host']} (in the same group as {host})"
+    unchecked = " could not be checked" if _is_essential_gap(finding) else ""
+    fix = f"; fix: {finding['remedy']}" if finding.get("remedy") else ""
+    return f"{finding['check']}{unchecked}{where}: {finding['message']}{fix}"
 
 
 def _and_more(failures: Sized) -> str:

@@ -8,7 +8,7 @@ import datetime
 import json
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -23,6 +23,7 @@ from ..speed.garbage import without_garbage_collection
 
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
+_HOST_ANSWERED = "meta.host.answered"
 
 
 @dataclass(frozen=True)
@@ -57,7 +58,7 @@ class Rules:
             str(today),
         )
         return cls(
-            checks=_checks_for(record),
+            checks=_assigned_to_roles(_checks_for(record), record),
             limits=limits,
             waivers=load_waivers(as_list(manifest.get("waivers"))),
             today=today,
@@ -133,6 +134,14 @@ def _checks_for(record: Record) -> list[Check]:
             path.write_text(json.dumps(content), "utf-8")
             paths.append(path)
         return load_checks([*_check_files(), *paths])
+
+
+def _assigned_to_roles(checks: list[Check], record: Record) -> list[Check]:
+    """A role that is used alone has no report after it, so it takes the checks that no role claims, and whether its hosts answered."""
+    if record.manifest.get("kind") != "role":
+        return checks
+    role = roles_of(record)[0]
+    return [replace(check, role=role) if check.role not in _roles() or check.id == _HOST_ANSWERED else check for check in checks]
 
 
 @lru_cache(maxsize=1)

@@ -729,6 +729,11 @@ tool:
   would: '{host}: would {action}'
   ping: ping the other hosts on the path, to measure loss and MTU
 
+role:
+  other_check: '{check} was not run: it belongs to the role {role}'
+  add_to_play: "Not asked: {hosts}. Add them to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
+  add_to_limit: "Not asked: {hosts}. Add them to --limit and to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
+
 ticket:
   coverage: "{n:host}, {complete} with a complete answer"
   more_causes: "{n:more cause} in report.html."

@@ -1,6 +1,6 @@
 ---
 # The first half of every role that is a layer, in a playbook of your own. A task that runs once for all hosts hands its problems to the
-# next one, which can end the play for its host.
+# next one, which fails for its host.
 - name: Check options and checks, and open a record
   midonet.diagnostics.record:
     state: open
@@ -18,6 +18,17 @@
     role: "{{ role_name }}"
     round: 1
 
+- name: Ask the play's servers and gateways outside this batch
+  midonet.diagnostics.collect:
+    record: "{{ report_opened.record }}"
+    role: "{{ role_name }}"
+    host: "{{ report_other }}"
+    round: 1
+  loop: "{{ report_opened.others | default([]) }}"
+  loop_control: {loop_var: report_other}
+  delegate_to: "{{ report_other }}"
+  run_once: true # noqa: run-once[task]
+
 - name: Plan the second round
   midonet.diagnostics.record:
     state: plan
@@ -31,3 +42,14 @@
     record: "{{ report_opened.record }}"
     role: "{{ role_name }}"
     round: 2
+
+- name: Ask those hosts again
+  midonet.diagnostics.collect:
+    record: "{{ report_opened.record }}"
+    role: "{{ role_name }}"
+    host: "{{ report_other }}"
+    round: 2
+  loop: "{{ report_opened.others | default([]) }}"
+  loop_control: {loop_var: report_other}
+  delegate_to: "{{ report_other }}"
+  run_once: true # noqa: run-once[task]
