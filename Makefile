@@ -65,7 +65,7 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 	@.venv/bin/python tools/real_records.py $(RECORD)
 
 test: setup-test ## run all linters and tests, including the live tests if you are root
-	@$(MAKE) -j2 -k $(sync) kernel lint sanity artefact molecule-replay
+	@$(MAKE) -j2 -k $(sync) kernel lint sanity artefact molecule-replay molecule-roles
 	@$(MAKE) live
 	@$(MAKE) units
 
@@ -211,7 +211,7 @@ fault-look: .venv/.lint ## print the output of a collector or shell command on a
 try-faults: .venv/.run ## inject, diagnose and compare all faults in the running lab (FAULT="S01 S05" selects some)
 	@$(lab) try $(FAULT) $(ARGS)
 
-.PHONY: lab-endure molecule-default molecule-faults molecule-replay
+.PHONY: lab-endure molecule-default molecule-faults molecule-replay molecule-roles
 lab-endure: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
 	@.venv/bin/python testbed/lab/stress.py $(ARGS)
 
@@ -223,6 +223,9 @@ molecule-faults: .venv-molecule/.made ## start a lab and test every fault in tur
 
 molecule-replay: .venv-molecule/.made ## diagnose the recorded fleets, one healthy and one broken
 	@tools/molecule.sh .venv-molecule replay
+
+molecule-roles: .venv-molecule/.made ## use a role as the guard of a rolling restart, on the recorded fleets
+	@tools/molecule.sh .venv-molecule roles
 
 .PHONY: bench
 bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)

@@ -56,11 +56,10 @@ def hosts_of_batch(hosts: Mapping[str, dict[str, Any]], batch: Collection[str]) 
 
 
 def servers_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hosts: Collection[str], role: str) -> list[str]:
-    """The inventory's servers and gateways that are not among the hosts. Only those that the role checks, if some of them are missing."""
+    """The servers and gateways of the role's groups that are not among the hosts; else such API hosts, which most roles read too."""
     members = _members_by_group(task_vars, common.group_names(options))
-    missing = {group: members[group].difference(hosts) for group in layers.REDUNDANT_GROUPS}
-    of_role = [names for group, names in missing.items() if names and group in layers.ROLES[role]]
-    return sorted(set[str]().union(*(of_role or missing.values())))
+    of_role = set[str]().union(*(members[group] for group in layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role])))
+    return sorted(of_role.difference(hosts) or members["api"].difference(hosts))
 
 
 def slice_of(hosts: Mapping[str, dict[str, Any]], number: int, count: int) -> dict[str, dict[str, Any]]:

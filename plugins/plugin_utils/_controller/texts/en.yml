@@ -731,8 +731,8 @@ tool:
 
 role:
   other_check: '{check} was not run: it belongs to the role {role}'
-  add_to_play: "Not asked: {hosts}. Add them to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
-  add_to_limit: "Not asked: {hosts}. Add them to --limit and to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
+  add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
+  add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
 
 ticket:
   coverage: "{n:host}, {complete} with a complete answer"
