@@ -277,8 +277,11 @@ def _fleet_facts() -> Iterator[str]:
     """A section for each of the fleet's facts, with a table of its fields."""
     for name, fact in sorted(schema_of(FleetFacts)["properties"].items()):
         entry = fact.get("items", fact)
-        if "properties" in entry:  # the others are bookkeeping, which no check reads
-            yield f"\n## `fleet.{name}`\n\n{fact['description']}\n\n| field | type | meaning |\n| --- | --- | --- |\n"
+        if name in ("about", "round_two"):  # bookkeeping, which no check reads
+            continue
+        yield f"\n## `fleet.{name}`\n\n{fact['description']}\n"
+        if "properties" in entry:
+            yield "\n| field | type | meaning |\n| --- | --- | --- |\n"
             yield from _fields(entry, "", {})
 
 

@@ -146,7 +146,8 @@ def readme(role: Role) -> str:
                 f"    - role: midonet.diagnostics.{role.name}\n      vars:\n        {role.name}_fail_on: fail"
             ),
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
-            "`subject`, `message`, `remedy`, `reason`, `essential` and `waived`. The role needs `strategy: linear` and changes nothing on hosts.\n"
+            "`subject`, `message`, `remedy`, `reason`, `essential` and `waived`.\n"
+            "The role needs `strategy: linear` and changes nothing on hosts.\n"
             "[Roles in your own playbook](../../docs/roles.md) explains `serial`, `--limit` and which hosts fail.",
         ]
     if role.items:

@@ -452,13 +452,13 @@ checks:
 
   - id: agent.tools.left
     label: opt-in tools not undone
-    asserts: The opt-in tools of earlier runs were undone.
+    asserts: The opt-in tools of earlier runs are undone, or have a running timer.
     layer: simulation
     groups: [compute, gateway]
-    subjects: facts.files.leftovers
+    subjects: facts.files.tools
     subject: {kind: file, name: directory}
     none_reason: no earlier run has left anything
-    warns_when: known(directory)
+    warns_when: undone_by != 'timer'
     message:
       - when: tool == 'debug'
         text: "an earlier run switched on debug logging on {host} {age_s:duration} ago, and no timer will switch it off ({directory})"
@@ -470,7 +470,7 @@ checks:
         text: "an earlier run left a probe on {host} {age_s:duration} ago ({directory})"
       - "an earlier run left {directory} on {host}"
     remedy:
-      - when: has_undo_script
+      - when: undone_by == 'script'
         text: Run `sh {directory}/undo` on {host}, as root. It undoes the change, ends the tool's processes and removes its files.
       - >-
         {directory} has no undo script. On {host}, look for a tracer with `mm-trace list`, for DEBUG with `mn-conf get -h local agent.loggers.root`,

@@ -22,10 +22,13 @@ for file in /etc/midonet_host_id.properties /etc/midolman/*.* /etc/midonet/midon
   /var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do
   [ ! -e "$file" ] || set -- "$@" "$file"
 done
-# What the opt-in tools of earlier runs left: the script that undoes each, or else its directory.
+# For each opt-in tool of an earlier run: the file of its timer if that is running, else its undo script, else its directory.
 for place in /var/run/midonet-undo.*; do
-  ! has_timer "$place" || continue
-  [ ! -s "$place/undo" ] || place=$place/undo
+  if has_timer "$place"
+  then place=$place/timer
+  elif [ -s "$place/undo" ]
+  then place=$place/undo
+  fi
   [ ! -e "$place" ] || set -- "$@" "$place"
 done
 [ $# -eq 0 ] || stat -L -c '%Y %s %a %U %n' "$@"

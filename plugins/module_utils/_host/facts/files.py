@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 from typing import (
+    Dict,
     List,
     Literal,
     NamedTuple,
@@ -21,6 +22,7 @@ from ..parsers import file_status
 from ._context import Evidence, first_line
 
 Kind = Literal["config", "identity", "log", "heap_dump"]
+UndoneBy = Literal["timer", "script", "nothing"]
 
 
 class File(TypedDict):
@@ -39,10 +41,10 @@ class NeededFile(TypedDict):
     exists: Annotated[bool | None, "It exists; null if a directory is not readable."]
 
 
-class Leftover(TypedDict):
+class OptInTool(TypedDict):
     directory: Annotated[str, "The tool's directory."]
     tool: Annotated[str, "The tool: debug, mm_trace, capture or probe."]
-    has_undo_script: Annotated[bool, "The directory holds the script that undoes the tool."]
+    undone_by: Annotated[UndoneBy, "What can undo it: its running timer, else the script in its directory, else nothing."]
     age_s: Annotated[int | None, "Time since the tool was started, in seconds."]
 
 
@@ -51,7 +53,7 @@ class Files(TypedDict):
 
     found: Annotated[list[File], "The files that exist."]
     needed: Annotated[list[NeededFile], "Configuration files required by this host's services."]
-    leftovers: Annotated[list[Leftover], "Opt-in tools of earlier runs that were not undone, and have no timer."]
+    tools: Annotated[list[OptInTool], "Opt-in tools of earlier runs that are not undone yet."]
 
 
 class _Requirement(NamedTuple):
@@ -75,8 +77,9 @@ _LOCATIONS = {
     "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/log/zookeeper/",
     "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
 }
-# /var/run/midonet-undo.RUN.TOOL, or its undo script; debug has no RUN.
-_LEFTOVER = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<script>/undo)?")
+# /var/run/midonet-undo.RUN.TOOL, or a file in it; debug has no RUN.
+_TOOL_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
+_UNDONE_BY: Dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
 _REQUIREMENTS = (
     _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
     _Requirement("agent", ("midolman-env.sh",), groups=("compute", "gateway")),
@@ -95,20 +98,20 @@ def build(evidence: Evidence) -> Files:
         if line.strip():
             evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
     listed = [_file(status, listing["now_s"]) for status in listing["files"]]
-    files = [file for file in listed if not _LEFTOVER.fullmatch(file["path"])]
+    files = [file for file in listed if not _TOOL_PATH.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
     list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
-    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), leftovers=_leftovers(listed))
+    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_tools(listed))
 
 
-def _leftovers(files: List[File]) -> List[Leftover]:
-    leftovers = []
+def _tools(files: List[File]) -> List[OptInTool]:
+    tools = []
     for file in files:
-        match = _LEFTOVER.fullmatch(file["path"])
+        match = _TOOL_PATH.fullmatch(file["path"])
         if match:
-            has_script = bool(match["script"])
-            leftovers.append(Leftover(directory=match["directory"], tool=match["tool"], has_undo_script=has_script, age_s=file["age_s"]))
-    return leftovers
+            undone_by = _UNDONE_BY[match["file"] or ""]
+            tools.append(OptInTool(directory=match["directory"], tool=match["tool"], undone_by=undone_by, age_s=file["age_s"]))
+    return tools
 
 
 def _file(status: file_status.File, now: Optional[int]) -> File:

@@ -102,6 +102,8 @@ class HostAnswer:
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
 
+    _templar: Any  # Ansible's
+
     def is_in_users_playbook(self) -> bool:
         return bool(self._task.args.get("role"))
 

@@ -47,6 +47,11 @@ def hosts_left_out(task_vars: Mapping[str, Any], options: Mapping[str, Any], hos
     return fleet - set(hosts)
 
 
+def batch_of(task_vars: Mapping[str, Any]) -> set[str]:
+    """The hosts that run the current task: those of the batch that have not failed."""
+    return set(task_vars.get("ansible_play_batch") or ())
+
+
 def hosts_of_batch(hosts: Mapping[str, dict[str, Any]], batch: Collection[str]) -> dict[str, dict[str, Any]]:
     """The hosts that a role asks under `serial`: those of the batch, and the play's servers and gateways.
 

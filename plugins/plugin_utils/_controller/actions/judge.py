@@ -72,7 +72,7 @@ class ActionModule(FleetAction):
         ours = {check.id for check in pipeline.collection_checks()}
         for check in checks:
             if check.id not in ours and check.role != role:
-                self.note(t("role.other_check", check=check.id, role=check.role))
+                self.note(t("guard.other_check", check=check.id, role=check.role))
 
     def _how_to_ask(self, record: Record, role: str, task_vars: Mapping[str, Any]) -> str:
         """The remedy for unknown findings if servers or gateways were not asked; otherwise empty."""
@@ -80,7 +80,7 @@ class ActionModule(FleetAction):
         left_out = servers_left_out(task_vars, options, record.hosts(), role)
         if not left_out:
             return ""
-        return t("role.add_to_limit" if task_vars.get("ansible_limit") else "role.add_to_play", hosts=plain.hosts(left_out))
+        return t("guard.add_to_limit" if task_vars.get("ansible_limit") else "guard.add_to_play", hosts=plain.hosts(left_out))
 
     def _print_causes(self, record: Record, task_vars: Mapping[str, Any]) -> None:
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))

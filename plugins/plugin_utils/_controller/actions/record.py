@@ -39,7 +39,7 @@ from . import common, current_run, display, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
-from .inventory import hosts_left_out, hosts_of_batch, hosts_of_run, slice_of
+from .inventory import batch_of, hosts_left_out, hosts_of_batch, hosts_of_run, slice_of
 from .path import refuse_unused_tools, vm_names
 from .record_dir import free_path, has_room, last_healthy, prune, records_in, unused_path
 from .settings import Settings, command_line_options
@@ -80,14 +80,7 @@ class ActionModule(FleetAction):
         kind = str(arguments.get("kind", "troubleshoot"))
         settings = Settings(self, task_vars)
         options = settings.options
-        hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
-        batch = set(task_vars.get("ansible_play_batch") or ())
-        if kind == "role":
-            hosts = hosts_of_batch(hosts, batch)
-        if options["slice"]:
-            if kind != "gather":
-                raise UserError("midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records")
-            hosts = slice_of(hosts, *options["slice"])
+        hosts = _hosts_to_ask(kind, settings, task_vars, arguments)
         if kind == "gather":
             record_of_servers(options["plan"])  # only to validate it
         commands = common.commands_of_run(options)
@@ -129,7 +122,7 @@ class ActionModule(FleetAction):
         result = _result(record.path, len(hosts))
         if kind == "role":
             del result["ansible_facts"]
-            result["others"] = [host for host in hosts if host not in batch]
+            result["others"] = sorted(hosts.keys() - batch_of(task_vars))
         elif kind == "gather":
             host_patterns = hosts if options["slice"] else common.group_names(options).values()
             result["ansible_facts"]["midonet_run"]["hosts"] = list(host_patterns)
@@ -327,6 +320,17 @@ class ActionModule(FleetAction):
         if arguments.get("tell"):
             self.note(display.short_path(record.path), "record")
         return {"record": str(record.path)}
+
+
+def _hosts_to_ask(kind: str, settings: Settings, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """The manifest entries of a new record's hosts: the play's, or a slice or a role's batch of them."""
+    options = settings.options
+    hosts = hosts_of_run(task_vars, options, settings.extra_vars, arguments)
+    if options["slice"]:
+        if kind != "gather":
+            raise UserError("midonet_slice only works with midonet.diagnostics.gather: gather every slice, then merge the records")
+        return slice_of(hosts, *options["slice"])
+    return hosts_of_batch(hosts, batch_of(task_vars)) if kind == "role" else hosts
 
 
 def _diagnosis_so_far(record: Record) -> dict[str, Any]:

@@ -59,24 +59,29 @@ def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) ->
 
 
 def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -> dict[str, Any]:
-    """A standalone role's verdict for one host: from its own findings, the fleet's, and those of the other members of its groups."""
+    """A standalone role's verdict for one host."""
     if crashes:
         return errors.as_failure(errors.crash_result(crashes[0]))
-    statuses = _FAILING_STATUSES.get(str(arguments.get("fail_on")), ())
-    findings = [finding for finding in arguments["findings"] or () if not finding["waived"]]
-    # A finding without a host is about the fleet.
-    own = [finding for finding in findings if finding["host"] in (host, "")]
-    others = _other_members(arguments.get("members") or {}, host)
-    of_others = [finding for finding in findings if finding["host"] in others]
-
-    failures = [finding for finding in own if finding["status"] in statuses]
-    if statuses:
-        failures += [finding for finding in of_others if finding["status"] == "fail"]
-    if statuses and not arguments.get("accept_incomplete"):
-        failures += filter(_is_essential_gap, [*own, *of_others])
+    statuses = _FAILING_STATUSES.get(str(arguments.get("fail_on")))
+    failures = _failures_of(host, statuses, arguments) if statuses else []
     if not failures:
         return {"msg": "nothing at or above the threshold"}
     return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
+
+
+def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """The findings that fail a host: its own and the fleet's, then failures of the other members of its groups, then what is unknown."""
+    findings = [finding for finding in arguments["findings"] or () if not finding["waived"]]
+    others = _other_members(arguments.get("members") or {}, host)
+    # A finding without a host is about the fleet.
+    own = [finding for finding in findings if finding["host"] in (host, "")]
+    of_others = [finding for finding in findings if finding["host"] in others]
+
+    failures = [finding for finding in own if finding["status"] in statuses]
+    failures += [finding for finding in of_others if finding["status"] == "fail"]
+    if not arguments.get("accept_incomplete"):
+        failures += filter(_is_essential_gap, [*own, *of_others])
+    return failures
 
 
 def _other_members(members: Mapping[str, list[str]], host: str) -> set[str]:

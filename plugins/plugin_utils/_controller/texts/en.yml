@@ -729,10 +729,10 @@ tool:
   would: '{host}: would {action}'
   ping: ping the other hosts on the path, to measure loss and MTU
 
-role:
+guard:
   other_check: '{check} was not run: it belongs to the role {role}'
-  add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
-  add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and to the play's `hosts`; `serial` still runs your tasks on one batch at a time."
+  add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
+  add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
 
 ticket:
   coverage: "{n:host}, {complete} with a complete answer"

@@ -358,6 +358,7 @@
 
 - {check: agent.tools.left, host: c1, item: agent.files, expect: warn, says: switched on debug logging, append: "1795313247 512 600 root /var/run/midonet-undo.debug/undo\n"}
 - {check: agent.tools.left, host: c1, item: agent.files, expect: warn, says: added a tracer, append: "1795313247 60 700 root /var/run/midonet-undo.r1.mm_trace\n"}
+- {check: agent.tools.left, host: c1, item: agent.files, expect: pass, append: "1795317240 5 600 root /var/run/midonet-undo.debug/timer\n"}
 - {check: agent.tools.left, host: c1, item: agent.files, expect: unknown}
 
 - {check: agent.log.errors, host: c1, item: agent.log, expect: warn,

@@ -589,18 +589,19 @@ def test_a_guarded_command_takes_its_children_along(shell):
     assert (run.outputs["wrapper"].state, run.outputs["wrapper"].stdout) == ("ok", "went on\n")
 
 
-@pytest.mark.parametrize("cut", [lambda pid: os.killpg(pid, signal.SIGHUP), lambda pid: os.kill(pid, signal.SIGKILL)], ids=["hangup", "killed"])
-def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, cut, tmp_path):
+@pytest.mark.parametrize(("send", "number"), [(os.killpg, signal.SIGHUP), (os.kill, signal.SIGKILL)], ids=["hangup", "killed"])
+def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, number, tmp_path):
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
     text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; sleep 361; :", timeout_s=2)], nonce, 30)
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
-    with subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:
+    command = [*SHELLS[shell], "-s"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:
         process.stdin.write(text.encode())
         process.stdin.close()
         while not (tmp_path / "begun").exists() and process.poll() is None:
             time.sleep(0.05)
-        cut(process.pid)
+        send(process.pid, number)
     end = time.monotonic() + 15
     while processes_with(key) and time.monotonic() < end:
         time.sleep(0.1)
