@@ -590,14 +590,15 @@ ansible_facts:
                 service: {description: The service that needs it., type: str}
                 name: {description: 'The file name, or alternatives such as ''a or b''.', type: str}
                 exists: {description: Whether it exists; null if a directory is not readable., type: bool}
-            leftovers:
-              description: Opt-in tools of earlier runs that were not undone, and have no timer.
+            tools:
+              description: Opt-in tools of earlier runs that are not undone yet.
               type: list
               elements: dict
               contains:
                 directory: {description: The tool's directory., type: str}
                 tool: {description: 'The tool: debug, mm_trace, capture or probe.', type: str}
-                has_undo_script: {description: Whether the directory holds the script that undoes the tool., type: bool}
+                undone_by: {description: 'What can undo it: its running timer, else the script in its directory, else
+                    nothing.', type: str}
                 age_s: {description: 'Time since the tool was started, in seconds.', type: int}
         processes:
           description: Processes of MidoNet, its dependencies and conflicting services.

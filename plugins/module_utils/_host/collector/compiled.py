@@ -265,8 +265,8 @@ SCRIPT: str = (
     'cassandra/*.* /etc/cassandra/conf/*.* /var/log/cassandra/*.log \\\n/usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-I'
     'NF/classes/logback.xml /var/log/tomcat*/catalina.out \\\n/var/log/tomcat*/midonet-api*.log /var/log/midonet-cluster/*.log /root/.midon'
     'etrc \\\n/var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do\n[ ! -e "$file" ] || set -- "$@" "$file"\ndone\nfor place in /var/r'
-    'un/midonet-undo.*; do\n! has_timer "$place" || continue\n[ ! -s "$place/undo" ] || place=$place/undo\n[ ! -e "$place" ] || set -- "$@"'
-    ' "$place"\ndone\n[ $# -eq 0 ] || stat -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
+    'un/midonet-undo.*; do\nif has_timer "$place"\nthen place=$place/timer\nelif [ -s "$place/undo" ]\nthen place=$place/undo\nfi\n[ ! -e "'
+    '$place" ] || set -- "$@" "$place"\ndone\n[ $# -eq 0 ] || stat -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
     'c_5=\'root=$(service_root \'\\\'\'org[.]midonet[.]\'\\\'\' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\ncat "$'
     '(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"\'\n'
     "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfile=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman/upsta"
