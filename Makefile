@@ -171,7 +171,7 @@ live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and
 	@tools/live.sh .venv
 
 .PHONY: live-tools
-live-tools: .venv/.lint ## run the opt-in tools as root, through sudo and through su, kill them half-way, and compare the hosts (root; 25 minutes)
+live-tools: .venv/.lint ## run the opt-in tools as root, through sudo and through su, kill them half-way, and compare the hosts (root; half an hour)
 	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/tools $(ARGS)
 
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
