@@ -591,9 +591,10 @@ SCRIPT: str = (
     'c_lane() {\nexec 3>&1\nlane=$1 c_notes=\'\'\nread -r c_shell c_rest </proc/self/stat\necho "l $lane $c_shell" >&7\n$2\n}\n'
     "c_ticker() {\ntrap 'kill $!; exit' TERM\nexec >&7 3>&-\nwhile sleep 1 & wait $!; do echo t; done\n}\n"
     'c_keeper() {\nexec >/dev/null 3>&-\ntrap \'\' HUP TERM\nread -r c_pid c_rest </proc/self/stat\nbefore="$before/proc/$c_pid "\nlimit_a='
-    '\'\' limit_b=\'\'\nwhile read -r event a b c; do\ncase $event in\nl) eval "shell_$a=$b" ;;\ns) eval "command_$a=$b limit_$a=$c work_$a'
-    '=\'\' stage_$a=0" ;;\nw) eval "work_$a=$b" ;;\ne) eval "limit_$a=\'\'" ;;\nt)\nc_now\nc_watch a\nc_watch b\n[ -d "/proc/$shell_a" ] ||'
-    ' [ -d "/proc/$shell_b" ] || break\n;;\nq) break ;;\nesac\ndone\nc_find \'[0-9]*\' \'\'\n[ -z "$victims" ] || kill -KILL $victims\n}\n'
+    '\'\' limit_b=\'\'\n[ -n "$buffer" ] || shell_b=none\nwhile read -r event a b c; do\ncase $event in\nl) eval "shell_$a=$b" ;;\ns) eval '
+    '"command_$a=$b limit_$a=$c work_$a=\'\' stage_$a=0" ;;\nw) eval "work_$a=$b" ;;\ne) eval "limit_$a=\'\'" ;;\nt)\nc_now\nc_watch a\nc_w'
+    'atch b\n[ -d "/proc/$shell_a" ] || [ -d "/proc/$shell_b" ] || break\n;;\nq) break ;;\nesac\ndone\nc_find \'[0-9]*\' \'\'\n[ -z "$victi'
+    'ms" ] || kill -KILL $victims\n}\n'
     'c_watch() {\neval "limit=\\$limit_$1 stage=\\$stage_$1 number=\\$command_$1 worker=\\$work_$1 shell=\\$shell_$1"\n[ -n "$limit" ] && ['
     ' "$t" -ge "$limit" ] || return 0\nc_find "$number" "$worker"\ncase $stage:$victims in\n0:?*) kill -TERM $victims ;;\n[12]:?*) kill -KI'
     'LL $victims ;;\n[0-7]:) ;;\n*)\nc_grow " $shell "\nvictims=${grown#" $shell "}\nkill -KILL $victims\n;;\nesac\neval "stage_$1=$((stage'

@@ -582,6 +582,23 @@ def test_a_reader_that_goes_away_ends_everything(shell):
     assert processes_with(key) == []
 
 
+def test_a_reader_that_goes_away_ends_a_collector_without_a_slow_lane(shell, tmp_path):
+    nonce = os.urandom(16).hex()
+    commands = [item("wait", f"until [ -e {tmp_path}/gone ]; do sleep 0.1; done"), item("next", "echo next")]
+    environment = {**os.environ, "MIDONET_COLLECTOR": f"{script.process_key(nonce)}/"}
+    process = subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0)
+    process.stdin.write(script.compile_script(commands, nonce, 30).encode())
+    process.stdin.close()
+    process.stdout.read(10)
+    process.stdout.close()
+    (tmp_path / "gone").touch()
+    try:
+        process.wait(timeout=20)
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+
+
 def test_a_guarded_command_takes_its_children_along(shell):
     # Like mm-dpctl, the wrapper does not exec its program, which would keep the pipe open.
     wrapper = """c_guarded 1 sh -c '(trap "" TERM; sleep 351); :' | cat; echo went on"""

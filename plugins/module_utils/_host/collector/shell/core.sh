@@ -176,6 +176,8 @@ c_keeper() {
   read -r c_pid c_rest </proc/self/stat
   before="$before/proc/$c_pid "
   limit_a='' limit_b=''
+  # A lane that has not begun yet counts as running, so one that will never begin must be told from it.
+  [ -n "$buffer" ] || shell_b=none
   while read -r event a b c; do
     case $event in
       l) eval "shell_$a=$b" ;;
