@@ -77,9 +77,10 @@ checks:
     message:
       - "VM {vm} on {host} is cut off: its port is administratively down ({interface}, network {network})"
       - "the VM behind {interface} on {host} is cut off: its port is administratively down (network {network})"
-    remedy: >-
-      Unless it was disabled on purpose, run `openstack port set --enable {key}`. Without Neutron, run `midonet-cli -e port {key} set state up` on an
-      API host.
+    remedy:
+      - when: disabled_in_neutron
+        text: Unless it was disabled on purpose, run `openstack port set --enable {key}`.
+      - Unless it was disabled on purpose, run `midonet-cli -e port {key} set state up` on an API host.
     proof: {output: topology.rest, line: '{key}'}
 
   - id: topology.port.bound
@@ -188,7 +189,5 @@ checks:
     fails_when: difference != '' and in_use
     warns_when: difference != ''
     message: "{name} {difference}"
-    remedy: >-
-      Search Neutron's log for {key} to see which call to MidoNet failed. Then update or recreate the object in Neutron, so that it is sent again;
-      if only MidoNet has it, delete it under /neutron in the MidoNet API.
+    remedy: "{fix:remedy}"
     proof: {output: topology.neutron}

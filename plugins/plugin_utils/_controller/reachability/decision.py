@@ -13,10 +13,10 @@ from ..simulation.packet import MalformedAddress, contains
 from ..simulation.topology import GroupRule, VirtualTopology
 from . import audit, drops, names, security_groups
 from .audit import Kind, Problem
-from .audit.groups import lost_chain, lost_reply_rule
+from .audit.groups import lost_chain, lost_reply_rule, restore_rule
 from .drops import Decision
-from .ends import Endpoint, device_of, floating_ips, is_uplink, neighbours
-from .remedies import add_route, remedy
+from .ends import Endpoint, device_of, external_network, floating_ips, is_uplink, neighbours, subnet_of
+from .remedies import Command, add_route, remedy
 
 __all__ = ["Decider", "Decision"]
 
@@ -102,7 +102,7 @@ class Decider:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, remedy("Delete it, and run `{}`.", security_groups.create_command(rule)), is_fault=True)
+                return Decision(subject, text, restore_rule(rule["id"]), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
@@ -118,7 +118,8 @@ class Decider:
         if floating:
             return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0]['address']}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
-        return Decision(port, text, remedy("To give it one, run `openstack floating ip create --port {} NETWORK`.", port.id))
+        options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
+        return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
         """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
@@ -131,7 +132,9 @@ class Decider:
         if bridge in neighbours(topology, routed.device):
             return self._unrouted(routed, bridge, what_happens)
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
-        return Decision(router, text, remedy("To connect them, run `openstack router add subnet {} SUBNET`.", router.id))
+        subnet = subnet_of(topology, bridge, goal.address)
+        fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet["id"]) if subnet else ""
+        return Decision(router, text, fix)
 
     def _unrouted(self, routed: Step, bridge: str, what_happens: Decision) -> Decision | None:
         """A router has a port on the goal's network, and no route to the goal through that port."""

@@ -12,9 +12,9 @@ from ..simulation.conditions import set_fields
 from ..simulation.packet import network as ip_network
 from ..simulation.topology import Rule, VirtualTopology, is_bound
 from . import names, security_groups
-from .ends import is_uplink
+from .ends import external_network, is_uplink
 from .names import Named
-from .remedies import Command, remedy, rules_query
+from .remedies import Command, remedy, resend, rules_query
 
 
 @dataclass(frozen=True)
@@ -88,12 +88,13 @@ def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> 
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
-        fix = remedy("Attach the destination's subnet, or set a gateway: `openstack router set --external-gateway NETWORK {}`.", router.id)
+        command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router.id)
+        fix = remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
         if any(map(is_uplink, topology.ports_of(ending.device))):
             fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = Named("route", str(route["id"]), names.route(route))
-    fix = remedy("If it is not wanted, run `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
     return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix)
 
 
@@ -122,9 +123,9 @@ def _neutron_states(topology: VirtualTopology) -> dict[str, bool | None]:
 def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
     port = names.port(topology, port_id)
     device = names.device(topology, str(topology.ports[port_id]["device"]))
-    command = Command.of("openstack", "port", "set", "--enable", port_id)
-    if port_id not in topology.neutron_ports:
-        command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
+    command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
+    if port_id in topology.neutron_ports and topology.neutron_ports[port_id]["admin_up"] is False:
+        command = Command.of("openstack", "port", "set", "--enable", port_id)
     return Decision(port, f"{port} of {device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
 
 
@@ -172,7 +173,7 @@ def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
     chain = names.chain(topology, rule["chain"])
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule['position']} of {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
-    fix = remedy("If it is not wanted, run `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
     return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]))
 
 
@@ -181,7 +182,7 @@ def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decisi
     text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
     if role == "OS_PRE_ROUTING":
         text = f"{ending.packet.destination} is the SNAT address of {router}, which accepts only replies and pings"
-    return Decision(router, text, "Use a floating IP: `openstack floating ip create --port PORT NETWORK`.")
+    return Decision(router, text, "Give the VM a floating IP, and use that.")
 
 
 def guards_snat(topology: VirtualTopology, rule: Rule) -> bool:
@@ -204,7 +205,7 @@ def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> D
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron_ports.get(port_id)
     if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
-        fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port_id)
+        fix = resend("port", [port_id])
         query = rules_query(topology.chain_for("OS_PORT_ANTI_SPOOF", port_id))
         return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=query)
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))

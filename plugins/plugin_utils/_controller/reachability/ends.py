@@ -9,8 +9,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from ..simulation.packet import ICMP, METADATA_ADDRESS, MalformedAddress, network
-from ..simulation.topology import FloatingAddress, Port, VirtualTopology, is_bound
+from ..simulation.packet import ICMP, METADATA_ADDRESS, MalformedAddress, contains, network
+from ..simulation.topology import FloatingAddress, NeutronSubnet, Port, VirtualTopology, is_bound
 from . import names
 
 # Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
@@ -84,6 +84,20 @@ def is_ipv4(text: str | None) -> bool:
 
 def floating_ips(topology: VirtualTopology, port_id: str | None) -> list[FloatingAddress]:
     return [floating for floating in topology.neutron["floating_ips"] or () if floating["port"] == port_id]
+
+
+def subnet_of(topology: VirtualTopology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
+    """Neutron's subnet of a network that holds an address."""
+    subnets = [subnet for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+    with suppress(MalformedAddress):
+        return next((subnet for subnet in subnets if contains(str(subnet["prefix"]), str(address))), None)
+    return None
+
+
+def external_network(topology: VirtualTopology) -> str:
+    """For commands: the network on which all Neutron routers have their gateways, or a placeholder if there is a choice."""
+    networks = {port["network"] for port in topology.neutron_ports.values() if port["kind"] == "network:router_gateway"}
+    return str(networks.pop()) if len(networks) == 1 else "NETWORK"
 
 
 def destination_address(topology: VirtualTopology, question: Question) -> str | None:

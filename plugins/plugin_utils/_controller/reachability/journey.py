@@ -23,8 +23,9 @@ from ..simulation.packet import (
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from ..simulation.topology import NotSimulated, Port, VirtualTopology, is_bound, may_use
 from . import names
+from .audit.networks import restore_leases
 from .decision import Decider, Decision
-from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks
+from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks, subnet_of
 from .names import Named
 from .next_hop import next_hop
 from .remedies import remedy
@@ -161,7 +162,8 @@ class _Exchange:
         neighbour = next_hop(self.topology, source, packet.destination)
         if neighbour is None:
             network = names.device(self.topology, str(device_of(self.topology, source)))
-            fix = "To set one, run `openstack subnet set --gateway ADDRESS SUBNET`."
+            subnet = subnet_of(self.topology, network.id, address)
+            fix = remedy("To set one, run `openstack subnet set --gateway ADDRESS {}`.", subnet["id"]) if subnet else ""
             yield Journey(Verdict.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
@@ -222,7 +224,7 @@ class _Exchange:
         own_addresses = (neutron_port["addresses"] or ()) if neutron_port else [source.address]
         if settings and source.address and settings.address not in own_addresses:
             port = names.port(self.topology, str(source.port))
-            fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port.id)
+            fix = restore_leases(self.topology, [port.id])
             decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
             return Journey(Verdict.BLOCKED, request, decision=decision)
         return Journey(Verdict.REACHES, request, offer, conditions=request.conditions)

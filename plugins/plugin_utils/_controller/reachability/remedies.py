@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Iterable
 
 
 class Command(str):
@@ -34,6 +35,22 @@ def add_route(router: str, destination: str, port: str, next_hop: str | None = N
     via = ("gw", next_hop) if next_hop else ()
     route = Command.of("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port)
     return remedy("Add the route: `midonet-cli -e router {} add route {}` on an API host.", router, route)
+
+
+def resend(kind: str, ids: Iterable[str]) -> str:
+    """Has Neutron send ports or subnets to MidoNet again. The client sends nothing unless a value changes, so one must, and change back."""
+    return remedy(
+        "Have Neutron send the {0} again, by changing its name and back: "
+        "`for id in {1}; do name=$(openstack {0} show -f value -c name $id) "
+        '&& for new in "$name." "$name"; do openstack {0} set --name="$new" $id; done; done`.',
+        kind,
+        Command.of(*ids),
+    )
+
+
+def midonet_cli(*commands: Iterable[object]) -> Command:
+    """One line that runs midonet-cli with each list of words."""
+    return Command("; ".join(Command.of("midonet-cli", "-e", *words) for words in commands))
 
 
 def _quoted(value: object) -> str:

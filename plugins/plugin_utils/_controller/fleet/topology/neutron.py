@@ -9,10 +9,12 @@ from itertools import chain
 from typing import Annotated, Any, Literal, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
+from ...reachability import api_repairs
 from .. import listed
 from ..agent.bindings import tap_name
 from ..entry import Lists, about
 from ..index import Fleet
+from .neutron_fixes import Fixes
 
 
 class NeutronDifference(TypedDict):
@@ -20,6 +22,7 @@ class NeutronDifference(TypedDict):
     name: Annotated[str, "The kind of object and its name, or the name of a whole list."]
     key: Annotated[str, "UUID of the object; empty for a whole list."]
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."]
+    fix: Annotated[str, "What to do about it."]
     in_use: Annotated[bool, "A running VM is affected."]
     reason: Annotated[str | None, "Why a list was not compared."]
 
@@ -39,6 +42,7 @@ class _Kind(NamedTuple):
 
     list_name: Literal["networks", "ports", "floating_ips", "security_groups", "security_group_rules"]
     label: str
+    resource: api_repairs.Resource
     fields: Mapping[str, str]  # the fields that must be equal, with their labels
 
 
@@ -50,12 +54,18 @@ _PORT_FIELDS = {
     "admin_up": "admin_state_up",
 }
 _KINDS = (
-    _Kind("networks", "network", {}),
-    _Kind("ports", "port", _PORT_FIELDS),
-    _Kind("floating_ips", "floating address", {"port": "port"}),
-    _Kind("security_groups", "security group", {}),
-    _Kind("security_group_rules", "security group rule", {}),
+    _Kind("networks", "network", api_repairs.NETWORKS, {}),
+    _Kind("ports", "port", api_repairs.PORTS, _PORT_FIELDS),
+    _Kind("floating_ips", "floating address", api_repairs.FLOATING_IPS, {"port": "port"}),
+    _Kind("security_groups", "security group", api_repairs.SECURITY_GROUPS, {}),
+    _Kind("security_group_rules", "security group rule", api_repairs.SECURITY_GROUP_RULES, {}),
 )
+
+
+class _Difference(NamedTuple):
+    uuid: str
+    text: str
+    fix: str
 
 
 class _Answer(NamedTuple):
@@ -115,6 +125,7 @@ class _Comparison:
         self._copy = copy
         self._host_by_tap = _hosts_by_active_link(fleet)
         self._compared_ids = _relevant_ids(neutron, copy, self._host_by_tap).difference(neutron["changing"] or ())
+        self._fixes = Fixes(fleet, copy, self._vm_host)
         # Other users see neither bindings nor the objects of other projects.
         self._is_admin = any(port["host"] for port in neutron["ports"] or ())
 
@@ -128,6 +139,7 @@ class _Comparison:
             "name": kind.list_name.replace("_", " "),
             "key": "",
             "difference": "",
+            "fix": "",
             "in_use": False,
             "reason": None,
         }
@@ -142,13 +154,14 @@ class _Comparison:
         if self._is_admin:
             visible_ids.update(in_midonet)
         ids = visible_ids & self._compared_ids
-        differences: list[tuple[str, str]] = []
+        differences: list[_Difference] = []
         for uuid in sorted(ids):
-            differences.extend((uuid, text) for text in _compare_objects(kind, in_neutron.get(uuid), in_midonet.get(uuid)))
+            sides = (in_neutron.get(uuid), in_midonet.get(uuid))
+            differences.extend(_Difference(uuid, text, self._fix(kind, *sides)) for text in _compare_objects(kind, *sides))
         if kind.list_name == "ports":
             in_both = sorted(ids.intersection(in_neutron, in_midonet))
             differences.extend(self._compare_bindings(in_neutron[uuid] for uuid in in_both))
-        entries = [self._entry(kind, uuid, text, in_neutron.get(uuid, {}), in_midonet.get(uuid, {})) for uuid, text in differences]
+        entries = [self._entry(kind, found, in_neutron.get(found.uuid, {}), in_midonet.get(found.uuid, {})) for found in differences]
         return entries or [whole_list]
 
     def _why_distrusted(self, plural: str, in_neutron: Collection[str], in_midonet: Collection[str]) -> str:
@@ -159,13 +172,22 @@ class _Comparison:
         empty_side, full_side = ("MidoNet", "Neutron") if in_neutron else ("Neutron", "MidoNet")
         return f"{empty_side} lists no {plural} although {full_side} has {count}, so the listing is not trusted"
 
-    def _entry(self, kind: _Kind, uuid: str, difference: str, in_neutron: _Object, in_midonet: _Object) -> NeutronDifference:
+    def _fix(self, kind: _Kind, in_neutron: _Object | None, in_midonet: _Object | None) -> str:
+        if in_neutron is None:
+            return self._fixes.left_over(kind.resource, in_midonet or {})
+        if in_midonet is None:
+            return self._fixes.missing(kind.resource, in_neutron)
+        return self._fixes.differing(kind.resource, in_neutron)
+
+    def _entry(self, kind: _Kind, difference: _Difference, in_neutron: _Object, in_midonet: _Object) -> NeutronDifference:
+        uuid = difference.uuid
         host = self._vm_host(in_neutron.get("port") or uuid) or self._vm_host(in_midonet.get("port") or uuid)
         return {
             "host": host,
             "name": _label(kind, in_neutron or in_midonet),
             "key": uuid,
-            "difference": difference,
+            "difference": difference.text,
+            "fix": difference.fix,
             "in_use": bool(host),
             "reason": None,
         }
@@ -174,7 +196,7 @@ class _Comparison:
         """The host on which a VM is attached to the port's tap; empty if there is none."""
         return self._host_by_tap.get(tap_name(port_id), "")
 
-    def _compare_bindings(self, ports: Iterable[_Object]) -> Iterator[tuple[str, str]]:
+    def _compare_bindings(self, ports: Iterable[_Object]) -> Iterator[_Difference]:
         """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
         fleet = self._fleet
         nsdb_ports = fleet.topology["all_ports"]
@@ -187,11 +209,13 @@ class _Comparison:
             if not vm_host:
                 continue
             if port["id"] not in bound_to:
-                yield port["id"], "exists in Neutron but has no virtual port in NSDB"
+                fix = self._fixes.without_virtual_port(port["id"])
+                yield _Difference(port["id"], "exists in Neutron but has no virtual port in NSDB", fix)
             elif bound_to[port["id"]] == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host):
-                    yield port["id"], f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
+                    text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
+                    yield _Difference(port["id"], text, self._fixes.bound_elsewhere(port["id"]))
 
 
 def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:

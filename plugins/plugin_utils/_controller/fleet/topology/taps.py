@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.links import Link
-from .....module_utils._host.facts.topology import Port
+from .....module_utils._host.facts.topology import NeutronPort, Port
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..agent.bindings import lists_all_links, tap_name
@@ -31,6 +31,7 @@ class VmPort(HostEntry):
     interface: Annotated[str, "Name of the interface that the port is bound to."]
     key: Annotated[str, "UUID of the virtual port."]
     admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."]
+    disabled_in_neutron: Annotated[bool, "Neutron has it down too, so that it must be enabled there; only for a port that is down."]
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."]
     network: Annotated[str | None, "Name of its network, else the network's UUID."]
     vm: Annotated[str | None, "The VM's addresses in Neutron, else the MAC address that its tap implies; only for a port that is down."]
@@ -182,7 +183,7 @@ def _build_vm_ports(fleet: Fleet) -> Lists:
 def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
     """The bridge ports that are bound to inventory hosts."""
     network_names = _bridge_names(fleet)
-    addresses = _neutron_addresses(fleet)
+    neutron_ports = _neutron_ports(fleet)
     for port in ports:
         host = fleet.by_name.get(fleet.member(port["host_id"] or ""))
         interface = port["interface"]
@@ -193,6 +194,7 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
             "interface": interface,
             "key": port["id"],
             "admin_up": port["admin_up"],
+            "disabled_in_neutron": False,
             "attached": None,
             "network": network_names.get(port["device"]) or port["device"],
             "vm": None,
@@ -201,7 +203,9 @@ def _vm_ports(fleet: Fleet, ports: Iterable[Port]) -> Iterator[VmPort]:
         # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
         if port["admin_up"] is False:
             entry["attached"] = _has_vm_attached(host, interface)
-            entry["vm"] = _vm_name(addresses.get(_neutron_id(port)), host.link(interface))
+            neutron_port = neutron_ports.get(_neutron_id(port)) or blank(NeutronPort)
+            entry["disabled_in_neutron"] = neutron_port["admin_up"] is False
+            entry["vm"] = _vm_name(neutron_port["addresses"], host.link(interface))
             if entry["attached"] is None:
                 entry["reason"] = host.why("links")
         yield entry
@@ -211,12 +215,12 @@ def _bridge_names(fleet: Fleet) -> dict[str | None, str | None]:
     return {bridge["id"]: bridge["name"] for bridge in fleet.topology["bridges"] or ()}
 
 
-def _neutron_addresses(fleet: Fleet) -> dict[str, list[str] | None]:
-    """The addresses of Neutron's ports by port ID, from Neutron or else from MidoNet's copy."""
+def _neutron_ports(fleet: Fleet) -> dict[str, NeutronPort]:
+    """Neutron's ports by ID, from Neutron or else from MidoNet's copy."""
     neutron = fleet.topology["neutron"] or fleet.topology["neutron_copy"]
     if neutron is None:
         return {}
-    return {port["id"]: port["addresses"] for port in neutron["ports"] or ()}
+    return {port["id"]: port for port in neutron["ports"] or ()}
 
 
 def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:

@@ -12,6 +12,7 @@ from functools import cached_property
 from ...simulation.packet import contains
 from ...simulation.topology import NeutronPort, Port, VirtualTopology, group_by, is_active, is_neutrons_own, may_use
 from ..drops import Decision
+from ..ends import subnet_of
 from ..names import Named
 
 
@@ -99,8 +100,8 @@ class Cloud:
     def upstream_address(self, gateway: Port) -> str | None:
         """The next hop of a router's default route: the gateway of the external subnet that its port is in."""
         peer = self.topology.peer(gateway)
-        subnets = [subnet for subnet in self.topology.neutron["subnets"] or () if peer and subnet["network"] == peer["device"]]
-        return next((subnet["gateway"] for subnet in subnets if contains(str(subnet["prefix"]), str(gateway["address"]))), None)
+        subnet = subnet_of(self.topology, peer["device"], gateway["address"]) if peer else None
+        return subnet["gateway"] if subnet else None
 
     def using_snat(self, router: str) -> list[str]:
         """The VMs behind a router that have no floating IP."""

@@ -5,14 +5,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Literal
 
 from ...simulation.topology import Port, VirtualTopology
-from .. import drops, names, security_groups
+from .. import api_repairs, drops, names, security_groups
+from ..api_repairs import SECURITY_GROUP_RULES, repair
+from ..ends import floating_ips
 from ..names import Named
-from ..remedies import Command, remedy, rules_query
+from ..remedies import midonet_cli, remedy, resend, rules_query
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
+_FILTERS: Sequence[tuple[str, Literal["in_filter", "out_filter"]]] = (("ingress", "out_filter"), ("egress", "in_filter"))
 
 
 def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
@@ -32,23 +36,41 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
 
 def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
     """Lists the rules of a chain that jumps to the missing one."""
-    jumping = (rule["chain"] for rule in topology.facts["rules"] or () if rule["jump_chain"] == missing)
-    return next(map(rules_query, jumping), ())
+    return next(map(rules_query, _chains_that_jump_to(topology, missing)), ())
+
+
+def _chains_that_jump_to(topology: VirtualTopology, chain: str) -> list[str | None]:
+    return [rule["chain"] for rule in topology.facts["rules"] or () if rule["jump_chain"] == chain]
 
 
 def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
     """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one."""
     in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
     for group in dict.fromkeys(in_use):
-        if not all(_chain_of(topology, group, direction) for direction in _DIRECTIONS):
-            fix = remedy(
-                "Do not restart any agent yet. Create a new group with the same rules, move each port to it with `openstack port unset "
-                "--security-group {} PORT` and `openstack port set --security-group NEW PORT`, and delete the old one.",
-                group,
-            )
-            return names.group(topology, group), fix
+        lacking = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
+        if lacking:
+            return names.group(topology, group), f"Do not restart any agent yet. {_restore_chain(topology, chain, group, lacking)}"
     fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
     return names.device(topology, device), fix
+
+
+def _restore_chain(topology: VirtualTopology, chain: str, group: str, lacking: Sequence[str]) -> str:
+    """Only the jumps to a missing chain tell whose it was: those of a port of the group, in the same direction."""
+    ports = filter(None, (topology.ports.get(port["id"]) for port in topology.group_ports[group]))
+    filters = [(direction, str(port[key])) for port in ports for direction, key in _FILTERS if direction in lacking]
+    jumping = _chains_that_jump_to(topology, chain)
+    direction = next((direction for direction, port_filter in filters if port_filter in jumping), None)
+    if direction is None or not _is_only_group_without(topology, group, direction):
+        return "Move the group's ports to a new group with the same rules, which interrupts their connections."
+    requests = [api_repairs.create_chain(chain, f"OS_SG_{group}_{direction.upper()}")]
+    for rule in security_groups.rules_of(topology, group):
+        if rule["direction"] == direction:
+            requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule["id"])
+    return repair("Create the chain again, and copy its rules from Neutron.", requests)
+
+
+def _is_only_group_without(topology: VirtualTopology, group: str, direction: str) -> bool:
+    return all(_chain_of(topology, other, direction) for other in topology.group_ports if other != group)
 
 
 def _chain_of(topology: VirtualTopology, group: str, direction: str | None) -> str | None:
@@ -68,9 +90,14 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             continue
         wanted = security_groups.describe(topology, rule)
         text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
-        fix = remedy("Recreate it: `openstack security group rule delete {}`, then `{}`.", rule["id"], security_groups.create_command(rule))
         subject = Named("security group rule", rule["id"], rule["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
+        yield Problem(Kind.NOT_MADE, subject, text, restore_rule(rule["id"]), _members(cloud, group), cli_query=rules_query(chain))
+
+
+def restore_rule(rule: str) -> str:
+    """Recreating it in Neutron instead would change its ID, and make it the administrator's."""
+    requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
+    return repair("Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
@@ -87,7 +114,8 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
-            fix = remedy("Unless it was added on purpose, run `midonet-cli -e chain {} delete rule {}` on an API host.", chain, rule["id"])
+            command = midonet_cli(("chain", chain, "delete", "rule", rule["id"]))
+            fix = remedy("Unless it was added on purpose, delete it: `{}` on an API host.", command)
             yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
 
 
@@ -109,16 +137,11 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     if not absent:
         return
     subject = names.group(topology, group)
-    port_id, *_other_ports = absent.values()
     text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
-    fix = _reapply(group, port_id)
+    additions = [("ip-address-group", group, "add", "ip", "address", address) for address in absent]
+    fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
     vms = list(dict.fromkeys(absent.values()))
     yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=("ip-address-group", group, "list", "ip"))
-
-
-def _reapply(group: str, port_id: str) -> str:
-    option = Command.of("--security-group", group, port_id)
-    return remedy("Have Neutron send the port again: `openstack port unset {}`, then `openstack port set {}`.", option, option)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -127,17 +150,30 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
     if not _has_groups(topology, port["id"]):
         return
     subject = names.port(topology, port["id"])
-    for direction, chain in (("ingress", port["out_filter"]), ("egress", port["in_filter"])):
+    for direction, key in _FILTERS:
+        chain = port[key]
         if chain is None:
             text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
-            yield Problem(Kind.TOO_OPEN, subject, text, "Detach the port from its VM, and attach a new one.", [port["id"]])
+            yield Problem(Kind.TOO_OPEN, subject, text, _restore_filter(topology, port, direction), [port["id"]])
             continue
         targets = {rule["jump_chain"] for rule in topology.rules(chain)}
         for group in security_groups.groups_of(topology, port["id"]):
             group_chain = _chain_of(topology, group, direction)
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
-                yield Problem(Kind.NOT_MADE, subject, text, _reapply(group, port["id"]), [port["id"]], cli_query=rules_query(chain))
+                yield Problem(Kind.NOT_MADE, subject, text, resend("port", [port["id"]]), [port["id"]], cli_query=rules_query(chain))
+
+
+def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> str:
+    """MidoNet refuses updates of a Neutron port without its filters."""
+    role, option = ("OS_PORT_OUTBOUND", "outfilter") if direction == "ingress" else ("OS_PORT_INBOUND", "infilter")
+    chain = topology.chain_for(role, port["id"])
+    if chain:
+        command = midonet_cli(("port", port["id"], "set", option, chain))
+        return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
+    requests = api_repairs.recreate_port(port["id"], [floating["id"] for floating in floating_ips(topology, port["id"])])
+    requests.append(api_repairs.bind(port["id"], str(port["host_id"]), str(port["interface"])))
+    return repair("Delete the port in MidoNet and copy it from Neutron again, which interrupts its traffic for a moment.", requests)
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -170,5 +206,4 @@ def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: K
     subject = names.port(topology, port_id)
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
-    fix = remedy("Have Neutron send the port again: `openstack port set --enable {}`.", port_id)
-    return Problem(kind, subject, text, fix, [port_id], cli_query=rules_query(chain))
+    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain))

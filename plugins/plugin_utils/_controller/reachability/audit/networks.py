@@ -4,16 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ...simulation import Fate, Packet, Reason, simulate
 from ...simulation.dhcp import settings_for
 from ...simulation.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, METADATA_ADDRESS, contains, network
-from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Subnet
-from .. import drops, names
-from ..ends import is_ipv4
+from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, VirtualTopology, is_neutrons_own
+from .. import api_repairs, drops, names
+from ..api_repairs import Request, repair
+from ..ends import is_ipv4, subnet_of
 from ..names import Named
-from ..remedies import remedy
+from ..remedies import remedy, resend
 from .cloud import Cloud, Kind, Problem
 
 _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
@@ -40,15 +41,47 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     made = [subnet for subnet in cloud.topology.subnets(bridge) if network(str(subnet["network"])) == network(str(wanted["prefix"]))]
     if not made or made[0]["enabled"] is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
-        fix = remedy("Run `openstack subnet set --no-dhcp {}`, then `openstack subnet set --dhcp {}`.", subject.id, subject.id)
+        fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
         return
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
-        fix = remedy("Have Neutron send the subnet again: `openstack subnet set --gateway {} {}`.", wanted["gateway"], subject.id)
+        fix = resend("subnet", [subject.id])
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
     yield from _missing_leases(cloud, subject, made[0], vms)
+
+
+def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
+    """MidoNet refuses updates of a subnet without DHCP settings. Its entries come with the ports, its metadata route with an update."""
+    ports = [port for port in cloud.neutron_ports_on(wanted["network"]) if not is_neutrons_own(port)]
+    in_subnet = [port for port in ports if any(contains(str(wanted["prefix"]), address) for address in port["addresses"] or ())]
+    requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted["id"]), api_repairs.update(api_repairs.SUBNETS, wanted["id"])]
+    requests += [api_repairs.update(api_repairs.PORTS, port["id"]) for port in in_subnet]
+    return repair("Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
+
+
+def restore_leases(topology: VirtualTopology, port_ids: Sequence[str]) -> str:
+    """The fix for ports whose DHCP entries are missing or wrong. Sending a port again adds its entries, and leaves wrong ones in place."""
+    ports = list(filter(None, map(topology.neutron_ports.get, port_ids)))
+    if not ports:
+        return "Correct the DHCP entry of its MAC address."
+    deletions = [request for port in ports for request in _wrong_lease_deletions(topology, port)]
+    if not deletions:
+        return resend("port", _ids(ports))
+    updates = [api_repairs.update(api_repairs.PORTS, port["id"]) for port in ports]
+    return repair("Delete the wrong DHCP entry, and copy the port from Neutron again.", [*deletions, *updates])
+
+
+def _wrong_lease_deletions(topology: VirtualTopology, port: NeutronPort) -> Iterator[Request]:
+    for lease in topology.facts["leases"] or ():
+        is_for_port = (lease["bridge"], lease["mac"]) == (port["network"], port["mac"])
+        if is_for_port and lease["address"] not in (port["addresses"] or ()):
+            yield Request("DELETE", f"bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts/{_in_path(lease['mac'])}")
+
+
+def _in_path(mac: str | None) -> str:
+    return str(mac).replace(":", "-")
 
 
 def _ids(ports: list[NeutronPort]) -> list[str]:
@@ -73,7 +106,7 @@ def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[Neut
     if lacking:
         listed = names.listing(names.port(cloud.topology, port["id"]) for port in lacking)
         text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
-        fix = remedy("Have Neutron send each port again: `openstack port set --enable {}`.", lacking[0]["id"])
+        fix = restore_leases(cloud.topology, _ids(lacking))
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS)
 
 
@@ -119,7 +152,8 @@ def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, v
         return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
     if destination == "0.0.0.0/0" and not cloud.topology.router_ports_on(bridge):
         text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
-        fix = "If it needs one, run `openstack router add subnet ROUTER SUBNET`."
+        wanted = subnet_of(cloud.topology, bridge, subnet["gateway"])
+        fix = remedy("If it needs one, run `openstack router add subnet ROUTER {}`.", wanted["id"] if wanted else "SUBNET")
         return Problem(Kind.CHOICE, subject, text, fix, vms, bridge, [destination])
     text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
     fix = remedy(
@@ -145,13 +179,8 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     listed_mac = topology.mac_of_address(bridge, address)
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
-        fix = remedy(
-            "Look for a VM that uses {} too. Then have this one announce its address: `arping -A -c 1 -I eth0 {}`. If the wrong entry "
-            "comes back, it is stored: send DELETE to {} of MidoNet's API.",
-            address,
-            address,
-            f"/bridges/{bridge}/arp_table/{address}_{str(listed_mac).replace(':', '-')}",
-        )
+        purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
+        fix = repair(purpose, [Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{_in_path(listed_mac)}")])
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
     listed_port = topology.port_of_mac(bridge, mac)
     if listed_port not in (None, port["id"]):

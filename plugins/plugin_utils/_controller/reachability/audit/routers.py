@@ -13,10 +13,11 @@ from ...simulation.nat import is_static
 from ...simulation.packet import METADATA_ADDRESS, TCP, contains, network
 from ...simulation.router import is_plugged
 from ...simulation.topology import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
-from .. import drops, names
-from ..ends import is_ipv4, is_uplink, outside
+from .. import api_repairs, drops, names
+from ..api_repairs import repair
+from ..ends import is_ipv4, is_uplink, outside, subnet_of
 from ..names import Named
-from ..remedies import Command, add_route, remedy, routes_query, rules_query
+from ..remedies import Command, add_route, midonet_cli, remedy, routes_query, rules_query
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
@@ -24,9 +25,7 @@ _ANYWHERE = "0.0.0.0/0"
 _MOST_PROBED_RULES = 200
 _PROBE_PORTS = (49152, 443)
 _PROBE_MAC = "02:00:00:00:00:01"
-_SET_GATEWAY_AGAIN = (
-    "Set its gateway again: `openstack router unset --external-gateway {}`, then `{}`. Its floating IPs must be disassociated meanwhile."
-)
+_SNAT_PORTS = "1024-65535"  # the cluster's default
 
 
 def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
@@ -81,7 +80,7 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
     if port is None:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
-        fix = _relink(topology, wanted, addresses[0])
+        fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), "", prefixes, ("router", router, "list", "port"))
     elif not _has_route(topology.routes(router), port["network"]):
         text = f"{interface} has lost its route to {port['network']}"
@@ -89,14 +88,24 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router))
 
 
-def _relink(topology: VirtualTopology, wanted: NeutronPort, address: str) -> str:
-    """Neutron refuses to remove an interface that floating IPs need, so two ports that still exist are better linked by hand."""
-    router = str(wanted["device"])
-    loose = [port["id"] for port in topology.ports_of(router) if port["address"] == address and not is_plugged(port)]
-    if loose and wanted["id"] in topology.ports:
-        return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted["id"], loose[0])
-    fix = "Recreate it: `openstack router remove port {} {}`, then `openstack router add subnet {} SUBNET`."
-    return remedy(fix, router, wanted["id"], router)
+def _relink(topology: VirtualTopology, wanted: NeutronPort, router: str) -> str:
+    """The fix for a link whose two ports still exist; empty if one is gone."""
+    unplugged = [port for port in topology.ports_of(router) if not is_plugged(port)]
+    loose = [port["id"] for port in unplugged if port["address"] in (wanted["addresses"] or ())]
+    if not loose or wanted["id"] not in topology.ports:
+        return ""
+    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted["id"], loose[0])
+
+
+def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: str) -> str:
+    """Neutron is left alone: it refuses to remove an interface that floating IPs or routes need."""
+    subnet = subnet_of(topology, wanted["network"], address)
+    if subnet is None:
+        return ""
+    requests = api_repairs.recreate(api_repairs.PORTS, wanted["id"])
+    requests.append(api_repairs.add_interface(str(wanted["device"]), wanted["id"], subnet["id"]))
+    purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
+    return repair(purpose, requests)
 
 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
@@ -118,17 +127,17 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     subject = names.device(topology, router)
     neutron_port = topology.neutron_ports.get(str(wanted["gateway_port"]))
     external = neutron_port["network"] if neutron_port else "NETWORK"
-    set_again = remedy(_SET_GATEWAY_AGAIN, router, _set_gateway(external, router))
 
     def lacks(what: str, fix: str, vms: list[str], query: Sequence[str]) -> Problem:
         text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
         return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
 
     if port is None:
-        return lacks("no port on the external network", set_again, cloud.behind(router), ("router", router, "list", "port"))
+        fix = _restore_gateway(topology, wanted, neutron_port) if neutron_port else ""
+        return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
     if not _has_route(topology.routes(router), _ANYWHERE):
         upstream = cloud.upstream_address(port)
-        fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else set_again
+        fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else "Add a default route via the external subnet's gateway."
         return lacks("no default route", fix, cloud.behind(router), routes_query(router))
     if wanted["snat"] is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
@@ -137,9 +146,54 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted["snat"] else None
     if lost is None:
         return None
-    off, on = (_set_gateway(external, router, option) for option in ("--disable-snat", "--enable-snat"))
-    fix = remedy("Have its SNAT rules made again: `{}`, then `{}`.", off, on)
+    fix = _restore_snat(topology, topology.routers[router], port)
     return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
+
+
+def _restore_gateway(topology: VirtualTopology, wanted: NeutronRouter, port: NeutronPort) -> str:
+    """Unless it is told otherwise, Neutron gives a new gateway another address, and SNAT."""
+    router = wanted["id"]
+    if relink := _relink(topology, port, router):
+        return relink
+    if any(floating["router"] == router for floating in topology.neutron["floating_ips"] or ()):
+        return "No safe command is known: Neutron refuses to clear the gateway of a router with floating IPs."
+    addresses = [word for address in port["addresses"] or () for word in ("--fixed-ip", f"ip-address={address}")]
+    snat = "--disable-snat" if wanted["snat"] is False else "--enable-snat"
+    return remedy(
+        "Delete the gateway and set it again, with the same address: `openstack router unset --external-gateway {} && {}`.",
+        router,
+        _set_gateway(port["network"], router, *addresses, snat),
+    )
+
+
+def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
+    """Switching SNAT off and on in Neutron fails on the rules that are left, so the missing ones are added to the router's own chains."""
+    address = port["address"]
+    translate = ("type", "snat", "action", "accept", "target", f"{address}:{_SNAT_PORTS}")
+    additions = []
+    outbound = _rules(topology, router["out_filters"])
+    if chain := topology.chain_for("OS_POST_ROUTING", router["id"]):
+        has_hairpin = any(rule["destination_rewritten"] and rule["targets"] == [address] for rule in outbound)
+        if topology.chain_for("OS_SKIP_SNAT", router["id"]) and not has_hairpin:
+            additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", "fragment-policy", "any", *translate))
+        if not _has_snat(outbound, port):
+            additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port["id"], *translate))
+    chain = topology.chain_for("OS_PRE_ROUTING", router["id"])
+    if chain and not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
+        additions.append(_add_rule(topology, chain, "dst", f"{address}/32", "type", "rev_snat", "action", "accept"))
+    if not additions:
+        return ""
+    return remedy(
+        "Add what is missing: `{}` on an API host. Neutron will not remove these rules, so do not switch this router's SNAT off and on.",
+        midonet_cli(*additions),
+    )
+
+
+def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[object, ...]:
+    """The words that add a NAT rule behind those of floating IPs, and in front of the drop of what is not translated."""
+    rules = topology.rules(chain)
+    position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
+    return ("chain", chain, "add", "rule", *fields, "pos", position)
 
 
 def _set_gateway(external: str | None, router: str, *options: str) -> Command:
@@ -153,13 +207,19 @@ class _LostRule(NamedTuple):
 
 def _lost_snat_rule(topology: VirtualTopology, router: Router, port: Port) -> _LostRule | None:
     address = port["address"]
-    outbound = _rules(topology, router["out_filters"])
-    if not any(rule["type"] == "snat" and rule["targets"] == [address] and port["id"] in rule["out_ports"] for rule in outbound):
+    if not _has_snat(_rules(topology, router["out_filters"]), port):
         return _LostRule(f"no SNAT rule for {address}", router["out_filters"])
-    inbound = _rules(topology, router["in_filters"])
-    if not any(rule["type"] == "rev_snat" and rule["destination"] == f"{address}/32" for rule in inbound):
+    if not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
         return _LostRule(f"no rule that translates replies to {address} back", router["in_filters"])
     return None
+
+
+def _has_snat(rules: Sequence[Rule], port: Port) -> bool:
+    return any(rule["type"] == "snat" and rule["targets"] == [port["address"]] and port["id"] in rule["out_ports"] for rule in rules)
+
+
+def _has_reverse_snat(rules: Sequence[Rule], port: Port) -> bool:
+    return any(rule["type"] == "rev_snat" and rule["destination"] == f"{port['address']}/32" for rule in rules)
 
 
 def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
@@ -173,7 +233,7 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             subject = names.device(cloud.topology, router)
             option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
             text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
-            fix = remedy("Recreate it: `openstack router unset {}`, then `openstack router set {}`.", option, option)
+            fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
             yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]], routes_query(router))
 
 
@@ -188,16 +248,18 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     about = f"{subject} of {names.port(topology, str(floating['port']))}"
     lack = _floating_lack(cloud, floating)
     if lack:
+        target = Command.of("--port", floating["port"], "--fixed-ip-address", floating["fixed_address"], subject.id)
         fix = remedy(
-            "Associate it again: `openstack floating ip unset --port {}`, then `openstack floating ip set --port {} {}`.",
+            "Associate it again, which interrupts what is left of its traffic: "
+            "`openstack floating ip unset --port {} && openstack floating ip set {}`.",
             subject.id,
-            floating["port"],
-            subject.id,
+            target,
         )
         yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
     elif not _is_attached(topology, router, str(floating["fixed_address"])):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
-        yield Problem(Kind.NOT_MADE, subject, text, remedy("Run `openstack router add subnet {} SUBNET`.", router), vms, router, [address])
+        fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
     else:
         yield from _probe_inbound(cloud, floating)
 
@@ -286,7 +348,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
     if subject.kind != "router" or _has_uplinks(topology, router):
         return
     for route in topology.routes(router):
-        fix = remedy("If it is not wanted, run `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
+        fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
         if route["type"] in ("blackhole", "reject"):
             text = f"{subject} has a {route['type']} route for {names.route(route)}"
             yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]])

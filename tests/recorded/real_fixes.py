@@ -1,0 +1,50 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Faults under real servers, and the fixes that were pasted into the real clients there (see neutron-fixes/NOTES.md)."""
+
+from __future__ import annotations
+
+import json
+import lzma
+import re
+from collections.abc import Sequence
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import real_neutron
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import paths, pipeline, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.paths.expected import Traffic, question
+from real_neutron import Cloud
+
+FOLDER = Path(__file__).resolve().parent / "neutron-fixes"
+_TCP = 6
+
+
+@cache
+def _listings() -> dict[str, Any]:
+    return json.loads(lzma.decompress((FOLDER / "listings.json.xz").read_bytes()))
+
+
+def cloud(fault: str) -> Cloud:
+    """The listings while the fault lasted."""
+    sides = ({**_listings()["healthy"][side], **_listings()[fault][side]} for side in Cloud._fields)
+    return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
+
+
+def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[tuple[str, str]]:
+    """What is wrong and its fix: for the question (source, destination, TCP port), or else for each failure and then each warning."""
+    if asked:
+        topology = recorded_cloud.topology_of(listings.midonet)
+        *ends, port = asked
+        traffic = Traffic(paths.Service(_TCP, port))
+        answer = reachability.ask(topology, question(topology, *(paths.find(topology.facts, end) for end in ends), traffic))
+        decision = answer.journey.decision if answer.journey else None
+        return [] if answer.verdict is reachability.Verdict.REACHES else [(answer.summary, decision.fix if decision else "")]
+    findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
+    return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
+
+
+def commands(fix: str) -> list[str]:
+    return re.findall(r"`([^`]+)`", fix)
