@@ -294,7 +294,8 @@ checks:
       warn: virtual port {key} has moved to {host}, but is still listed on {stale_on}
     remedy:
       fail: Run `mm-ctl --bind-port {key} {interface}` on {host}.
-      warn: If {stale_on} no longer has the interface, run `midonet-cli -e host HOST_ID delete binding port {key}` on an API host.
+      warn: >-
+        If {stale_on} no longer has the interface, delete the old binding: `midonet-cli -e host {stale_host_id} delete binding port {key}` on an API host.
     proof:
       run: *bindings
       look_for: the hosts that list it

@@ -60,7 +60,11 @@ checks:
       - when: apart_count > len(apart)
         text: "{host} (in {zones}) shares virtual networks but no tunnel zone with {apart} and others"
       - "{host} (in {zones}) shares virtual networks but no tunnel zone with {apart}"
-    remedy: Add {host} to the zone of {apart} (midonet-cli> tunnel-zone … add member host … address …). Remove it from {zones} if it is the only member.
+    remedy:
+      - >-
+        Add {host} to the zone of {apart}: `midonet-cli -e tunnel-zone {apart_zone} add member host {host_id} address {address}` on an API host.
+        Then remove it from {zones} if it is the only member.
+      - Add {host} to the zone of {apart}. Then remove it from {zones} if it is the only member.
     proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
 
   - id: overlay.zone.address

@@ -50,7 +50,7 @@ MEANINGS = {
     # The agent
     "tunnel_peer_unknown": Meaning(
         "packets for VMs on another host are dropped",
-        "Put both hosts into the same tunnel zone (midonet-cli tunnel-zone list)",
+        "Put both hosts into the same tunnel zone (midonet-cli -e list tunnel-zone)",
         routine=True,
     ),
     "port_create_failed": _NO_PORT,

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..reachability.remedies import Command
 from .direction import Direction
 from .phrases import Text, phrase
 from .places import Loss, Place
@@ -52,7 +53,7 @@ def _disabled_port(direction: Direction) -> Loss | None:
     site = disabled_end(direction)
     if site is None:
         return None
-    return _dropped(phrase("drop.port_down", vm=site.name), phrase("trace_fix.port_down", port=site.end["port"]))
+    return _dropped(phrase("drop.port_down", vm=site.name), phrase("trace_fix.port_down", port=Command.of(site.end["port"])))
 
 
 def _no_tunnel_zone(direction: Direction) -> Loss | None:
@@ -60,7 +61,10 @@ def _no_tunnel_zone(direction: Direction) -> Loss | None:
         return None
     for site in (direction.receiver, direction.sender):
         if site.end["host_id"] and not site.tunnel_addresses:
-            return _dropped(phrase("drop.no_zone", host=site.where), phrase("trace_fix.no_zone", x=site.where))
+            zones = {member["zone"] for member in direction.context.topology["members"]}
+            zone = zones.pop() if len(zones) == 1 else "ZONE"
+            fix = phrase("trace_fix.no_zone", x=site.where, host_id=Command.of(site.end["host_id"]), zone=Command.of(zone))
+            return _dropped(phrase("drop.no_zone", host=site.where), fix)
     return None
 
 
@@ -70,7 +74,9 @@ def _foreign_mac(direction: Direction) -> Loss | None:
     if not mac:
         return None
     # Only a port with filters has the anti-spoofing rules that make this certain.
-    fix = phrase("trace_fix.foreign_mac", vm=sender.name, mac=mac, port=sender.end["port"])
+    address = next(iter(sender.end["addresses"]), "ADDRESS")
+    options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.end["port"])
+    fix = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
     return _dropped(phrase("drop.foreign_mac", mac=mac), fix if sender.end["filtered"] else "")
 
 

@@ -518,8 +518,8 @@ trace_fix:
   never_left:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM.
     - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM.
-  wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: openstack port set --allowed-address
-    ip-address={address} {port}.'
+  wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: `openstack port set
+    --allowed-address ip-address={address} {port}`.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
   no_agent_there: Check that {y} is reachable and that its agent is running.
   no_answer_to_arp: Check the address of the port of {b} (openstack port show {other_port}), and that both VMs are on the same network.
@@ -541,15 +541,15 @@ trace_fix:
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
     If none do, check routes and firewalls outside the cloud, starting at the upstream router.
   no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
-  foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: openstack port set --allowed-address
-    ip-address=ADDRESS,mac-address={mac} {port}.'
-  no_zone: 'Add {x} to the tunnel zone: midonet-cli> tunnel-zone ZONE add member host HOST address ADDRESS.'
-  port_down: 'Unless it was disabled on purpose, enable the port: openstack port set --enable {port}, or without Neutron
-    midonet-cli -e port {port} set state up.'
-  chain: 'If this traffic should pass, change or remove that rule: midonet-cli -e chain {chain} list rule.'
-  neutron_inbound: 'If this traffic should pass, add an egress rule to a security group of port {port}: openstack security group rule create.'
-  neutron_outbound: 'If this traffic should pass, add an ingress rule to a security group of port {port}: openstack security group rule create.'
-  neutron_anti_spoof: 'Give the VM the addresses of its port, or allow the others: openstack port set --allowed-address … {port}.'
+  foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: `openstack port set {options}`.'
+  no_zone: 'Add {x} to the tunnel zone, with the address that its peers reach: `midonet-cli -e tunnel-zone {zone} add member host {host_id}
+    address ADDRESS` on an API host.'
+  port_down: 'Unless it was disabled on purpose, enable the port. If Neutron has it disabled, run `openstack port set --enable {port}`,
+    otherwise `midonet-cli -e port {port} set state up` on an API host.'
+  chain: 'If this traffic should pass, change or delete that rule: see `midonet-cli -e chain {chain} list rule` on an API host.'
+  neutron_inbound: If this traffic should pass, add an egress rule to a security group of port {port}.
+  neutron_outbound: If this traffic should pass, add an ingress rule to a security group of port {port}.
+  neutron_anti_spoof: Give the VM the addresses of its port, or add the others to the allowed address pairs of port {port}.
   no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.

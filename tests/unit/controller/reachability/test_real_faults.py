@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults that were made under real agents (tests/recorded/neutron-faults-5.6.0). Each midonet-cli command here was run there."""
+"""Faults that were made under real agents (tests/recorded/neutron-faults-5.6.0)."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ def test_the_healthy_cloud_has_no_problem():
 @pytest.mark.parametrize(
     ("variant", "question", "words", "vms", "fix", "query"),
     [
-        ("reply-rule-lost", ("batch1", "shop2", 80), "lost the rule that accepts replies", ["batch1"], "port set --enable", "list rule"),
+        ("reply-rule-lost", ("batch1", "shop2", 80), "lost the rule that accepts replies", ["batch1"], "port set --name", "list rule"),
         ("edge-route-lost", ("outside", "shop1", 80), "lost its route", EVERY_VM, "dst 203.0.113.0/24 port 82310bb1", "list route"),
         ("network-down-in-midonet", ("shop1", "store1", 5432), "but up in Neutron", BACK, "set state up", "show"),
-        ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "--gateway 10.20.2.1", "list dhcp"),
-        ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "--gateway 10.20.2.1", "list dhcp"),
+        ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
+        ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
         ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "12_fa-16-3e-00-00-99", ""),
-        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "--disable-snat", "list rule"),
+        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "type rev_snat", "list rule"),
         ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318", "list port"),
     ],
 )

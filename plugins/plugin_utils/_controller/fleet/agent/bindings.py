@@ -44,6 +44,7 @@ class BoundPort(HostEntry):
         "Whether the host has the binding in its own list, which its agent goes by up to 2015.06; true from 5.0 on.",
     ]
     stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."]
+    stale_host_id: Annotated[str | None, "UUID of the first of them."]
     active_told: Annotated[bool | None, "Whether this API release reports it for such ports."]
 
 
@@ -226,6 +227,7 @@ class _CloudBindings:
             "active_told": self._reports_active_state(port_id),
             "told_to_host": host_id in listing_hosts or self._has_unlisted_binding(host, host_id, interface),
             "stale_on": self._host_names(listing_hosts - {host_id}, self._host_lists.are_complete),
+            "stale_host_id": min(listing_hosts - {host_id}, key=self._host_name, default=None),
             "reason": None,
         }
         entry["reason"] = self._why_unknown(host, host_id, entry)

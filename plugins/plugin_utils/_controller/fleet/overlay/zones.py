@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, TypedDict
 
+from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
 from .. import listed
 from ..entry import HostEntry, Lists, about
@@ -25,6 +26,9 @@ class ZoneReachability(HostEntry):
     zones: Annotated[list[str] | None, "Their names."]
     apart: Annotated[list[str] | None, "The first of the hosts that it must reach and cannot."]
     apart_count: Annotated[int | None, "How many they are (count)."]
+    apart_zone: Annotated[str | None, "UUID of a zone of the first of them."]
+    host_id: Annotated[str | None, "The host's UUID; only if there are such hosts."]
+    address: Annotated[str | None, "Its tunnel address in its own zone; only if there are such hosts."]
 
 
 class ZoneFacts(TypedDict):
@@ -60,8 +64,19 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
             continue
         zone_names = [zone_label(overlay[zone_id]) for zone_id in sorted(zone_ids)]
         peers = sorted(unreachable.get(host.name, ()))
-        entries.append(_reachability(fleet, host, zone_names, peers, is_complete))
+        entry = _reachability(fleet, host, zone_names, peers, is_complete)
+        if peers:
+            member = _membership(fleet, host, zone_ids)
+            entry["apart_zone"] = min(zones_by_host[peers[0]], default=None)
+            entry["host_id"] = member["host_id"]
+            entry["address"] = member["address"]
+        entries.append(entry)
     return entries
+
+
+def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember:
+    members = (member for member in fleet.topology["members"] or () if member["zone"] in zone_ids)
+    return next((member for member in members if fleet.member(str(member["host_id"])) == host.name), blank(ZoneMember))
 
 
 def _unknown(host: Host, reason: str) -> ZoneReachability:
@@ -75,6 +90,9 @@ def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: 
         "zones": zone_names,
         "apart": None,
         "apart_count": None,
+        "apart_zone": None,
+        "host_id": None,
+        "address": None,
         "reason": None,
     }
     if unreachable or is_complete:
