@@ -40,13 +40,14 @@ class Resource(NamedTuple):
 NETWORKS = Resource("networks", "Network")
 SUBNETS = Resource("subnets", "Subnet")
 PORTS = Resource("ports", "Port")
+ROUTERS = Resource("routers", "Router")
 FLOATING_IPS = Resource("floating_ips", "FloatingIp")
 SECURITY_GROUPS = Resource("security_groups", "SecurityGroup")
 SECURITY_GROUP_RULES = Resource("security_group_rules", "SecurityGroupRule")
 
 
 class Request(NamedTuple):
-    """A request to MidoNet's API. Its body is `body`, or else what Neutron returns for the path `source`."""
+    """A request to MidoNet's API. Its body is the JSON object `body`, what Neutron returns for the path `source`, or both merged."""
 
     method: str
     path: str
@@ -83,6 +84,12 @@ def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
     return [*deletions, *recreate(PORTS, port), *creations]
 
 
+def recreate_gateway(router: str, port: str) -> list[Request]:
+    """MidoNet makes the router's side when an update adds gw_port_id, which Neutron sends to it but does not show to clients."""
+    without_gateway = update(ROUTERS, router)
+    return [*recreate(PORTS, port), without_gateway, without_gateway._replace(body=_json(gw_port_id=port))]
+
+
 def bind(port: str, host: str, interface: str) -> Request:
     return Request("POST", f"hosts/{host}/ports", "HostInterfacePort-v1", body=_json(portId=port, interfaceName=interface))
 
@@ -106,15 +113,21 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
 
     All that is needed from Neutron is read first, so that nothing is deleted that cannot be created again.
     """
-    reads = []
-    sends = []
-    for request in requests:
-        send = Command.of("send", *filter(None, (request.method, request.path, request.media_type, request.body)))
-        if request.source:
-            variable = f"body{len(reads) + 1}"
-            reads.append(f"{variable}=$({Command.of('get', request.source)})")
-            send = Command(f'{send} "${variable}"')
-        sends.append(send)
+    requests = list(requests)
+    sources = dict.fromkeys(request.source for request in requests if request.source)
+    variables = {source: f"body{number}" for number, source in enumerate(sources, 1)}
+    reads = [f"{variable}=$({Command.of('get', source)})" for source, variable in variables.items()]
+    sends = [_send(request, variables.get(request.source)) for request in requests]
     definitions = [_LOG_IN, _DEFINE_SEND, _DEFINE_GET] if reads else [_LOG_IN, _DEFINE_SEND]
     command = Command(f"({'; '.join(definitions)}; {' && '.join([*reads, *sends])})")
     return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
+
+
+def _send(request: Request, variable: str | None) -> Command:
+    """variable: the shell variable that holds what Neutron returned."""
+    body = request.body
+    if variable and body:
+        body = Command(f'"${{{variable}%?}}"' + Command.of("," + body.removeprefix("{")))
+    elif variable:
+        body = Command(f'"${variable}"')
+    return Command.of("send", *filter(None, (request.method, request.path, request.media_type, body)))

@@ -23,7 +23,7 @@ from ..simulation.packet import (
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from ..simulation.topology import NotSimulated, Port, VirtualTopology, is_bound, may_use
 from . import names
-from .audit.networks import restore_leases
+from .audit.networks import after_subnet_update, restore_leases
 from .decision import Decider, Decision
 from .ends import Endpoint, Question, Service, destination_address, device_of, is_uplink, nearest_uplinks, subnet_of
 from .names import Named
@@ -163,7 +163,10 @@ class _Exchange:
         if neighbour is None:
             network = names.device(self.topology, str(device_of(self.topology, source)))
             subnet = subnet_of(self.topology, network.id, address)
-            fix = remedy("To set one, run `openstack subnet set --gateway ADDRESS {}`.", subnet["id"]) if subnet else ""
+            fix = ""
+            if subnet:
+                fix = remedy("To set one, run `openstack subnet set --gateway ADDRESS {}`.", subnet["id"])
+                fix += after_subnet_update(self.topology, network.id)
             yield Journey(Verdict.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):

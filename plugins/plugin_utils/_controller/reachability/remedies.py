@@ -7,6 +7,8 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable
 
+_ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet-cli's default of 0 would outrank them
+
 
 class Command(str):
     """Words that are already quoted for a shell."""
@@ -32,9 +34,14 @@ def remedy(template: str, *values: object) -> str:
 
 def add_route(router: str, destination: str, port: str, next_hop: str | None = None) -> str:
     """Restores a route without touching the router's other traffic."""
+    return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
+
+
+def route_addition(router: str, destination: str, port: str, next_hop: str | None = None) -> tuple[object, ...]:
+    """The words with which midonet-cli adds a route."""
     via = ("gw", next_hop) if next_hop else ()
-    route = Command.of("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port)
-    return remedy("Add the route: `midonet-cli -e router {} add route {}` on an API host.", router, route)
+    route = ("type", "normal", "src", "0.0.0.0/0", "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
+    return ("router", router, "add", "route", *route)
 
 
 def resend(kind: str, ids: Iterable[str]) -> str:
@@ -45,6 +52,16 @@ def resend(kind: str, ids: Iterable[str]) -> str:
         '&& for new in "$name." "$name"; do openstack {0} set --name="$new" $id; done; done`.',
         kind,
         Command.of(*ids),
+    )
+
+
+def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
+    """Neutron refuses a port with several addresses unless it is told which."""
+    target = Command.of("--port", port, *(("--fixed-ip-address", fixed_address) if fixed_address else ()), floating_ip)
+    return remedy(
+        "Associate it again, which interrupts its traffic: `openstack floating ip unset --port {} && openstack floating ip set {}`.",
+        floating_ip,
+        target,
     )
 
 

@@ -10,7 +10,7 @@ from typing import Any, cast
 from .....module_utils._host.facts.topology import NeutronObjects
 from ...reachability import api_repairs, security_groups
 from ...reachability.api_repairs import Request, Resource, repair
-from ...reachability.remedies import remedy, resend
+from ...reachability.remedies import associate_again, remedy, resend
 from ...simulation.topology import GroupRule
 from .. import listed
 from ..agent.bindings import tap_name
@@ -67,11 +67,12 @@ class Fixes:
         return repair(purpose, [api_repairs.delete(resource, uuid)])
 
     def differing(self, resource: Resource, wanted: NeutronObject) -> str:
-        """For an object whose update MidoNet has missed."""
+        """For a port or floating IP whose update MidoNet has missed."""
         if resource is api_repairs.PORTS:
             return resend("port", [wanted["id"]])
-        purpose = "Copy it from Neutron. If its target changes, this interrupts the connections to the old one."
-        return repair(purpose, [api_repairs.update(resource, wanted["id"])])
+        if wanted["port"]:
+            return associate_again(wanted["id"], wanted["port"], wanted["fixed_address"])
+        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(resource, wanted["id"])])
 
     def without_virtual_port(self, port_id: str) -> str:
         floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["port"] == port_id]

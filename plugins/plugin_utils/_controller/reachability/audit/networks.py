@@ -14,7 +14,7 @@ from .. import api_repairs, drops, names
 from ..api_repairs import Request, repair
 from ..ends import is_ipv4, subnet_of
 from ..names import Named
-from ..remedies import remedy, resend
+from ..remedies import midonet_cli, remedy, resend, route_addition
 from .cloud import Cloud, Kind, Problem
 
 _DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
@@ -42,11 +42,12 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if not made or made[0]["enabled"] is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
+        fix += after_subnet_update(cloud.topology, bridge)
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
         return
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
-        fix = resend("subnet", [subject.id])
+        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
     yield from _missing_leases(cloud, subject, made[0], vms)
@@ -59,6 +60,15 @@ def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted["id"]), api_repairs.update(api_repairs.SUBNETS, wanted["id"])]
     requests += [api_repairs.update(api_repairs.PORTS, port["id"]) for port in in_subnet]
     return repair("Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
+
+
+def after_subnet_update(topology: VirtualTopology, bridge: str) -> str:
+    """The end of a fix that updates a subnet, at which MidoNet deletes the on-link routes of the network's load balancers; may be empty."""
+    ports = [port for port in topology.router_ports_on(bridge) if names.device(topology, str(port["device"])).kind == "load balancer"]
+    additions = [route_addition(str(port["device"]), str(port["network"]), port["id"]) for port in ports]
+    if not additions:
+        return ""
+    return remedy(" This deletes a route of the network's load balancers, so add it again: `{}` on an API host.", midonet_cli(*additions))
 
 
 def restore_leases(topology: VirtualTopology, port_ids: Sequence[str]) -> str:
@@ -77,11 +87,7 @@ def _wrong_lease_deletions(topology: VirtualTopology, port: NeutronPort) -> Iter
     for lease in topology.facts["leases"] or ():
         is_for_port = (lease["bridge"], lease["mac"]) == (port["network"], port["mac"])
         if is_for_port and lease["address"] not in (port["addresses"] or ()):
-            yield Request("DELETE", f"bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts/{_in_path(lease['mac'])}")
-
-
-def _in_path(mac: str | None) -> str:
-    return str(mac).replace(":", "-")
+            yield Request("DELETE", f"bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts/{lease['mac']}")
 
 
 def _ids(ports: list[NeutronPort]) -> list[str]:
@@ -96,6 +102,7 @@ def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[Neu
     had_dhcp = any(contains(str(wanted["prefix"]), address) for address in dhcp_addresses)
     text = f"DHCP is disabled on {subject}, so its VMs get no address"
     fix = remedy("Unless they are configured by other means, run `openstack subnet set --dhcp {}`.", subject.id)
+    fix += after_subnet_update(cloud.topology, bridge)
     return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
 
 
@@ -180,7 +187,7 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
         purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
-        fix = repair(purpose, [Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{_in_path(listed_mac)}")])
+        fix = repair(purpose, [Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{str(listed_mac).replace(':', '-')}")])
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
     listed_port = topology.port_of_mac(bridge, mac)
     if listed_port not in (None, port["id"]):

@@ -17,7 +17,7 @@ from .. import api_repairs, drops, names
 from ..api_repairs import repair
 from ..ends import is_ipv4, is_uplink, outside, subnet_of
 from ..names import Named
-from ..remedies import Command, add_route, midonet_cli, remedy, routes_query, rules_query
+from ..remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
@@ -133,7 +133,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
         return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
 
     if port is None:
-        fix = _restore_gateway(topology, wanted, neutron_port) if neutron_port else ""
+        fix = (_relink(topology, neutron_port, router) or _restore_gateway(router, neutron_port)) if neutron_port else ""
         return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
     if not _has_route(topology.routes(router), _ANYWHERE):
         upstream = cloud.upstream_address(port)
@@ -141,7 +141,8 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
         return lacks("no default route", fix, cloud.behind(router), routes_query(router))
     if wanted["snat"] is False:
         text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
-        fix = remedy("Unless these are routed outside, run `{}`.", _set_gateway(external, router, "--enable-snat"))
+        command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
+        fix = remedy("Unless these are routed outside, run `{}`.", command)
         return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
     lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted["snat"] else None
     if lost is None:
@@ -150,20 +151,10 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
 
 
-def _restore_gateway(topology: VirtualTopology, wanted: NeutronRouter, port: NeutronPort) -> str:
-    """Unless it is told otherwise, Neutron gives a new gateway another address, and SNAT."""
-    router = wanted["id"]
-    if relink := _relink(topology, port, router):
-        return relink
-    if any(floating["router"] == router for floating in topology.neutron["floating_ips"] or ()):
-        return "No safe command is known: Neutron refuses to clear the gateway of a router with floating IPs."
-    addresses = [word for address in port["addresses"] or () for word in ("--fixed-ip", f"ip-address={address}")]
-    snat = "--disable-snat" if wanted["snat"] is False else "--enable-snat"
-    return remedy(
-        "Delete the gateway and set it again, with the same address: `openstack router unset --external-gateway {} && {}`.",
-        router,
-        _set_gateway(port["network"], router, *addresses, snat),
-    )
+def _restore_gateway(router: str, port: NeutronPort) -> str:
+    """Neutron is left alone: a new gateway would have another port, which the router's NAT rules do not match."""
+    purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
+    return repair(purpose, api_repairs.recreate_gateway(router, port["id"]))
 
 
 def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
@@ -175,7 +166,7 @@ def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
     if chain := topology.chain_for("OS_POST_ROUTING", router["id"]):
         has_hairpin = any(rule["destination_rewritten"] and rule["targets"] == [address] for rule in outbound)
         if topology.chain_for("OS_SKIP_SNAT", router["id"]) and not has_hairpin:
-            additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", "fragment-policy", "any", *translate))
+            additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", *translate))
         if not _has_snat(outbound, port):
             additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port["id"], *translate))
     chain = topology.chain_for("OS_PRE_ROUTING", router["id"])
@@ -194,10 +185,6 @@ def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[obje
     rules = topology.rules(chain)
     position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
     return ("chain", chain, "add", "rule", *fields, "pos", position)
-
-
-def _set_gateway(external: str | None, router: str, *options: str) -> Command:
-    return Command.of("openstack", "router", "set", "--external-gateway", external, *options, router)
 
 
 class _LostRule(NamedTuple):
@@ -248,13 +235,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     about = f"{subject} of {names.port(topology, str(floating['port']))}"
     lack = _floating_lack(cloud, floating)
     if lack:
-        target = Command.of("--port", floating["port"], "--fixed-ip-address", floating["fixed_address"], subject.id)
-        fix = remedy(
-            "Associate it again, which interrupts what is left of its traffic: "
-            "`openstack floating ip unset --port {} && openstack floating ip set {}`.",
-            subject.id,
-            target,
-        )
+        fix = associate_again(subject.id, floating["port"], floating["fixed_address"])
         yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
     elif not _is_attached(topology, router, str(floating["fixed_address"])):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
