@@ -107,8 +107,6 @@ def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
     command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
     if is_fault:
         text += " in MidoNet, but up in Neutron"
-    elif device.kind == "load balancer":
-        command = Command.of("neutron", "lbaas-loadbalancer-update", "--admin-state-up", "True", device.id)
     elif device_id in up_in_neutron:
         command = Command.of("openstack", device.kind, "set", "--enable", device.id)
     return Decision(device, text, remedy("Unless it was disabled on purpose, run `{}`.", command), is_fault, (kind, device_id, "show"))

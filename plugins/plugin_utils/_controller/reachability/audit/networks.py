@@ -42,12 +42,12 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if not made or made[0]["enabled"] is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
-        fix += after_subnet_update(cloud.topology, bridge)
+        fix += after_subnet_update(cloud.topology, bridge, is_damaged=True)
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
         return
     if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
         text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
-        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge)
+        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
         yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
     yield from _missing_leases(cloud, subject, made[0], vms)
@@ -62,13 +62,23 @@ def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
     return repair("Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
 
 
-def after_subnet_update(topology: VirtualTopology, bridge: str) -> str:
-    """The end of a fix that updates a subnet, at which MidoNet deletes the on-link routes of the network's load balancers; may be empty."""
-    ports = [port for port in topology.router_ports_on(bridge) if names.device(topology, str(port["device"])).kind == "load balancer"]
-    additions = [route_addition(str(port["device"]), str(port["network"]), port["id"]) for port in ports]
+def after_subnet_update(topology: VirtualTopology, bridge: str, is_damaged: bool = False) -> str:
+    """The end of a fix that updates a subnet, at which MidoNet deletes routes of the network's load balancers; empty without any.
+
+    is_damaged  its DHCP settings were changed in MidoNet, which exposes the default routes too
+    """
+    additions = []
+    for port in topology.router_ports_on(bridge):
+        balancer = str(port["device"])
+        if names.device(topology, balancer).kind != "load balancer":
+            continue
+        additions.append(route_addition(balancer, str(port["network"]), port["id"]))
+        subnet = subnet_of(topology, bridge, port["address"])
+        if is_damaged and subnet and subnet["gateway"]:
+            additions.append(route_addition(balancer, "0.0.0.0/0", port["id"], subnet["gateway"]))
     if not additions:
         return ""
-    return remedy(" This deletes a route of the network's load balancers, so add it again: `{}` on an API host.", midonet_cli(*additions))
+    return remedy(" This deletes routes of the network's load balancers, so add them again: `{}` on an API host.", midonet_cli(*additions))
 
 
 def restore_leases(topology: VirtualTopology, port_ids: Sequence[str]) -> str:
