@@ -67,7 +67,8 @@ def test_the_installed_collection_has_the_settings_of_the_clone() -> None:
 
 
 def test_each_row_of_behaviour_is_held_by_a_test() -> None:
-    rows = [line for line in (ROOT / "docs/behaviour.md").read_text().splitlines() if line.startswith("| ")][2:]
+    surprises, _heading, _fixes = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")
+    rows = [line for line in surprises.splitlines() if line.startswith("| ")][2:]
     tests = {name for path in (ROOT / "tests").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
     tests |= {path.parent.name for path in (ROOT / "tests/cases").glob("*/*/case.json")}
     named = [re.findall(r"`([\w-]+)` \|$", row) for row in rows]

@@ -12,6 +12,7 @@ import json
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from ..simulation.topology import VirtualTopology
 from .remedies import Command, remedy
 
 _LOG_IN = 'auth="X-Auth-Token: $(openstack token issue -f value -c id)"'
@@ -121,6 +122,13 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
     definitions = [_LOG_IN, _DEFINE_SEND, _DEFINE_GET] if reads else [_LOG_IN, _DEFINE_SEND]
     command = Command(f"({'; '.join(definitions)}; {' && '.join([*reads, *sends])})")
     return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
+
+
+def rebuild(topology: VirtualTopology, purpose: str, requests: Iterable[Request]) -> str:
+    """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
+    if not any(port["tunnel_key"] for port in topology.ports.values()):
+        return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
+    return repair(purpose, requests)
 
 
 def _send(request: Request, variable: str | None) -> Command:

@@ -102,7 +102,7 @@ class Decider:
                     return _as_decision(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(subject, text, restore_rule(rule["id"]), is_fault=True)
+                return Decision(subject, text, restore_rule(topology, rule["id"]), is_fault=True)
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:

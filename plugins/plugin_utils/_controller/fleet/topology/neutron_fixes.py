@@ -9,9 +9,9 @@ from typing import Any, cast
 
 from .....module_utils._host.facts.topology import NeutronObjects
 from ...reachability import api_repairs, security_groups
-from ...reachability.api_repairs import Request, Resource, repair
+from ...reachability.api_repairs import Request, Resource, rebuild, repair
 from ...reachability.remedies import associate_again, remedy, resend
-from ...simulation.topology import GroupRule
+from ...simulation.topology import GroupRule, VirtualTopology
 from .. import listed
 from ..agent.bindings import tap_name
 from ..index import Fleet
@@ -27,6 +27,7 @@ class Fixes:
     """Remedies for the differences between Neutron and MidoNet's copy. vm_host: the host of a port's running VM, or else empty."""
 
     def __init__(self, fleet: Fleet, copy: NeutronObjects, vm_host: Callable[[str], str]) -> None:
+        self._topology = fleet.topology
         self._copy = copy
         self._vm_host = vm_host
         self._hosts = {fleet.member(host["id"]): host for host in listed.hosts(fleet)}
@@ -77,7 +78,7 @@ class Fixes:
     def without_virtual_port(self, port_id: str) -> str:
         floating_ips = [floating["id"] for floating in self._copy["floating_ips"] or () if floating["port"] == port_id]
         requests = [*api_repairs.recreate_port(port_id, floating_ips), *self._bind(port_id)]
-        return repair("Delete what MidoNet has left of it, and copy it from Neutron again.", requests)
+        return rebuild(VirtualTopology(self._topology), "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
 
     def bound_elsewhere(self, port_id: str) -> str:
         vm_host = self._vm_host(port_id)
@@ -90,7 +91,7 @@ def _create_network(network: str) -> list[Request]:
 
 
 def _replace_refused_rule(rule: GroupRule) -> str:
-    """The old rule goes first, because Neutron takes the new one for its duplicate."""
+    """The old rule goes first, because Neutron may take the new one for its duplicate."""
     by_number: GroupRule = {**rule, "protocol": str(_REFUSED_PROTOCOLS[str(rule["protocol"])])}
     return remedy(
         "MidoNet refuses the protocol name {}. Delete the rule, which has no effect, and create it with the protocol's number: "

@@ -9,7 +9,7 @@ from typing import Literal
 
 from ...simulation.topology import Port, VirtualTopology
 from .. import api_repairs, drops, names, security_groups
-from ..api_repairs import SECURITY_GROUP_RULES, repair
+from ..api_repairs import SECURITY_GROUP_RULES, rebuild
 from ..ends import floating_ips
 from ..names import Named
 from ..remedies import midonet_cli, remedy, resend, rules_query
@@ -66,7 +66,7 @@ def _restore_chain(topology: VirtualTopology, chain: str, group: str, lacking: S
     for rule in security_groups.rules_of(topology, group):
         if rule["direction"] == direction:
             requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule["id"])
-    return repair("Create the chain again, and copy its rules from Neutron.", requests)
+    return rebuild(topology, "Create the chain again, and copy its rules from Neutron.", requests)
 
 
 def _is_only_group_without(topology: VirtualTopology, group: str, direction: str) -> bool:
@@ -91,13 +91,14 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         wanted = security_groups.describe(topology, rule)
         text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
         subject = Named("security group rule", rule["id"], rule["id"])
-        yield Problem(Kind.NOT_MADE, subject, text, restore_rule(rule["id"]), _members(cloud, group), cli_query=rules_query(chain))
+        fix = restore_rule(topology, rule["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
 
 
-def restore_rule(rule: str) -> str:
+def restore_rule(topology: VirtualTopology, rule: str) -> str:
     """Recreating it in Neutron instead would change its ID, and make it the administrator's."""
     requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
-    return repair("Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
+    return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
@@ -173,7 +174,7 @@ def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> st
         return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
     requests = api_repairs.recreate_port(port["id"], [floating["id"] for floating in floating_ips(topology, port["id"])])
     requests.append(api_repairs.bind(port["id"], str(port["host_id"]), str(port["interface"])))
-    return repair("Delete the port in MidoNet and copy it from Neutron again, which interrupts its traffic for a moment.", requests)
+    return rebuild(topology, "Delete the port in MidoNet and copy it from Neutron again, which briefly interrupts its traffic.", requests)
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:

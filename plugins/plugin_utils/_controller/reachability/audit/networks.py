@@ -11,7 +11,7 @@ from ...simulation.dhcp import settings_for
 from ...simulation.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, METADATA_ADDRESS, contains, network
 from ...simulation.topology import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, VirtualTopology, is_neutrons_own
 from .. import api_repairs, drops, names
-from ..api_repairs import Request, repair
+from ..api_repairs import Request, rebuild, repair
 from ..ends import is_ipv4, subnet_of
 from ..names import Named
 from ..remedies import midonet_cli, remedy, resend, route_addition
@@ -59,7 +59,7 @@ def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
     in_subnet = [port for port in ports if any(contains(str(wanted["prefix"]), address) for address in port["addresses"] or ())]
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted["id"]), api_repairs.update(api_repairs.SUBNETS, wanted["id"])]
     requests += [api_repairs.update(api_repairs.PORTS, port["id"]) for port in in_subnet]
-    return repair("Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
+    return rebuild(cloud.topology, "Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
 
 
 def after_subnet_update(topology: VirtualTopology, bridge: str, is_damaged: bool = False) -> str:

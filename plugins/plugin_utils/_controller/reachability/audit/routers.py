@@ -14,7 +14,7 @@ from ...simulation.packet import METADATA_ADDRESS, TCP, contains, network
 from ...simulation.router import is_plugged
 from ...simulation.topology import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
 from .. import api_repairs, drops, names
-from ..api_repairs import repair
+from ..api_repairs import rebuild
 from ..ends import is_ipv4, is_uplink, outside, subnet_of
 from ..names import Named
 from ..remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
@@ -105,7 +105,7 @@ def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: 
     requests = api_repairs.recreate(api_repairs.PORTS, wanted["id"])
     requests.append(api_repairs.add_interface(str(wanted["device"]), wanted["id"], subnet["id"]))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
-    return repair(purpose, requests)
+    return rebuild(topology, purpose, requests)
 
 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
@@ -133,7 +133,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
         return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
 
     if port is None:
-        fix = (_relink(topology, neutron_port, router) or _restore_gateway(router, neutron_port)) if neutron_port else ""
+        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else ""
         return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
     if not _has_route(topology.routes(router), _ANYWHERE):
         upstream = cloud.upstream_address(port)
@@ -151,10 +151,10 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
 
 
-def _restore_gateway(router: str, port: NeutronPort) -> str:
+def _restore_gateway(topology: VirtualTopology, router: str, port: NeutronPort) -> str:
     """Neutron is left alone: a new gateway would have another port, which the router's NAT rules do not match."""
     purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
-    return repair(purpose, api_repairs.recreate_gateway(router, port["id"]))
+    return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port["id"]))
 
 
 def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
