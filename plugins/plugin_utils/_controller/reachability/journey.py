@@ -165,7 +165,7 @@ class _Exchange:
             subnet = subnet_of(self.topology, network.id, address)
             fix = ""
             if subnet:
-                fix = remedy("To set one, run `openstack subnet set --gateway ADDRESS {}`.", subnet["id"])
+                fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet["id"])
                 fix += after_subnet_update(self.topology, network.id)
             yield Journey(Verdict.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return

@@ -66,7 +66,7 @@ def _restore_chain(topology: VirtualTopology, chain: str, group: str, lacking: S
     for rule in security_groups.rules_of(topology, group):
         if rule["direction"] == direction:
             requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule["id"])
-    return rebuild(topology, "Create the chain again, and copy its rules from Neutron.", requests)
+    return rebuild(topology, "Create the chain again, delete what MidoNet has left of its rules, and copy them from Neutron.", requests)
 
 
 def _is_only_group_without(topology: VirtualTopology, group: str, direction: str) -> bool:
