@@ -25,6 +25,7 @@ _ANYWHERE = "0.0.0.0/0"
 _MOST_PROBED_RULES = 200
 _PROBE_PORTS = (49152, 443)
 _PROBE_MAC = "02:00:00:00:00:01"
+_NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
 _SNAT_PORTS = "1024-65535"  # the cluster's default
 
 
@@ -101,7 +102,7 @@ def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: 
     """Neutron is left alone: it refuses to remove an interface that floating IPs or routes need."""
     subnet = subnet_of(topology, wanted["network"], address)
     if subnet is None:
-        return ""
+        return _NO_COMMAND
     requests = api_repairs.recreate(api_repairs.PORTS, wanted["id"])
     requests.append(api_repairs.add_interface(str(wanted["device"]), wanted["id"], subnet["id"]))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
@@ -133,7 +134,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
         return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
 
     if port is None:
-        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else ""
+        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
         return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
     if not _has_route(topology.routes(router), _ANYWHERE):
         upstream = cloud.upstream_address(port)
@@ -173,7 +174,7 @@ def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
     if chain and not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
         additions.append(_add_rule(topology, chain, "dst", f"{address}/32", "type", "rev_snat", "action", "accept"))
     if not additions:
-        return ""
+        return _NO_COMMAND
     return remedy(
         "Add what is missing: `{}` on an API host. Neutron will not remove these rules, so do not switch this router's SNAT off and on.",
         midonet_cli(*additions),
