@@ -83,6 +83,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--json", type=Path, metavar="FILE", help="write all results there")
     one.add_argument("--junit", type=Path, metavar="FILE", help="write them there as JUnit")
     one.add_argument("--keep", type=Path, metavar="DIRECTORY", help="keep the record of each run there")
+    one.add_argument("--advice", action="store_true", help="also run each printed proof and fix, and recheck")
     add("health", "tell whether the lab shows what health.yml says")
     one = add("look", "what an item of evidence says on a host, or a command in quotes: for the patterns of a fault file")
     one.add_argument("host")
@@ -132,7 +133,7 @@ def dispatch(arguments: argparse.Namespace) -> int:
     elif arguments.command == "run":
         return subprocess.run(["ip", "netns", "exec", CONTROLLER, *arguments.words], check=False).returncode
     elif arguments.command == "try":
-        return run_faults.try_all(arguments.faults, arguments.json, arguments.junit, arguments.keep)
+        return run_faults.try_all(arguments.faults, arguments.json, arguments.junit, run_faults.Options(arguments.keep, arguments.advice))
     elif arguments.command in FAULTS:
         FAULTS[arguments.command](arguments)
     else:

@@ -98,6 +98,7 @@ class Fault:
     generation: str = ""
     tunnels: str = ""
     parts: tuple[str, ...] = ()
+    proof_shows: tuple[str, ...] = ()  # patterns for the output of the printed proofs
     within_s: float = WITHIN_SECONDS
     settle_s: float = 0.0
     cards: int | None = None
@@ -167,6 +168,7 @@ def _fault(path: Path, raw: Mapping[str, Any], above: tuple[str, ...]) -> Fault:
         generation="" if generation == "any" else generation,
         tunnels=lab.get("tunnels", "") or next((part.tunnels for part in parts if part.tunnels), ""),
         parts=tuple(lab.get("parts", ())),
+        proof_shows=(*_all(parts, "proof_shows"), *filter(None, [lab.get("proof_shows")])),
         within_s=float(max([lab.get("within_seconds", WITHIN_SECONDS), *(part.within_s for part in parts)])),
         settle_s=float(max([lab.get("settle_seconds", 0), *(part.settle_s for part in parts)])),
         cards=expect.get("cards"),

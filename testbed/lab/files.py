@@ -148,12 +148,20 @@ def configure(host: Host, base: Path) -> None:
     layer.write("/etc/chrony/chrony.conf", _chrony(host))
     for tool in TOOLS.get(host.role, ()):
         layer.link(f"/usr/bin/{tool}", f"/opt/lab/{tool}")
+    if service := _service(host):
+        layer.link(f"/etc/init.d/{service}", "/opt/lab/init")
     if host.role in ("gateway", "compute"):
         layer.link("/usr/local/bin/python3", "/opt/lab/python3")
     if packages := _packages(host):
         layer.write("/var/lib/dpkg/status", (base / "var/lib/dpkg/status").read_text() + packages)
     if host.role in CONFIGURE:
         CONFIGURE[host.role](host, layer)
+
+
+def _service(host: Host) -> str:
+    """The name by which the host's packages start its service."""
+    api = "tomcat7" if host.fleet.generation == "legacy" else "midonet-cluster"
+    return {"gateway": "midolman", "compute": "midolman", "api": api, "zookeeper": "zookeeper", "cassandra": "cassandra"}.get(host.role, "")
 
 
 def _described(host: Host) -> dict[str, object]:

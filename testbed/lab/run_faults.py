@@ -8,6 +8,7 @@ it is undone, and the lab looks healthy again. Before the first and after the la
     NOT EXACT   something was not named, or something else was
     FORBIDDEN   a check was named that the file says must not be
     NO PROOF    the evidence did not look as the file says, so that a diagnosis would prove nothing
+    BAD ADVICE  with --advice: the causes are right, but a printed proof did not show the fault, or a printed fix did not cure it
     FAILED      a step failed, or troubleshoot itself
 """
 
@@ -15,32 +16,39 @@ from __future__ import annotations
 
 import difflib
 import json
-import os
+import shlex
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from xml.etree import ElementTree
 
 from faults import FaultError
 
-from lab.collection import ROOT
+from lab.advice import Advice, firewalls_restored, judge_proof, printed_for, run_proof, try_fixes
 from lab.commands import LabError
+from lab.controller import on_controller
 from lab.fault_file import Fault, Named, checks, every, load
 from lab.faults import NotShown, fits, fleet_up, inject, injected, recover, undo
 from lab.fleet import Fleet
-from lab.names import CONTROLLER, INVENTORY
+from lab.names import INVENTORY
 
 GOOD = ("exact", "waits")
 HEALTHY = "healthy"
 MANY = 4
-RUN_SECONDS = 600
 # All hosts of the lab share the processors of one machine, and perhaps not with each other alone.
 HOST_SECONDS = 120
+
+
+class Options(NamedTuple):
+    """How the faults are tried."""
+
+    keep: Path | None = None  # where the records stay
+    follows_advice: bool = False
 
 
 @dataclass
@@ -57,10 +65,12 @@ class Result:
     warned: list[str] = field(default_factory=list)
     waits_for: list[str] = field(default_factory=list)
     seconds: dict[str, float] = field(default_factory=dict)
+    advice: list[Advice] = field(default_factory=list)
 
     def __str__(self) -> str:
         spent = " + ".join(f"{phase} {seconds:.0f}" for phase, seconds in self.seconds.items() if round(seconds))
         told = f"; named: {in_short(self.named) or 'nothing'}" if self.verdict not in ("NO PROOF", "FAILED") else ""
+        told += "".join(f"\n{'':19} {one}" for one in self.advice)
         return f"{self.id:8} {self.verdict:10} {self.title} ({sum(self.seconds.values()):.0f} s: {spent}){f'; {self.why}' if self.why else ''}{told}"
 
 
@@ -121,10 +131,8 @@ def _or_meant(name: str) -> str:
 
 def troubleshoot(directory: Path) -> dict[str, Any]:
     """One run over SSH from the lab's controller; its diagnosis. Raises LabError when the run itself fails."""
-    command = ["ip", "netns", "exec", CONTROLLER, str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.troubleshoot",
-               "-i", str(INVENTORY), "-e", f"midonet_record_dir={directory}", "-e", f"midonet_host_deadline={HOST_SECONDS}"]  # fmt: skip
-    settings = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build")}
-    ran = subprocess.run(command, env={**os.environ, **settings}, cwd=ROOT, capture_output=True, text=True, timeout=RUN_SECONDS, check=False)
+    options = ["-i", str(INVENTORY), "-e", f"midonet_record_dir={directory.resolve()}", "-e", f"midonet_host_deadline={HOST_SECONDS}"]
+    ran = on_controller(shlex.join(["ansible-playbook", "midonet.diagnostics.troubleshoot", *options]))
     found = sorted(directory.glob("*/diagnosis.json"))
     if ran.returncode not in (0, 2) or not found:
         raise LabError(f"troubleshoot ended with {ran.returncode}: {' '.join((ran.stdout + ran.stderr).split())[-600:]}")
@@ -144,16 +152,19 @@ class Clock:
         self._last = now
 
 
-def diagnosed(name: str, keep: Path | None) -> dict[str, Any]:
+@contextmanager
+def _records(name: str, keep: Path | None) -> Iterator[Path]:
+    """The directory for the records of one fault."""
     if keep is not None:
         (keep / name).mkdir(parents=True, exist_ok=True)
-        return troubleshoot(keep / name)
+        yield keep / name
+        return
     with tempfile.TemporaryDirectory(prefix="midonet-faults-") as directory:
-        return troubleshoot(Path(directory))
+        yield Path(directory)
 
 
-def attempt(fleet: Fleet, fault: Fault, keep: Path | None) -> Result:
-    """Inject, diagnose, compare, undo, recover; whatever happens, the undo is tried."""
+def attempt(fleet: Fleet, fault: Fault, options: Options) -> Result:
+    """Inject, diagnose, compare, follow the advice, undo, recover; whatever happens, the undo is tried."""
     clock = Clock()
     result = Result(fault.id, fault.title, "FAILED", fleet.name, fleet.generation, waits_for=list(fault.waits_for), seconds=clock.seconds)
     try:
@@ -168,28 +179,55 @@ def attempt(fleet: Fleet, fault: Fault, keep: Path | None) -> Result:
         try:
             time.sleep(fault.settle_s)
             clock.lap("settle")
-            _diagnose(result, fault, keep)
+            with _records(fault.id, options.keep) as directory:
+                diagnosis = _diagnose(result, fault, directory)
+                clock.lap("diagnose")
+                if options.follows_advice:
+                    _follow_advice(fleet, result, diagnosis)
+                    clock.lap("fix")
         finally:
             # Also when somebody interrupts.
             failed = undo(fleet, fault)
     except (LabError, subprocess.TimeoutExpired) as error:
         _spoil(result, error)
-    clock.lap("diagnose")
     try:
         recover(fleet, [fault])
-        if failed:
+        # A fix may have left nothing to undo.
+        if failed and not any(one.fixed.startswith("cured") for one in result.advice):
             raise LabError(f"undo {'; '.join(failed)}")
+        _judge_advice(result, fault)
     except (LabError, subprocess.TimeoutExpired) as error:
         _spoil(result, error)
     clock.lap("recover")
     return result
 
 
-def _diagnose(result: Result, fault: Fault | None, keep: Path | None) -> None:
-    diagnosis = diagnosed(result.id, keep)
+def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str, Any]:
+    diagnosis = troubleshoot(directory)
     result.named = sorted({label(one) for one in findings_of(diagnosis, "fail")})
     result.warned = sorted({label(one) for one in findings_of(diagnosis, "warn")})
     result.verdict, result.why = judge(fault, diagnosis) if fault else _nothing(diagnosis)
+    return diagnosis
+
+
+def _follow_advice(fleet: Fleet, result: Result, diagnosis: dict[str, Any]) -> None:
+    """Run the proofs of all causes while the whole fault lasts, then their fixes."""
+    result.advice = [printed_for(cause) for cause in diagnosis["causes"]]
+    for one in result.advice:
+        run_proof(one, "faulty")
+    recheck = next((step["do"] for step in diagnosis["next"] if "diagnostics.recheck" in step["do"]), "")
+    with firewalls_restored(fleet, {finding["subject"]["host"] for finding in findings_of(diagnosis, "fail")}):
+        for one, cause in zip(result.advice, diagnosis["causes"], strict=True):
+            one.fixed = try_fixes(fleet, cause, recheck)
+
+
+def _judge_advice(result: Result, fault: Fault) -> None:
+    """The lab is healthy again, so the proofs now show what they should not have shown before."""
+    for one in result.advice:
+        run_proof(one, "healthy")
+        judge_proof(one, fault.proof_shows)
+    if result.verdict in GOOD and any(one.is_wrong for one in result.advice):
+        result.verdict = "BAD ADVICE"
 
 
 def _nothing(diagnosis: dict[str, Any]) -> tuple[str, str]:
@@ -215,18 +253,19 @@ def healthy(name: str, keep: Path | None) -> Result:
     try:
         recover(fleet, [])
         clock.lap("recover")
-        _diagnose(result, None, keep)
+        with _records(name, keep) as directory:
+            _diagnose(result, None, directory)
     except (LabError, subprocess.TimeoutExpired) as error:
         _spoil(result, error)
     clock.lap("diagnose")
     return result
 
 
-def attempts(faults: list[Fault], keep: Path | None) -> Iterator[Result]:
-    yield healthy(HEALTHY, keep)
+def attempts(faults: list[Fault], options: Options) -> Iterator[Result]:
+    yield healthy(HEALTHY, options.keep)
     for fault in faults:
-        yield attempt(fleet_up(), fault, keep)
-    yield healthy(f"{HEALTHY}-again", keep)
+        yield attempt(fleet_up(), fault, options)
+    yield healthy(f"{HEALTHY}-again", options.keep)
 
 
 # ---- reports
@@ -261,12 +300,12 @@ def chosen(names: list[str]) -> list[Fault]:
     return fitting
 
 
-def try_all(names: list[str], json_file: Path | None, junit_file: Path | None, keep: Path | None) -> int:
+def try_all(names: list[str], json_file: Path | None, junit_file: Path | None, options: Options) -> int:
     """Try these faults, or all; one line each as it goes. The exit code: 1 when anything was wrong."""
     if left := injected():
         raise LabError(f"{', '.join(fault.id for fault in left)}: injected, and not mended; make unfault mends it")
     results: list[Result] = []
-    for result in attempts(chosen(names), keep):
+    for result in attempts(chosen(names), options):
         results.append(result)
         print(result, flush=True)
         # Written after each: a run that is killed has told what it knew.

@@ -1,0 +1,139 @@
+"""Run the proofs and fixes that a diagnosis prints, as printed, while the fault is in the lab.
+
+One rule tells a fix from prose (docs/add-a-check.md): a fix is a command in backticks right after the word "run". It belongs on the host
+that follows it ("on HOST"), or else on the host of the finding. Each fix is complete, and a later one is the fallback for an earlier one.
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from lab.commands import LabError, run
+from lab.controller import on_controller
+from lab.fault_file import Step
+from lab.faults import take
+from lab.fleet import Fleet
+from lab.processes import enter
+
+_FIX = re.compile(r"\b[Rr]un `(?P<command>[^`]+)`(?: on (?P<host>[\w-]+(?:\.[\w-]+)*))?")
+# Commands that the lab must not run, or whose result would prove nothing there.
+_NOT_HERE = {
+    re.compile(r"\b(midonet-cli|openstack|neutron) "): "needs the real API or Neutron",
+    re.compile(r"\b(makestep|modprobe|nf_conntrack_max=|gc_thresh\d=)"): "changes the clock or the kernel, which all hosts share",
+}
+# A service that was started needs time to join its peers, so a recheck that finds the cause again is repeated.
+_WAITS_BEFORE_RECHECK_S = (10, 20, 40)
+_TITLE_START = 40  # characters of a title that the screen never cuts off
+
+
+class Fix(NamedTuple):
+    """A command that a remedy tells the operator to run."""
+
+    command: str
+    host: str
+
+
+@dataclass
+class Advice:
+    """What was printed for one cause, and what came of it.
+
+    proved  "shows", "DOES NOT SHOW", or "not run: …"
+    fixed   "cured", "cured by the fallback", "NOT CURED: …", "not run: …", or "prose" if the remedy has no command
+    """
+
+    check: str
+    proof: str
+    remedy: str
+    proved: str = ""
+    fixed: str = ""
+    output: dict[str, str] = field(default_factory=dict)  # of the proof, on the "faulty" and the "healthy" lab
+
+    @property
+    def is_wrong(self) -> bool:
+        return self.proved == "DOES NOT SHOW" or self.fixed.startswith("NOT CURED")
+
+    def __str__(self) -> str:
+        return f"{self.check}: proof {self.proved}; fix {self.fixed}"
+
+
+def fixes_in(remedy: str, host: str = "") -> list[Fix]:
+    """The fixes of a remedy, in order. `host` is that of the finding."""
+    return [Fix(match["command"], match["host"] or host) for match in _FIX.finditer(remedy)]
+
+
+def why_not_here(command: str) -> str:
+    """Why the lab does not run a command; empty if it does."""
+    return next((f"not run: {why}" for pattern, why in _NOT_HERE.items() if pattern.search(command)), "")
+
+
+def printed_for(cause: Mapping[str, Any]) -> Advice:
+    """The proof and the remedy that the screen shows for a cause of diagnosis.json."""
+    return Advice(cause["findings"][0]["check"], next(iter(cause["prove"]), ""), cause["remedy"])
+
+
+def run_proof(advice: Advice, state: str) -> None:
+    """Keep the proof's output on the lab as it is now: "faulty" or "healthy"."""
+    advice.proved = why_not_here(advice.proof) if advice.proof else "not run: none is printed"
+    if not advice.proved:
+        ran = on_controller(advice.proof)
+        advice.output[state] = ran.stdout.replace("\r", "")
+
+
+def judge_proof(advice: Advice, patterns: tuple[str, ...]) -> None:
+    """A proof shows the fault if one of the fault's patterns is in its output on the faulty lab, and not on the healthy one."""
+    if advice.proved:
+        return
+    faulty, healthy = advice.output["faulty"], advice.output["healthy"]
+    shows = any(re.search(pattern, faulty, re.MULTILINE) and not re.search(pattern, healthy, re.MULTILINE) for pattern in patterns)
+    advice.proved = "shows" if shows else "DOES NOT SHOW"
+
+
+def attempts_for(cause: Mapping[str, Any]) -> list[list[Fix]]:
+    """The first fix of every finding, then the fallback of every finding, and so on: "do the same on …" spelt out."""
+    printed = fixes_in(cause["remedy"])
+    of_findings = [fixes_in(finding["remedy"], finding["subject"]["host"]) for finding in cause["findings"]]
+    return [list(dict.fromkeys(fixes[number] for fixes in of_findings if number < len(fixes))) for number in range(len(printed))]
+
+
+def try_fixes(fleet: Fleet, cause: Mapping[str, Any], recheck: str) -> str:
+    """Run a cause's fixes until the printed `recheck` command reports it as fixed or not seen. Returns a value for Advice.fixed."""
+    attempts = [fixes for fixes in attempts_for(cause) if fixes]
+    if not attempts:
+        return "prose"
+    for number, fixes in enumerate(attempts):
+        if why := why_not_here(fixes[0].command):
+            return why if number == 0 else f"NOT CURED: and the fallback was {why}"
+        try:
+            for fix in fixes:
+                take(fleet, Step(fix.host, fix.command))
+        except LabError as error:
+            return f"NOT CURED: {error}"
+        if _is_gone(cause, recheck):
+            return "cured by the fallback" if number else "cured"
+    return "NOT CURED: recheck does not report it as fixed"
+
+
+def _is_gone(cause: Mapping[str, Any], recheck: str) -> bool:
+    gone = re.compile(rf"(fixed|not seen in \d+ s:) {re.escape(' '.join(cause['title'].split())[:_TITLE_START])}")
+    for seconds in _WAITS_BEFORE_RECHECK_S:
+        time.sleep(seconds)
+        if gone.search(" ".join(on_controller(recheck).stdout.split())):
+            return True
+    return False
+
+
+@contextmanager
+def firewalls_restored(fleet: Fleet, hosts: set[str]) -> Iterator[None]:
+    """Remove the rules that fixes add. A fault's undo knows nothing of them, and they would hide the next fault."""
+    saved = {host: run(*enter(fleet.hosts[host]), "iptables-save").stdout for host in hosts & set(fleet.hosts)}
+    try:
+        yield
+    finally:
+        for host, rules in saved.items():
+            if rules:
+                run(*enter(fleet.hosts[host]), "iptables-restore", input=rules)
