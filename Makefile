@@ -211,6 +211,9 @@ fault-look: .venv/.lint ## print the output of a collector or shell command on a
 try-faults: .venv/.run ## inject, diagnose and compare all faults in the running lab (FAULT="S01 S05" selects some)
 	@$(lab) try $(FAULT) $(ARGS)
 
+try-fixes: .venv/.run ## the same, and run each printed proof and fix, then recheck
+	@$(lab) try --advice $(FAULT) $(ARGS)
+
 .PHONY: lab-endure molecule-default molecule-faults molecule-replay molecule-roles
 lab-endure: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
 	@.venv/bin/python testbed/lab/stress.py $(ARGS)

@@ -82,7 +82,7 @@ checks:
     warns_when: not watchdog and not config.watchdog_disabled
     message: the agent on {host} has no watchdog (wdog), so it won't be restarted if it exits or hangs
     remedy: >-
-      Run `service midolman restart` on {host} at a quiet time: it interrupts VM traffic. If the watchdog is still missing, reinstall midolman. To
+      At a quiet time, run `service midolman restart` on {host}: it interrupts VM traffic. If the watchdog is still missing, reinstall midolman. To
       disable it on purpose, set WATCHDOG_DISABLE in /etc/midolman/midolman-env.sh.
     unknown_reason: the process list or midolman-env.sh was not read
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
@@ -136,8 +136,8 @@ checks:
         text: the agent ran out of memory (OutOfMemoryError)
       - the agent left a heap dump (/var/log/midolman/*.hprof), as it does after an OutOfMemoryError
     remedy: >-
-      Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent. A heap dump in /var/log/midolman shows what filled the
-      heap.
+      Raise MAX_HEAP_SIZE in /etc/midolman/midolman-env.sh on {host}, then restart the agent, which interrupts VM traffic. A heap dump in
+      /var/log/midolman shows what filled the heap.
     proof:
       run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
       look_for: the kind of memory that ran out
@@ -155,10 +155,10 @@ checks:
     message: "{host} shares host ID {host_id} with {twins}: probably a cloned image"
     remedy: >-
       On the clone only (port bindings follow the ID), stop the agent and move /etc/midonet_host_id.properties or /etc/midolman/host_uuid.properties
-      aside. Start the agent and add the new ID to the tunnel zone.
+      aside. Start the agent, add the new ID to the tunnel zone and bind the clone's ports again. Its VMs have no traffic until then.
     unknown_reason: the host ID file was not read
     proof:
-      run: grep -H host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
+      run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
       look_for: the same ID as on the other host
       output: agent.host_id
       line: '{key}'
@@ -188,8 +188,10 @@ checks:
       warn: the agent uses only one of the {ensemble_size} ZooKeeper servers ({zookeeper_servers}), and will stop if it fails
     remedy:
       - when: semicolons
-        text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}, and restart the agent.
-      - "Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers} and restart the agent."
+        text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}. Then restart the agent, which interrupts VM traffic.
+      - >-
+        Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers}. Then restart the agent, which interrupts VM
+        traffic.
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
     proof:
       run: grep -E 'zookeeper_hosts|root_key' /etc/midolman/midolman.conf
@@ -216,7 +218,7 @@ checks:
     # The agent runs without it, and logs by its built-in settings.
     warns_when: not exists
     message: /etc/midolman/{name} is missing
-    remedy: Restore {name} on {host} from a backup, a working host or the midolman package, then restart the agent.
+    remedy: Restore {name} on {host} from a backup, a working host or the midolman package. Then restart the agent, which interrupts VM traffic.
     unknown_reason: a configuration directory is not readable
     proof: {run: ls -l /etc/midolman, output: agent.files}
 
@@ -241,8 +243,10 @@ checks:
         - "{host} has MidoNet {version}, but the API server on {server} has the older {server_version}"
     remedy:
       - when: not same_release and upgrading
-        text: "Finish the upgrade: install {server_version} on the remaining agents, and restart them one at a time."
-      - "Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the agent."
+        text: "Finish the upgrade: install {server_version} on the remaining agents, and restart them one at a time. Each restart interrupts VM traffic."
+      - >-
+        Finish the upgrade: API servers first, then one agent at a time. If {common_version} is the target, install it on {host} and restart the
+        agent, which interrupts VM traffic.
     proof:
       run: dpkg-query -W midolman || rpm -q midolman
       look_for: another version than on the other agents
@@ -317,8 +321,8 @@ checks:
     fails_when: not active
     message: "{interface} on {host} is up, but NSDB shows its virtual port {key} as inactive"
     remedy: >-
-      Search /var/log/midolman/midolman.log on {host} for {interface}, then bind it again: `mm-ctl --bind-port {key} {interface}`. If that doesn't
-      help, restart the agent.
+      Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If that
+      doesn't help, search /var/log/midolman/midolman.log for {interface}, then restart the agent, which interrupts all VM traffic.
     proof:
       run: midonet-cli -e port {key} show
       look_for: plugged no
@@ -379,7 +383,7 @@ checks:
         text: Run `ip addr add 169.254.169.254/16 dev metadata` on {host}, and keep the network manager away from that interface.
       - >-
         The agent keeps sending to the first address. Give the interface a file in /etc/systemd/network on {host} (OriginalName=metadata,
-        MACAddressPolicy=none), then restart the agent.
+        MACAddressPolicy=none), then restart the agent, which interrupts VM traffic.
     unknown_reason: the host's interfaces, addresses or listening sockets are unknown
     proof: {run: ip addr show metadata; ss -ltn sport = :9697, output: underlay.ip_addr, line: metadata}
 
@@ -396,7 +400,9 @@ checks:
     message: "cannot connect to Nova's metadata API at {nova_server}: {nova_result}"
     remedy:
       - when: nova_is_local
-        text: Set agent.openstack.metadata.nova_metadata_url to the address of Nova's metadata API with mn-conf, then restart the agent on {host}.
+        text: >-
+          Set agent.openstack.metadata.nova_metadata_url to the address of Nova's metadata API with mn-conf. Then restart the agent on {host}, which
+          interrupts VM traffic.
       - Check that Nova's metadata API is running at {nova_server} and lets {host} in, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
     proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
 

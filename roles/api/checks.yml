@@ -14,7 +14,9 @@ checks:
     fails_when: not running
     log: api
     message: the API server (midonet-cluster or Tomcat) is not running on {host}
-    remedy: Read the server's log on {host}, then run `service midonet-cluster start` (before 5.0, start Tomcat).
+    remedy:
+      - Run `service {service} start` on {host}. If it stops again, read its log in /var/log/{service}.
+      - Start the API server on {host} (midonet-cluster, or Tomcat before 5.0). If it stops again, read its log.
     proof:
       run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
       look_for: stopped
@@ -176,7 +178,7 @@ checks:
         Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
     proof:
-      run: grep -h -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
+      run: grep -sh -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
       look_for: the same message, again and again
       output: api.log
       line: '{message}'

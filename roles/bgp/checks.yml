@@ -27,7 +27,11 @@ checks:
     remedy:
       fail:
         - when: bound
-          text: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
+          text: >-
+            Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this
+            uplink. If that doesn't help, search the agent log for {interface}.
+        - when: key != ''
+          text: Bind port {key} ({address}) to the interface of {host} that leads to the upstream router, with mm-ctl --bind-port.
         - Bind the uplink on {host} again with mm-ctl --bind-port PORT INTERFACE, where PORT is the port with address {free_ports}.
     unknown_reason: the gateway's port bindings are unknown
     proof:
@@ -102,7 +106,7 @@ checks:
     message: the number of BGP namespaces ({namespaces}) does not match the number of BGP uplinks ({bgp_uplinks})
     remedy:
       fail: Search the agent log on {host} for RoutingHandler. The agent creates the namespace once the uplink is up and active.
-      warn: A leftover namespace is harmless. The next restart of the agent on {host} removes it.
+      warn: A leftover namespace is harmless. The agent on {host} removes it when it next starts.
     proof:
       run: ip netns list
       look_for: no namespace for the uplink
@@ -148,13 +152,22 @@ checks:
         - the BGP daemon in {namespace} has no AS number or peers
       warn: several BGP daemons are running in {namespace}
     remedy:
+      - when: by_agent and daemons < 1 and generation == 'legacy'
+        text: >-
+          This release of the agent never restarts the daemon. Run
+          `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port} {uplink}` on {host}. This interrupts the traffic through
+          {uplink} until the session is back.
+      - when: by_agent and daemons < 1 and generation == 'v5'
+        text: The agent restarts the daemon within seconds, so it must be failing as it starts. Search the agent log on {host} for bgpd.
       - when: by_agent and daemons < 1
-        text: Search the agent log on {host} for bgpd. The agent restarts the daemon automatically unless it fails immediately.
+        text: >-
+          Search the agent log on {host} for bgpd. Up to 2015.06 the agent never restarts the daemon: unbind the uplink's port and bind it again,
+          which interrupts its traffic.
       - when: by_agent
         text: >-
-          Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. Check first that another gateway
-          can take the traffic.
-      - Check that /etc/frr/daemons on {host} has bgpd=yes, then run `systemctl restart frr` (or restart Quagga).
+          Search the agent log on {host} for bgpd or vtysh errors, then restart the agent to reconfigure the daemon. This interrupts its traffic, so
+          check first that another gateway can take it.
+      - Check that /etc/frr/daemons on {host} has bgpd=yes, then restart FRR or Quagga. This interrupts all of its routing protocols.
     proof:
       run: pgrep -a bgpd || echo stopped
       look_for: no bgpd for {name}
@@ -176,7 +189,7 @@ checks:
     message: the BGP daemon in {namespace} is not listening on TCP port 179
     remedy:
       - when: by_agent
-        text: Find the reason in the daemon's log ({namespace} on {host}). Restarting the agent also restarts the daemon.
+        text: Find the reason in the daemon's log ({namespace} on {host}). Restarting the agent restarts the daemon, and interrupts traffic.
       - Find the reason in the daemon's log ({namespace} on {host}).
     unknown_reason: the namespace's listening ports were not read
     proof:
@@ -202,8 +215,10 @@ checks:
       - no interface in {namespace} has an address for BGP sessions
     remedy:
       - when: len(links_down) == 1
-        text: Run `ip netns exec {namespace} ip link set {links_down} up` on {host}, or restart the agent to recreate the interface.
-      - Restart the agent on {host} to recreate the interfaces in {namespace}. Check first that another gateway can take the traffic.
+        text: Run `ip netns exec {namespace} ip link set {links_down} up` on {host}.
+      - >-
+        Restart the agent on {host} to recreate the interfaces in {namespace}. This interrupts its traffic, so check first that another gateway can
+        take it.
     proof:
       run: ip netns exec {name} ip link
       look_for: an interface that is DOWN
@@ -283,11 +298,23 @@ checks:
         - the AS number in use for BGP peer {listed_as_peers} differs from the configuration
       warn: "these configured neighbours have no session: {unknown_peers}"
     remedy:
+      - when: by_agent and known(listed_as_peers) and len(listed_as_peers) > 0
+        text: >-
+          If NSDB is right, run `mm-ctl --unbind-port {uplink_port} && sleep 5 && mm-ctl --bind-port {uplink_port} {uplink}` on {host}, so that the
+          agent configures the daemon again. This interrupts the traffic through {uplink}. Otherwise correct the peer's AS number in the API.
+      - when: by_agent and len(refused_as_peers) > 0
+        text: >-
+          Ask the operator of {refused_as_peers} which AS numbers that router uses and expects. Correct them there, or in MidoNet's API, from which
+          the agent on {host} configures the daemon.
       - when: by_agent
         text: Correct the AS number of the router or its peer in the API. The agent on {host} configures the daemon from there.
       - Correct the AS number on {host} (router bgp, neighbor … remote-as) or on its peer.
     unknown_reason: no virtual router has a port with an address in this namespace
-    proof: {line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'}
+    proof:
+      # Without the pipe, vtysh waits in a pager.
+      run: ip netns exec {name} vtysh -c "show ip bgp neighbors" | cat
+      look_for: the remote and local AS, and Opens and Notifications that grow without a new connection
+      line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'
 
   - id: bgp.session
     label: BGP sessions down
@@ -336,6 +363,7 @@ checks:
         - Check the uplink of {host} and the peer {address}, which does not answer on TCP port 179.
       warn: Check again in two minutes.
     proof:
+      run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
       look_for: the state and last reset of {name}
       line: ^{name}
 
@@ -373,6 +401,7 @@ checks:
       warn: Read the daemon's log ({namespace} on {host}) and check again in ten minutes.
     unknown_reason: the daemon did not report how often the session was lost
     proof:
+      run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
       look_for: the uptime and drops of {name}
       line: ^{name}
 
@@ -407,6 +436,7 @@ checks:
           text: Give neighbour {address} (AS {remote_as}) inbound and outbound route maps on {host}, or set no bgp ebgp-requires-policy.
         - Check what router {address} (AS {remote_as}) announces to {host}.
     proof:
+      run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
       look_for: the number of prefixes from {name}
       line: ^{name}
 
@@ -440,10 +470,13 @@ checks:
       - when: by_agent
         text: >-
           Compare the router's networks (midonet-cli> router … list bgp-network) with 'show running-config' in {namespace} on {host}. Restarting the
-          agent rewrites that configuration.
+          agent rewrites that configuration, and interrupts its traffic.
       - Check that a route to the network exists (show ip route), and review 'show running-config' for {namespace} on {host}.
     unknown_reason: the BGP table was only partly read, or neither NSDB nor another gateway shows what should be announced
-    proof: {output: bgp.routes}
+    proof:
+      run: ip netns exec {name} vtysh -c "show ip bgp" | cat
+      look_for: no line for {missing_networks}
+      output: bgp.routes
 
   - id: bgp.routes.default
     label: default routes not learned
@@ -464,7 +497,10 @@ checks:
     message: "the daemon in {namespace} has no default route (established sessions: {established})"
     remedy: Have the peers of {host} announce a default route. If VMs should only reach the announced networks, set bgp_default_route_wanted to false.
     unknown_reason: the BGP table was not read
-    proof: {output: bgp.routes}
+    proof:
+      run: ip netns exec {name} vtysh -c "show ip bgp" | cat
+      look_for: no line for 0.0.0.0
+      output: bgp.routes
 
   - id: bgp.redundancy
     label: gateways without BGP

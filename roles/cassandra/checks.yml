@@ -94,7 +94,7 @@ checks:
       - Cassandra node {address} is in state {states}
     remedy:
       - when: other_schema and down_views < 1
-        text: Run `nodetool resetlocalschema` on {address} to fetch the schema from the other nodes.
+        text: Run `nodetool resetlocalschema` on {address} to fetch the schema from the other nodes. This deletes the node's own copy of it.
       - when: missing_views > 0 and down_views < 1
         text: List the same seeds in cassandra.yaml on all nodes, then restart {address}.
       - Start or repair {address}. If only some nodes see it as down, check port 7000 between them.

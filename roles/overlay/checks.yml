@@ -149,7 +149,7 @@ checks:
         text: >-
           Compare the host ID of {host} with `midonet-cli -e list host`. Restore the old host ID file, or let the agent register and add the new host
           to the tunnel zone.
-      - Run `service midolman start` on {host}. If the agent is already running, check its connection to ZooKeeper.
+      - Check that the agent on {host} is running, has finished starting and can reach ZooKeeper (/var/log/midolman/midolman.log).
     unknown_reason: the host's ID in NSDB is unknown
     proof:
       run: midonet-cli -e host {key} show
@@ -175,7 +175,9 @@ checks:
       - "{host} has no datapath named midonet"
     remedy:
       - when: facts.agent.running
-        text: Restart the agent on {host} (`service midolman restart`). It creates the datapath only at startup.
+        text: >-
+          Run `service midolman restart` on {host}: the agent creates the datapath only at startup. This interrupts nothing more, because no VM has
+          traffic without it.
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
     proof:
       run: ip -d link show midonet
@@ -194,7 +196,8 @@ checks:
     message: "the datapath of {host} has no port {name}, which carries {zone_type} tunnels"
     remedy: Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
 
   - id: overlay.datapath.upcalls
@@ -208,8 +211,8 @@ checks:
     fails_when: per_cpu
     message: the datapath of {host} was switched to per-CPU upcalls, so the agent receives no packets and new connections fail
     remedy: >-
-      Run `service midolman restart` on {host} to recreate the datapath; this briefly interrupts VM traffic. If agent.midolman.reclaim_datapath
-      is on, turn it off first. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
+      Make sure that agent.midolman.reclaim_datapath is off, then run `service midolman restart` on {host} to recreate the datapath. This briefly
+      interrupts VM traffic. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
     proof: {output: overlay.upcalls, line: '^datapath midonet '}
 
   - id: overlay.datapath.lost
@@ -229,7 +232,8 @@ checks:
     message: "{delta.lost} of {delta.misses} packets for the agent were lost in {delta.seconds:.0f} s"
     remedy: The agent on {host} is overloaded. Check its CPU usage and look for a VM that opens a large number of connections.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: Lost, growing from one call to the next
 
   - id: overlay.datapath.flows
@@ -245,7 +249,8 @@ checks:
     message: "{flows} flows are installed; the limit is {max_flow_count}"
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: Flows, near max_flow_count
 
   - id: overlay.datapath.messages
@@ -280,9 +285,15 @@ checks:
     skip_reason: the interface is missing or down
     fails_when: not in_datapath
     message: "{interface} is bound to virtual port {key}, but is not in the datapath on {host}"
-    remedy: Search the agent log on {host} for {interface}. If the agent is running, unbind the port and bind it again.
+    remedy:
+      - when: purpose == 'container'
+        text: Search the agent log on {host} for {interface}.
+      - >-
+        Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
+        that doesn't help, search the agent log for {interface}.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
 
   - id: overlay.tunnel.udp_port
@@ -298,7 +309,9 @@ checks:
       - when: overlay_udp_port == vtep_udp_port
         text: the agent uses UDP port {overlay_udp_port} for both tunnels and hardware VTEPs; most agents use {common_overlay_udp_port} for tunnels
       - the agent uses UDP port {overlay_udp_port} for tunnels, but most others use {common_overlay_udp_port}
-    remedy: Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf), then restart its agent.
+    remedy: >-
+      Remove the override of agent.datapath.vxlan_overlay_udp_port for {host} (mn-conf unset, or midolman.conf). Then restart its agent, which
+      interrupts VM traffic.
     proof:
       run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
       look_for: another port than on the other agents
@@ -321,7 +334,8 @@ checks:
     message: "{name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: errors of {name}, growing from one call to the next
       line: '{name}'
 
@@ -345,7 +359,8 @@ checks:
       {delta.tx_packets} out)
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
     proof:
-      run: mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet
+      run: mm-dpctl datapath --show midonet
+      run_legacy: mm-dpctl --show-dp midonet
       look_for: drops of {name}, growing from one call to the next
       line: '{name}'
 
@@ -365,8 +380,8 @@ checks:
     warns_when: delta.tx_packets >= limit('overlay_tunnel_traffic_least') and delta.rx_packets < 1
     message: "{name} sent {delta.tx_packets} packets and received none in {delta.seconds:.0f} s"
     remedy: >-
-      Run `tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block tunnels. VMs
-      that only send are not a fault.
+      Watch `timeout 30 tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block
+      tunnels. VMs that only send are not a fault.
 
   - id: overlay.tunnel.delivery
     label: broken tunnels
@@ -396,14 +411,15 @@ checks:
       fail:
         - when: not arrived
           text: >-
-            Run `tcpdump -n -c 5 -i any src host {from_address} and not icmp` on {peer} while VMs on the two hosts talk. If nothing arrives, a router,
-            switch or firewall in between drops tunnel packets, even if pings pass.
+            Look for a rule on the routers, switches and firewalls between {host} and {peer} that drops UDP or GRE from {from_address} to
+            {to_address}. Such a rule lets pings pass.
         - >-
           Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
       warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
     proof:
-      run: timeout 10 tcpdump -n -i any -c 20 host {name} and not tcp
-      look_for: packets that leave, and none that come back
+      run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+      both_ends: true
+      look_for: packets on the sender and fewer or none on the receiver, while their VMs talk
 
   - id: overlay.tunnel.large
     label: large tunnel packets lost
@@ -424,8 +440,9 @@ checks:
       {host} sent {sent_large} large tunnel packets to {peer}, which received only small ones (at most {received_largest_bytes} bytes on average)
     remedy: Compare the MTU of the tunnel interfaces of {host} and {peer} and of all switches and routers between them.
     proof:
-      run: timeout 10 tcpdump -n -i any -c 20 host {name} and greater 1200
-      look_for: large packets that leave here, and that the same command misses at {name}
+      run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+      both_ends: true
+      look_for: large packets on the sender and none on the receiver
 
   - id: overlay.tunnel.destination
     label: tunnels to the wrong host
@@ -444,7 +461,7 @@ checks:
       - "{host} sends tunnel packets to {to_address}, which drops them because it does not have the destination port"
     remedy: >-
       Check that the VM's port is bound to the host it runs on, and that the tunnel zone has the right addresses. If {host} still sends to
-      {to_address}, restart its agent.
+      {to_address}, restart its agent, which interrupts VM traffic.
 
   - id: overlay.tunnel.tested
     label: untested tunnels
@@ -473,7 +490,7 @@ checks:
     skip_reason: needs a second sample of the flows
     fails_when: dead_ends.packets > 0
     message: "stale flows sent {dead_ends.packets} packets in {seconds:.0f} s to {dead_ends.ports}, which the datapath no longer has"
-    remedy: Restart the agent on {host} to clear its flows. This briefly interrupts VM traffic.
+    remedy: Run `service midolman restart` on {host} to clear its flows. This briefly interrupts VM traffic.
 
   - id: overlay.flow.drops
     label: dropped traffic

@@ -25,7 +25,9 @@ checks:
     subject: {kind: link, name: name}
     fails_when: not admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
-    remedy: Run `ip link set {name} up` on {host}, then make it permanent in the network configuration.
+    remedy: >-
+      Run `ip link set {name} up` on {host}, then make it permanent in the network configuration. Static routes through {name} were lost when it
+      went down: compare `ip route` with another host.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.link.oper_up
@@ -101,7 +103,8 @@ checks:
         text: "{name} runs at half duplex and {speed_mbps} Mb/s; it is used for {used_for:words}"
       - "{name} runs at {speed_mbps} Mb/s, but most of its peers run at {common_speed_mbps} Mb/s; it is used for {used_for:words}"
     remedy: >-
-      Give {name} on {host} and its switch port the same settings (`ethtool -s {name} autoneg on`). If it stays slow, replace the cable or transceiver.
+      Check that the switch port of {name} negotiates its speed, then run `ethtool -s {name} autoneg on` on {host}. This interrupts the link for
+      some seconds. If it stays slow, replace the cable or transceiver.
     proof: {run: 'ethtool {name}'}
 
   - id: underlay.link.flaps
@@ -166,7 +169,7 @@ checks:
     remedy:
       - when: len(dead_senders) > 0
         text: Run `ip link set {name} type bond miimon 100` on {host}, and make it permanent. Then check the cable and switch port of {dead_senders}.
-      - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, use `ip link set {name} type bond min_links 1`.
+      - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, run `ip link set {name} type bond min_links 1`.
     proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
 
   - id: underlay.link.aggregation
@@ -203,7 +206,9 @@ checks:
     skip_reason: ip does not show the queueing discipline
     info_when: qdisc in ['netem', 'tbf']
     message: "{name} has the queueing discipline {qdisc}, which delays or drops packets; it is used for {used_for:words}"
-    remedy: "Look at `tc -s qdisc show dev {name}` on {host}. If it is not intended: `tc qdisc del dev {name} root`."
+    remedy: >-
+      Unless it is intended (`tc -s qdisc show dev {name}`), run `tc qdisc del dev {name} root` on {host}. This deletes all traffic shaping on
+      {name}.
     proof: {run: 'tc -s qdisc show dev {name}'}
 
   - id: underlay.link.lro_off
@@ -217,8 +222,12 @@ checks:
     message: "large receive offload is enabled on {merging_links}: merged packets are too large for tunnels and VMs"
     remedy:
       - when: len(merging_links) == 1
-        text: Run `ethtool -K {merging_links} lro off` on {host}, then make it permanent in the network configuration.
-      - Turn LRO off (ethtool -K) for {merging_links} on {host}, then make it permanent in the network configuration.
+        text: >-
+          Run `ethtool -K {merging_links} lro off` on {host}, then make it permanent in the network configuration. Some cards interrupt the link
+          for a moment.
+      - >-
+        Turn LRO off (ethtool -K) for {merging_links} on {host}, then make it permanent in the network configuration. Some cards interrupt the link
+        for a moment.
     proof: {run: 'ethtool -k {name}'}
 
   - id: underlay.mtu.headroom
@@ -233,7 +242,7 @@ checks:
     message: "{link} has MTU {mtu}, but {limit('underlay_vm_mtu')}-byte VM packets need {limit('underlay_vm_mtu') + overhead} in a {zone_type} tunnel"
     remedy: >-
       Check that the switch port allows it, then run `ip link set {link} mtu {max(limit('underlay_vm_mtu') + overhead, common_mtu)}` on {host} and
-      make it permanent. Or lower the MTU of the VMs.
+      make it permanent. Some cards interrupt the link for a moment. Or lower the MTU of the VMs.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.consistent
@@ -256,7 +265,13 @@ checks:
       - when: members == 2
         text: "{link} has MTU {mtu}, but the other interface in {common_subnet} has {common_mtu}"
       - "{link} has MTU {mtu}, but most of the {members} interfaces in {common_subnet} have {common_mtu}"
-    remedy: Run `ip link set {link} mtu {common_mtu}` on {host}, then make it permanent in the network configuration.
+    remedy:
+      - when: mtu < common_mtu
+        text: >-
+          Run `ip link set {link} mtu {common_mtu}` on {host}, then make it permanent in the network configuration. Some cards interrupt the link for
+          a moment.
+      # Lowering it would cut off storage or VLANs that rely on the larger one.
+      - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.uplink
@@ -274,7 +289,7 @@ checks:
       warn: "{name} has MTU {mtu}, but most of the {uplinks} uplinks have {common_mtu}: it drops full-size incoming packets"
     remedy: >-
       Check that the upstream router allows it, then run `ip link set {name} mtu {max(common_mtu, limit('underlay_vm_mtu'))}` on {host} and make it
-      permanent.
+      permanent. Some cards interrupt the link for a moment.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.mtu.path
@@ -334,9 +349,9 @@ checks:
       - "{address} is on {host} ({link}), but {card} also answers for it"
       - "{address} is on {host} ({link}) and on {others}"
     remedy:
-      - "Change the address on either {host} or {card}, then clear the neighbour caches: `ip neigh flush to {address}`."
-      - "Change the address on either {host} or {others}, then clear the neighbour caches: `ip neigh flush to {address}`."
-    proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
+      - Change the address on either {host} or {card}. Neighbours may keep the wrong ARP entry for a minute.
+      - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
+    proof: {run: ip -o addr show to {name}, output: underlay.ip_addr, line: '{name}'}
 
   - id: underlay.addr.mask
     label: wrong netmasks
@@ -394,8 +409,13 @@ checks:
           text: the route to {address} ({purpose:words}) points to the loopback interface
         - the route to {address} ({purpose:words}) is of type {type}
       warn: the route to {address} ({purpose:words}) uses {link}, but the tunnel address is on {tunnel_link}
-    remedy: Correct the route to {address} on {host}.
-    proof: {run: 'ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
+    remedy:
+      - when: is_host_route and type in ['blackhole', 'unreachable', 'prohibit']
+        text: Unless it was added on purpose, run `ip route del {type} {address}/32` on {host}. This deletes the route to that one address.
+      - when: not found
+        text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
+      - Correct the route to {address} on {host}.
+    proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
 
   - id: underlay.route.unusual
     label: unusual routes
@@ -428,9 +448,11 @@ checks:
       the reverse path filter (rp_filter) dropped {delta.reverse_path_drops} packets in {delta.seconds:.0f} s: the route back to their senders
       uses another interface
     remedy: >-
-      Find the senders on {host} (`sysctl -w net.ipv4.conf.all.log_martians=1`, then `dmesg`) and correct the route to them. If the asymmetric
-      routing is intended: `sysctl -w net.ipv4.conf.all.rp_filter=2`.
-    proof: {run: nstat -asz TcpExtIPReversePathFilter}
+      Correct the routes, so that packets reach {host} on the interface that its replies leave by. If the asymmetric routing is intended, run
+      `sysctl -w net.ipv4.conf.all.rp_filter=2` on {host} and make it permanent; this weakens the protection against forged addresses.
+    proof:
+      run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
+      look_for: a counter that grows
 
   - id: underlay.neigh.peers
     label: ARP failures
@@ -460,7 +482,7 @@ checks:
     # An entry may point to a proxy on purpose.
     info_when: known(actual_mac)
     message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
-    remedy: Run `ip neigh del {address} dev {link}` on {host}, and remove it from whatever set it.
+    remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
     proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
 
   - id: underlay.ping.peer
@@ -513,7 +535,7 @@ checks:
       Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the
       same symptoms.
     proof:
-      run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
+      run: ping -n -q -c 100 -i 0.2 -I {from_address} {to_address}
       output: underlay.ping
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
@@ -563,7 +585,7 @@ checks:
       warn: pings to {address} take {rtt_avg_ms:g} ms
     remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
     proof:
-      run: ping -n -c 20 -i 0.2 {name}
+      run: ping -n -q -c 100 -i 0.2 {name}
       output: underlay.ping_servers
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
@@ -610,17 +632,14 @@ checks:
       warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
-      - when: startswith(key, 'udp/') and service == 'tunnel' and not outgoing
-        text: >-
-          Allow {key} ahead of that rule on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -p udp --dport {port} -j
-          ACCEPT` (add -s for your tunnel network). With nftables, allow it in the chain that blocks it. Don't disable the firewall.
       - when: service == 'metadata'
         text: >-
-          Let the VMs' metadata requests in on {host}, then make it permanent. With iptables: `iptables -I INPUT 1 -i metadata -j ACCEPT`. Don't
+          Let the VMs' metadata requests in on {host}, then make it permanent. With iptables, run `iptables -I INPUT -i metadata -j ACCEPT`. Don't
           disable the firewall.
+      - Run `{accept_command:remedy}` on {host} to allow {key} ahead of that rule, then make it permanent. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
     proof:
-      run: iptables-save -c || nft list ruleset
+      run: iptables-save -c; nft list ruleset 2>/dev/null || true
       look_for: the rule that is quoted above, with a growing counter
       output: underlay.firewall
       line: '{rule}'
@@ -698,7 +717,7 @@ checks:
     fails_when: not ovs_loaded and not ovs_built_in
     message: the openvswitch module is not loaded
     remedy: Run `modprobe openvswitch` on {host} and list the module in /etc/modules-load.d. If it won't load, see underlay.kernel.ovs_matches.
-    proof: {run: grep openvswitch /proc/modules, output: underlay.kernel_modules}
+    proof: {run: grep openvswitch /proc/modules || echo not loaded, output: underlay.kernel_modules}
 
   - id: underlay.kernel.ovs_matches
     label: wrong kernel module
@@ -742,8 +761,8 @@ checks:
     fails_when: taken_by != ''
     message: "{interface} is bound to virtual port {key}, but is attached to {taken_by}"
     remedy: >-
-      Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by}:
-      `ip link set {interface} nomaster`, or ovs-vsctl del-port.
+      Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by},
+      with ovs-vsctl del-port or ip link set {interface} nomaster. This interrupts any traffic that it carries there.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
 
   - id: underlay.conflict.datapath
@@ -760,7 +779,7 @@ checks:
       the datapath of the running agent is gone, and ovs-vswitchd is running on {host}; with its first bridge it deletes all datapaths but its own
     remedy: >-
       Stop and disable Open vSwitch's service on {host}, unless the host's own network needs it; then it must always start before the agent. Then
-      run `service midolman restart`.
+      run `service midolman restart`. This interrupts nothing more: without a datapath, no VM of {host} has traffic.
     proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
 
   - id: underlay.kernel.messages
@@ -836,7 +855,7 @@ checks:
     info_when: delta.reassembly_failures > 2
     message: "reassembly of fragmented packets failed {delta.reassembly_failures} times in {delta.seconds:.0f} s"
     remedy: >-
-      Find the source of fragments on {host} (`tcpdump -ni any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
+      Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
       net.ipv4.ipfrag_high_thresh.
     proof: {run: nstat -asz IpReasmFails}
 
@@ -871,7 +890,7 @@ checks:
     remedy:
       - when: place == 'checksum'
         text: >-
-          Find the senders on {host} (`tcpdump -nvv -c 200 -i any udp | grep -B1 'bad udp'`). Turn off tunnel offloads on their cards (ethtool -K:
+          Find the senders on {host} (`timeout 30 tcpdump -nvv -c 200 -i any udp | grep -B1 'bad udp'`). Turn off tunnel offloads on their cards (ethtool -K:
           tx-udp_tnl-segmentation, tx-checksum-ip-generic). If all senders are affected, turn off rx-checksum on {host}.
       - when: place == 'ipsec'
         text: Compare `ip xfrm policy` on {host} and its peers, and check that their IPsec services are running and have established their connections.
@@ -881,8 +900,7 @@ checks:
         text: Look at `tc -s qdisc show dev {link}` on {host}. Remove a limit that is not intended, or find what fills the link.
       - when: place == 'vm'
         text: >-
-          Check whether the VM on {link} is paused, hung or short of CPU. If it is only busy, lengthen the queue on {host}:
-          `ip link set {link} txqueuelen 10000`.
+          Check whether the VM on {link} is paused, hung or short of CPU. If it is only busy, run `ip link set {link} txqueuelen 10000` on {host}.
       - when: place == 'agent'
         text: Look for a VM on {host} that opens a large number of connections (flows_info), and check the agent's CPU usage.
       - Watch `nstat -z {counter}` on {host} while traffic flows, and find its source with tcpdump or dropwatch.
@@ -1006,7 +1024,10 @@ checks:
     fails_when: abs(offset_s) > limit('underlay_time_offset_fail_s')
     warns_when: abs(offset_s) > limit('underlay_time_offset_warn_s')
     message: "the clock is {offset_s:.3f} s off its source {source}"
-    remedy: Step the clock on {host} with `chronyc makestep`, or restart ntpd. A large step can expire ZooKeeper sessions, so do one host at a time.
+    remedy:
+      - when: startswith(daemon, 'chrony')
+        text: Run `chronyc makestep` on {host}. A large step can interrupt ZooKeeper sessions, so do one host at a time.
+      - Restart the time daemon on {host}, which steps the clock. A large step can interrupt ZooKeeper sessions, so do one host at a time.
     unknown_reason: no time daemon reported the offset
     proof:
       run: chronyc -n tracking || ntpq -pn
@@ -1136,7 +1157,7 @@ checks:
     # A backup does this, too.
     info_when: delta.iowait_ratio >= limit('underlay_cpu_wait_ratio')
     message: "the CPUs spend {delta.iowait_ratio:.0%} of their time in I/O wait"
-    remedy: Find the busy disk on {host} (`iostat -x 1`) and the program that uses it (`iotop`). ZooKeeper's transaction log needs a disk of its own.
+    remedy: Find the busy disk on {host} (`iostat -x 1 3`) and the program that uses it (`iotop -b -o -n 3`). ZooKeeper's transaction log needs a disk of its own.
     proof: {run: vmstat 1 3}
 
   - id: underlay.resource.load
@@ -1150,7 +1171,7 @@ checks:
     # With few CPUs, collecting the evidence keeps them busy by itself.
     info_when: count > 4 and delta.user_ratio + delta.system_ratio >= 0.95
     message: "all {count} CPUs are busy ({delta.user_ratio + delta.system_ratio:.0%})"
-    remedy: Find the busy programs on {host} (`top`). Move them away, or reserve CPUs for MidoNet's services.
+    remedy: Find the busy programs on {host} (`top -b -n 1 | head -n 20`). Move them away, or reserve CPUs for MidoNet's services.
     proof: {run: vmstat 1 3}
 
   - id: underlay.watch.link
@@ -1192,10 +1213,10 @@ checks:
         text: A link went down at the same moments. Check it first, then the switch port of {host}.
       - when: period_s > 0
         text: >-
-          Look for what runs on {host} every {period_s} s, such as a job that reloads its firewall or network (`systemctl list-timers`,
+          Look for what runs on {host} every {period_s} s, such as a job that reloads its firewall or network (`systemctl --no-pager list-timers`,
           cron), and read the log of its switch port.
       - Read the kernel log of {host} and the log and counters of its switch port for those times.
-    proof: {run: 'systemctl list-timers --all', output: underlay.watch}
+    proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
 
   - id: underlay.watch.path
     label: paths that come and go

@@ -23,6 +23,10 @@ checks:
       fail:
         - when: purpose == 'container'
           text: Search /var/log/midolman on {host} for {interface} to see why the container did not start. It needs libreswan or haproxy.
+        - when: known(meant_tap)
+          text: >-
+            The binding names the wrong interface: {host} has {meant_tap}, and no port is bound to it. Run
+            `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {meant_tap}` on {host}. This interrupts nothing: the port has no traffic.
         - when: purpose == 'uplink'
           text: Create {interface} on {host} and make it permanent. If it was renamed, bind port {key} to the new name.
         - Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
@@ -72,7 +76,12 @@ checks:
     skip_reason: the tap is missing or down
     fails_when: not in_datapath
     message: "{interface} on {host} is not in the datapath: virtual port {key} gets no traffic"
-    remedy: Search the agent log on {host} for {interface}.
+    remedy:
+      - when: purpose == 'container'
+        text: Search the agent log on {host} for {interface}.
+      - >-
+        Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
+        that doesn't help, search the agent log for {interface}.
     proof:
       run: ip -d link show {name}
       look_for: no master midonet

@@ -60,7 +60,9 @@ checks:
       info: ruok is not in the server's whitelist; its mode was checked instead
     log: zookeeper
     remedy:
-      fail: Read the ZooKeeper log on {host}, then run `service zookeeper restart`.
+      fail: >-
+        Read the ZooKeeper log on {host}, and check that the other servers have a quorum. Then run `service zookeeper restart`, which interrupts the
+        connections of this server's clients.
     proof:
       run: echo ruok | nc -w 3 localhost 2181
       look_for: no imok
@@ -102,7 +104,8 @@ checks:
     message: "{alone} each run standalone: there are {alone_count} separate databases, and each agent sees only one"
     remedy: >-
       Back up every dataDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone} and set each myid.
-      Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first.
+      Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first. This
+      interrupts all agents, and loses the changes that only the other servers have.
     proof:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: 'Mode: standalone'
@@ -124,7 +127,7 @@ checks:
       - none of the {clients} agents that connect to ZooKeeper has a session
     remedy:
       - "{remedy}."
-      - Find out from the ZooKeeper logs why the sessions are closed, then restart the agents.
+      - Find out from the ZooKeeper logs why the sessions are closed, then restart the agents one at a time, which interrupts VM traffic.
 
   - id: zookeeper.quorum
     label: quorum lost or at risk
@@ -190,8 +193,10 @@ checks:
           reconfigEnabled=true, use reconfig in zkCli.sh instead: ZooKeeper overwrites edits to the file.
       warn: Add or remove one voting server.
     proof:
-      run: grep -h '^server' /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg
-      look_for: another list than on the other servers
+      run: >-
+        cd /etc/zookeeper; grep -sh ^server conf/zoo.cfg zoo.cfg;
+        grep -H . "$(grep -sh ^dataDir= conf/zoo.cfg zoo.cfg | head -n 1 | cut -d= -f2)/myid"
+      look_for: another list than on the other servers, or a myid that is not this server's number in it
       output: zookeeper.config
       line: ^server\.|^\d+$
 
@@ -381,7 +386,7 @@ checks:
         dataDir or dataLogDir, and load errors to this server's copy of the data.
     unknown_reason: the log was not read
     proof:
-      run: grep -h -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log | tail -n 20
+      run: grep -sh -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log /var/log/zookeeper/zookeeper.out | tail -n 20
       look_for: the same message, again and again
       output: zookeeper.log
       line: '{message}'
@@ -400,7 +405,9 @@ checks:
       - when: inodes_used_ratio > used_ratio
         text: ZooKeeper's data disk {mount} has used {inodes_used_ratio:.0%} of its inodes
       - ZooKeeper's data disk {mount} is {used_ratio:.0%} full
-    remedy: Purge old snapshots on {host} with `zkCleanup.sh -n 3` (never delete the newest by hand), then start ZooKeeper if it has stopped.
+    remedy: >-
+      Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots, zkCleanup.sh -n 3 deletes
+      all but the newest three; never delete any by hand. Then start ZooKeeper if it has stopped.
     proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}
 
   - id: zookeeper.watch.answers

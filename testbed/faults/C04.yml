@@ -22,3 +22,4 @@ lab:
       broken: ' 100% packet loss'
   # Agents without ZooKeeper end after half a minute.
   settle_seconds: 45
+  proof_shows: 'NO-CARRIER'

@@ -21,3 +21,4 @@ lab:
       item: overlay.hosts
       healthy: ' name compute4 alive true '
       broken: ' name compute4 alive false '
+  proof_shows: 'UNREACHABLE'

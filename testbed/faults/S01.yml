@@ -22,3 +22,4 @@ lab:
       item: overlay.hosts
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
+  proof_shows: 'NO-CARRIER'

@@ -21,3 +21,4 @@ lab:
       broken: '^connect 172\.16\.2\.12 2181 unreachable'
   # A session with a server of the other rack goes to one of the own rack.
   settle_seconds: 30
+  proof_shows: 'Network is unreachable'

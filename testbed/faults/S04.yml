@@ -20,3 +20,4 @@ lab:
       item: nsdb.zookeeper_connect
       healthy: '^connect 172\.16\.2\.12 2181 open$'
   settle_seconds: 15
+  proof_shows: '^blackhole 172\.16\.2\.12'

@@ -25,3 +25,4 @@ lab:
       run: ip netns exec vm0 ping -n -q -c 2 -W 1 10.0.0.43
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
+  proof_shows: '--dport 6677 .*-j DROP'

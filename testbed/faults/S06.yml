@@ -19,3 +19,4 @@ lab:
       item: nsdb.zookeeper_connect
       healthy: '^connect 172\.16\.1\.11 2181 open$'
   settle_seconds: 15
+  proof_shows: '--dport 2181 .*-j REJECT'

@@ -21,3 +21,4 @@ lab:
       item: nsdb.cassandra_connect
       healthy: '^connect 172\.16\.1\.16 9042 open$'
       broken: '^connect 172\.16\.1\.16 9042 timeout'
+  proof_shows: '--dport 9042 .*-j DROP'

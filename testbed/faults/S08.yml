@@ -23,3 +23,4 @@ lab:
       healthy: '^Mode: (leader|follower)$'
       broken: 'not currently serving requests'
   settle_seconds: 15
+  proof_shows: '--dport 3888 .*-j DROP'

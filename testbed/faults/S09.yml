@@ -16,3 +16,4 @@ lab:
       item: underlay.ip_link
       healthy: '^\d+: eth1@.* mtu 1500 '
       broken: '^\d+: eth1@.* mtu 1400 '
+  proof_shows: ' mtu 1400 '

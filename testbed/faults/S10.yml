@@ -19,3 +19,4 @@ lab:
       run: ping -n -M do -s 1472 -c 2 -W 1 zk2
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
+  proof_shows: 'mtu ?= ?1400|100% packet loss'

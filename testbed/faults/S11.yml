@@ -22,3 +22,4 @@ lab:
       run: ping -n -q -c 200 -i 0.01 -W 1 172.16.1.42
       healthy: ' 0% packet loss'
       broken: ' (?!0%)\d[\d.]*% packet loss'
+  proof_shows: ' [1-9][\d.]*% packet loss'

@@ -20,3 +20,4 @@ lab:
     - on: api1
       run: arping -b -c 2 -w 3 -I eth1 172.16.1.42
       broken: '(?i)02:6d:01:00:00:29'
+  proof_shows: 'inet 172\.16\.1\.42/[\s\S]*inet 172\.16\.1\.42/'

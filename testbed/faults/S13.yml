@@ -19,3 +19,4 @@ lab:
       item: overlay.hosts
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
+  proof_shows: '\A(?![\s\S]*172\.16\.1\.42/)[\s\S]*\beth1\b'

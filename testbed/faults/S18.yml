@@ -23,3 +23,4 @@ lab:
       item: underlay.time_daemon
       healthy: '^Leap status +: Normal'
       broken: '^Leap status +: Not synchronised'
+  proof_shows: '^\^\? 172\.16\.1\.250'

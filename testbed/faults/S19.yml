@@ -21,3 +21,4 @@ lab:
       healthy: '^System time +: 0\.0\d+ seconds'
       broken: '^System time +: [34]\.\d+ seconds'
   within_seconds: 120
+  proof_shows: 'System time +: [34]\.\d+ seconds'

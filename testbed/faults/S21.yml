@@ -22,3 +22,4 @@ lab:
       item: zookeeper.srvr
       healthy: '^Mode: (leader|follower)$'
   settle_seconds: 15
+  proof_shows: ' 100% /var/lib/zookeeper'

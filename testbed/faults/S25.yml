@@ -20,3 +20,4 @@ lab:
       item: overlay.hosts
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
+  proof_shows: '^stopped$'

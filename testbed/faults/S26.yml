@@ -32,3 +32,4 @@ lab:
       healthy: ' name compute2 alive true '
       broken: ' name compute2 alive false '
   within_seconds: 120
+  proof_shows: '\b114\b'

@@ -27,3 +27,4 @@ lab:
       item: agent.log
       broken: 'Could not acquire ownership'
   within_seconds: 150
+  proof_shows: '(host_uuid=\S+)$[\s\S]*\1'

@@ -24,3 +24,4 @@ lab:
       item: overlay.hosts
       healthy: ' name compute1 alive true '
       broken: ' name compute1 alive false '
+  proof_shows: '172\.31\.9\.9'

@@ -16,3 +16,4 @@ lab:
       item: overlay.datapath
       healthy: '\btap[0-9a-f-]{11}\b'
       broken: 'tnvxlan-overlay(?![\s\S]*\btap[0-9a-f])'
+  proof_shows: '\A(?![\s\S]*\btap[0-9a-f])[\s\S]*tnvxlan-overlay'

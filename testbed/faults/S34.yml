@@ -20,3 +20,4 @@ lab:
       healthy: '^connect 172\.16\.1\.11 2181 open$'
       broken: '^connect 172\.16\.1\.11 2181 refused$'
   settle_seconds: 15
+  proof_shows: '^stopped$'

@@ -33,3 +33,4 @@ lab:
       item: overlay.hosts
       healthy: ' alive true '
       broken: 'network DB is possibly down'
+  proof_shows: '^stopped$'

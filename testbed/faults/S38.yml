@@ -36,3 +36,4 @@ lab:
       run: for try in 1 2 3; do echo srvr | nc -w 2 172.16.1.11 2181; done
       healthy: '^Zookeeper version'
   settle_seconds: 15
+  proof_shows: '/172\.16\.1\.42:[\s\S]*/172\.16\.1\.42:'

@@ -19,3 +19,4 @@ lab:
       item: nsdb.cassandra_connect
       healthy: '^connect 172\.16\.1\.16 9042 open$'
       broken: '^connect 172\.16\.1\.16 9042 refused$'
+  proof_shows: '^stopped$'

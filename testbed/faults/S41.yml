@@ -18,3 +18,4 @@ lab:
     - on: api1
       item: api.http
       healthy: '^HTTP/1\.\d (200|401)'
+  proof_shows: '^stopped$'

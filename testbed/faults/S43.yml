@@ -8,9 +8,10 @@ simulator:
 lab:
   hosts: {G: gw1}
   inject:
-    - {on: gw1, run: pkill -9 -x bgpd}
+    # An agent of 5.x would restart it.
+    - {on: gw1, run: ". /etc/lab.env; [ $GENERATION = legacy ] || chmod -x /usr/lib/frr/bgpd; pkill -9 -x bgpd"}
   undo:
-    - {on: gw1, run: /opt/lab/service bgp start}
+    - {on: gw1, run: chmod +x /usr/lib/frr/bgpd; /opt/lab/service bgp start}
   evidence:
     - on: gw1
       item: bgp.namespaces
@@ -19,3 +20,4 @@ lab:
       run: vtysh -c 'show ip bgp summary'
       healthy: '^203\.0\.113\.31 +(\S+ +){8}\d'
       broken: '^203\.0\.113\.31 +(\S+ +){8}(Idle|Connect|Active)'
+  proof_shows: '^stopped$'

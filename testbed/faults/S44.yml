@@ -25,3 +25,4 @@ lab:
       item: bgp.sessions
       healthy: 'BGP state = Established'
       broken: 'BGP state = (?!Established)[\s\S]*Bad Peer AS'
+  proof_shows: 'remote AS 64999'

@@ -26,3 +26,4 @@ lab:
       healthy: '^203\.0\.113\.2 +(\S+ +){8}\d'
       broken: '^203\.0\.113\.2 +(\S+ +){8}(Idle|Connect|Active)'
   within_seconds: 180
+  proof_shows: 'FAILED|INCOMPLETE'

@@ -18,3 +18,4 @@ lab:
     - on: compute1
       item: underlay.ip_link
       healthy: '^\d+: tap[0-9a-f-]{11}[@:]'
+  proof_shows: 'does not exist'

@@ -21,3 +21,4 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
   settle_seconds: 15
+  proof_shows: '\A(?=[\s\S]*^5 packets captured)[\s\S]*^0 packets captured'

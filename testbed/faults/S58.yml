@@ -24,3 +24,4 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
   settle_seconds: 15
+  proof_shows: '172\.16\.2\.44'

@@ -22,3 +22,4 @@ lab:
       run: ping -n -q -c 100 -i 0.01 -W 1 172.16.2.12
       healthy: ' 0% packet loss'
       broken: ' [23]\d[\d.]*% packet loss'
+  proof_shows: ' [1-9][\d.]*% packet loss'

@@ -19,3 +19,4 @@ lab:
       run: ping -n -q -c 2 -W 1 172.16.2.1
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
+  proof_shows: 'Filter +(\d+) [\s\S]*Filter +(?!\1 )\d'

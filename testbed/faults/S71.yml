@@ -13,3 +13,4 @@ lab:
     - {on: compute1, run: ip addr add 172.16.1.41/24 dev eth1 && ip addr del 172.16.1.41/16 dev eth1}
   evidence:
     - {on: compute1, item: underlay.ip_addr, broken: 'inet 172\.16\.1\.41/16'}
+  proof_shows: '172\.16\.1\.41/16'

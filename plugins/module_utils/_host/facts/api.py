@@ -61,6 +61,7 @@ class Api(TypedDict):
 
     running: Annotated[bool | None, "Tomcat or the MidoNet cluster is running."]
     kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
+    service: Annotated[str | None, "The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown."]
     answers: Annotated[bool | None, "It responds to HTTP requests."]
     http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
     http_json: Annotated[bool | None, "The response is JSON."]
@@ -108,6 +109,7 @@ _NOT_FOUND = 404
 _SERVER_ERROR = 500
 _PROXY_ERRORS = (502, 503, 504)
 _DATABASE_ERRORS = ("Can not access topology information", "Resource read timeout")
+_SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
 _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
@@ -138,6 +140,7 @@ def build(evidence: Evidence) -> Api:
     api = Api(
         running=server.running,
         kind=server.kind,
+        service=_service_name(evidence, log),
         answers=probe.answers,
         http_status=status,
         http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
@@ -175,6 +178,15 @@ def _server_process(evidence: Evidence) -> _Server:
     if _daemons.PROCESSES in evidence.truncated:
         return _Server(kind=None, running=None)  # the rest of the list may have it
     return _Server(kind=None, running=False)
+
+
+def _service_name(evidence: Evidence, log: Optional[logs.Log]) -> Optional[str]:
+    """Distributions name Tomcat's service like its log directory."""
+    if evidence.generation == "v5":
+        return "midonet-cluster"
+    matches = map(_SERVICE_LOG.search, log["files"] if log else ())
+    names = {match.group(1) for match in matches if match}
+    return names.pop() if len(names) == 1 else None
 
 
 def _server_that_responded(process: _Server, response: http_response.Response) -> _Server:

@@ -102,6 +102,7 @@ class Session(TypedDict):
     accepted_prefixes: Annotated[int | None, "Prefixes accepted (count)."]
     in_queue: Annotated[int | None, "Messages in the input queue (count)."]
     out_queue: Annotated[int | None, "Messages in the output queue (count)."]
+    opens_received: Annotated[int | None, "OPEN messages received since startup (count)."]
     notifications_sent: Annotated[int | None, "Notifications sent since startup (count)."]
     notifications_received: Annotated[int | None, "Notifications received since startup (count)."]
     connections_established: Annotated[int | None, "Sessions established since startup (count)."]
@@ -519,6 +520,7 @@ def _session(neighbour: vtysh_neighbors.Neighbour) -> Session:
         accepted_prefixes=neighbour["accepted_prefixes"],
         in_queue=neighbour["in_queue"],
         out_queue=neighbour["out_queue"],
+        opens_received=neighbour["opens_received"],
         notifications_sent=neighbour["notifications_sent"],
         notifications_received=neighbour["notifications_received"],
         connections_established=neighbour["connections_established"],

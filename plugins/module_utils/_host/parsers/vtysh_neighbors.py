@@ -51,6 +51,7 @@ class Neighbour(TypedDict):
     connect_retry_s: Optional[int]
     accepted_prefixes: Optional[int]  # of all families together
     policy_blocked: Optional[bool]  # FRR discards everything of a peer without a policy
+    opens_received: Optional[int]
     notifications_sent: Optional[int]
     notifications_received: Optional[int]
     in_queue: Optional[int]
@@ -141,6 +142,7 @@ _LINES: Tuple[Tuple[re.Pattern[str], _Handler], ...] = tuple(
             r"Configured hold time is ([0-9]{1,6})(?: seconds)?, keepalive interval is ([0-9]{1,6}) seconds",
             _setter("configured_hold_time_s", "configured_keepalive_s"),
         ),
+        (r"Opens: +[0-9]{1,12} +([0-9]{1,12})", _setter("opens_received")),
         (r"Notifications: +([0-9]{1,12}) +([0-9]{1,12})", _setter("notifications_sent", "notifications_received")),
         (r"Inq depth is ([0-9]{1,12})", _setter("in_queue")),
         (r"Outq depth is ([0-9]{1,12})", _setter("out_queue")),
@@ -179,7 +181,7 @@ _OTHER = re.compile(
     r"|(?:(?:Configured|Received|LLGR) )*(?:Restart|Stale Path|Selection Deferral)(?: Time)?(?: Remaining)?\(sec\): ?[0-9]*"
     r"|The remaining time of (?:restart|stalepath) timer is .*|Restart timer is .*"
     # Messages.
-    r"|Message statistics:|Sent +Rcvd|(?:Opens|Updates|Keepalives|Route Refresh|Capability|Total): +[0-9]+ +[0-9]+"
+    r"|Message statistics:|Sent +Rcvd|(?:Updates|Keepalives|Route Refresh|Capability|Total): +[0-9]+ +[0-9]+"
     r"|Prefix statistics:"
     r"|(?:Inbound filtered|AS-PATH loop|Originator loop|Cluster loop|Invalid next-hop|Withdrawn|Attributes discarded): [0-9]+"
     r"|Update delay timer is .*|Minimum time between advertisement runs is .*|Update source is .*|Default weight [0-9]+"
@@ -359,6 +361,7 @@ def _json_neighbour(address: str, record: Dict[str, Any]) -> Neighbour:
         connect_retry_s=_json.get_int(record, "connectRetryTimer"),
         accepted_prefixes=_json_accepted_prefixes(families),
         policy_blocked=any(map(_lacks_policy, families)) if state == "established" else None,
+        opens_received=_json.get_int(statistics, "opensRecv"),
         notifications_sent=_json.get_int(statistics, "notificationsSent"),
         notifications_received=_json.get_int(statistics, "notificationsRecv"),
         in_queue=_json.get_int(statistics, "depthInq"),

@@ -105,7 +105,8 @@ def gather_material(record: Record) -> Material:
 
 
 def _host_summary(name: str, host: Mapping[str, Any]) -> HostSummary:
-    return HostSummary(name, tuple(host["groups"]), host["state"], host["reason"], tuple(host.get("missing", ())))
+    missing = tuple(host.get("missing", ()))
+    return HostSummary(name, tuple(host["groups"]), host["state"], host["reason"], missing, host["labels"].get("generation"))
 
 
 def _collection_errors(record: Record) -> list[str]:

@@ -52,7 +52,12 @@ _MOMENT_S = 300
 _ERROR_LEVELS = ("error", "fatal")
 # Messages with which a service shuts itself down, and the noise that it logs during shutdown.
 _SHUTDOWN = re.compile(r"shutting down|so exiting")
-_SHUTDOWN_NOISE = ("Failed to stop minion", "Failed to shutdown executor")
+_SHUTDOWN_NOISE = re.compile(
+    r"Failed to stop minion|Failed to shutdown executor"
+    # Tomcat reports at SEVERE what an application leaves behind, after every orderly stop.
+    r"|The web application \[[^]]*\] (?:appears to have started|created a|registered the|is still processing)"
+    r"|Exception sending context destroyed event"
+)
 _SHUTDOWN_S = 60
 _LONGEST_MESSAGE = 400
 
@@ -131,7 +136,7 @@ def _log_of(host: Host, service: Service) -> Log | None:
 
 
 def _is_error(record: Message) -> bool:
-    if record["message"].startswith(_SHUTDOWN_NOISE):
+    if _SHUTDOWN_NOISE.match(record["message"]):
         return False
     if record["level"] in _ERROR_LEVELS:
         return True

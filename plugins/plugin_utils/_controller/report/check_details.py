@@ -19,6 +19,8 @@ class Proof(NamedTuple):
     """How to show that a check failed. Empty fields do not apply."""
 
     run: str = ""  # a read-only command for the host of the finding
+    run_legacy: str = ""  # in its place up to 2015.06
+    both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: str = "midonet_facts"  # the module that shows the data, where there is no command
     group: str = "compute"  # where to prove a finding without a host; "api" always applies

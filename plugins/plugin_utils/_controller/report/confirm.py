@@ -7,13 +7,13 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ....module_utils._host.facts.probes import PING_HEADERS
-from .check_details import proof_of
+from .check_details import Proof, proof_of
 
-_MOST = 3  # commands per cause
+_MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
@@ -84,28 +84,57 @@ def trace(login: str) -> str:
     return f"ansible-playbook midonet.diagnostics.trace {login} -e midonet_from=ADDRESS -e midonet_to=ADDRESS"
 
 
-def on_host(command: str, host: str, login: str) -> str:
-    """An ad-hoc command for `host`; empty if its name is unsafe in a shell or a host pattern."""
-    return f"ansible {host} {login} -m raw -a {shlex.quote(command)}" if _HOST.fullmatch(host) else ""
+def on_hosts(command: str, hosts: Sequence[str], login: str) -> str:
+    """An ad-hoc shell command; empty if a host's name is unsafe in a shell or a host pattern."""
+    return _ad_hoc(f"raw -a {shlex.quote(command)}", hosts, login)
 
 
-def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str]) -> list[str]:
-    """Read-only commands that show the fault, one for each of its first checks. members has one host of each group that answered."""
-    first: dict[str, Mapping[str, Any]] = {}
+def _ad_hoc(module: str, hosts: Sequence[str], login: str) -> str:
+    return f"ansible {','.join(hosts)} {login} -m {module}" if all(map(_HOST.fullmatch, hosts)) else ""
+
+
+def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]) -> list[str]:
+    """Read-only commands that show the fault, one for each of its first checks.
+
+    members      one host of each group that answered
+    generations  of MidoNet, by host
+    """
+    by_check: dict[str, list[Mapping[str, Any]]] = {}
     for finding in cause["findings"]:
-        first.setdefault(finding["check"], finding)
-    commands = dict.fromkeys(_proof(finding, login, members) for finding in first.values())
+        by_check.setdefault(finding["check"], []).append(finding)
+    commands = dict.fromkeys(_proof(findings, login, members, generations) for findings in by_check.values())
     return list(filter(None, commands))[:_MOST]
 
 
-def _proof(finding: Mapping[str, Any], login: str, members: Mapping[str, str]) -> str:
-    proof, host = proof_of(finding["check"]), finding["subject"]["host"]
-    if proof.group == "api" or not host:
-        host = members.get(proof.group, "")
-    command = _filled_in(proof.run, finding)
+def _proof(findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]) -> str:
+    """The proof of the first of one check's findings."""
+    first = findings[0]
+    proof = proof_of(first["check"])
+    hosts = _hosts_to_ask(proof, findings, members)
+    command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
     if command:
-        return on_host(command, host, login)
-    return f"ansible {host} {login} -m midonet.diagnostics.{proof.module}" if _HOST.fullmatch(host) else ""
+        return on_hosts(command, hosts, login)
+    return _ad_hoc(f"midonet.diagnostics.{proof.module}", hosts[:1], login)
+
+
+def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:
+    """The first finding's host, and others that the same command applies to: a duplicate only shows on both of its hosts."""
+    subject = findings[0]["subject"]
+    if proof.group == "api" or not subject["host"]:
+        return [members.get(proof.group, "")]
+    if proof.both_ends:
+        return list(filter(None, (subject["host"], subject["peer"])))
+    command = _filled_in(proof.run, findings[0])
+    alike = [finding["subject"]["host"] for finding in findings[:_MOST] if _filled_in(proof.run, finding) == command]
+    return list(dict.fromkeys(filter(_HOST.fullmatch, alike))) or [subject["host"]]
+
+
+def _for_generation(proof: Proof, generation: str | None) -> str:
+    if not proof.run_legacy or generation == "v5":
+        return proof.run
+    if generation == "legacy":
+        return proof.run_legacy
+    return f"{proof.run} || {proof.run_legacy}"
 
 
 def look_for(cause: Mapping[str, Any]) -> str:

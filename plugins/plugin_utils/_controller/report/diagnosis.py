@@ -15,7 +15,7 @@ from itertools import chain
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom, Vm
 from ..texts import t
 from . import verdict
-from .confirm import look_for, on_host, prove, rerun, trace
+from .confirm import look_for, on_hosts, prove, rerun, trace
 from .impact import Cloud
 from .plain import hosts as host_list
 from .plain import natural, natural_order
@@ -62,6 +62,7 @@ class HostSummary:
     state: str = "complete"
     reason: str = ""
     missing: tuple[str, ...] = ()
+    generation: str | None = None
 
     @property
     def answered(self) -> bool:
@@ -387,11 +388,12 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
     entries = [(_cause(cause), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
+    generations = {host.name: host.generation for host in material.hosts}
     return [
         {
             "number": number,
             "impact": impact,
-            "prove": prove(cause, material.login, members),
+            "prove": prove(cause, material.login, members, generations),
             "look_for": look_for(cause),
             "confirm": [recheck],
             **cause,
@@ -576,7 +578,7 @@ def _next_steps(tool_failed: bool, has_causes: bool, silent: set[str], material:
     if has_causes and material.kind != "role":
         steps.append({"why": t("next.recheck"), "do": rerun(material.login, material.options, material.record)})
     for name in natural_order(silent):
-        command = on_host("uptime", name, material.login)
+        command = on_hosts("uptime", [name], material.login)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break

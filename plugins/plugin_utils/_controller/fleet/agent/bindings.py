@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Iterable, Iterator
 from typing import Annotated, TypedDict
@@ -23,6 +24,7 @@ class Binding(HostEntry):
     purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."]
+    meant_tap: Annotated[str | None, "Where it has not: the host's unbound tap with the conventional name, or with nearly the bound one."]
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."]
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."]
     is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."]
@@ -65,6 +67,8 @@ _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
 _BINDING_COMMAND_IDS = ("overlay.bindings", "topology.rest", "topology.rest_details")
 _DATAPATH = "midonet"
+# The similarity of two names like Nova's that differ in one character. tap1 and tap2 stay below it.
+_ONE_SLIP = 0.9
 
 
 def build(fleet: Fleet) -> Lists:
@@ -129,6 +133,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         "purpose": purpose,
         "expected_tap": tap_name(port_id),
         "link_exists": None,
+        "meant_tap": None,
         "admin_up": None,
         "carrier": None,
         "is_veth": False,
@@ -144,9 +149,21 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         binding["taken_by"] = _foreign_bridge(link, in_datapath)
     elif lists_all_links(host):
         binding["link_exists"] = False
+        binding["meant_tap"] = _meant_tap(fleet, host, bound) if purpose == "vm" else None
     else:
         binding["reason"] = host.why("links")
     return binding
+
+
+def _meant_tap(fleet: Fleet, host: Host, misspelt: NsdbBinding) -> str | None:
+    """The tap that a binding to a missing interface was meant for, if exactly one fits and no port is bound to it."""
+    taps = host.facts["taps"]
+    conventional = tap_name(misspelt.port)
+    alike = [conventional] if conventional in taps else difflib.get_close_matches(misspelt.interface, taps, cutoff=_ONE_SLIP)
+    if len(alike) != 1 or not fleet.is_complete(*_BINDING_COMMAND_IDS):
+        return None
+    is_bound = any((other.host, other.interface) == (host.name, alike[0]) for other in fleet.bindings)
+    return None if is_bound else alike[0]
 
 
 def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:

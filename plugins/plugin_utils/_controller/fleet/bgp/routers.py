@@ -15,7 +15,7 @@ from .. import ip, listed
 from ..addresses import TERMINAL_LINKS, TERMINALS
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
-from ..index import Fleet
+from ..index import Fleet, NsdbBinding
 from . import announcements, session_ends
 from .daemons import (
     WORKING_STATES,
@@ -34,6 +34,9 @@ from .daemons import (
 class BgpRouter(HostEntry):
     namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").']
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."]
+    generation: Annotated[str | None, "MidoNet's generation on the host. Only an agent of 5.x restarts a daemon that has died."]
+    uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."]
+    uplink: Annotated[str | None, "The interface of the host that this port is bound to."]
     daemons: Annotated[int | None, "BGP daemons in it."]
     links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."]
     links_down: Annotated[list[str] | None, "Those of them that are down."]
@@ -90,6 +93,7 @@ def _routers(fleet: Fleet) -> list[BgpRouter]:
     port_numbers = _as_numbers_by_port_address(fleet)
     nsdb_peer_numbers = _remote_as_numbers(fleet.topology["bgp_peers"])
     all_announcements = announcements.of_agents(fleet)
+    uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
     for host in bgp_hosts(fleet):
         daemons = daemons_of(host)
@@ -100,6 +104,7 @@ def _routers(fleet: Fleet) -> list[BgpRouter]:
             router = _router(fleet, host, daemon, port_numbers)
             wanted = announcements.wanted_networks(fleet, host, daemon, all_announcements)
             _add_interfaces(router, host, daemon)
+            _add_uplink(router, uplinks)
             _add_announcements(router, host, daemon, wanted)
             _add_peer_mismatches(router, fleet, host, daemon, nsdb_peer_numbers)
             routers.append(router)
@@ -114,6 +119,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         "host": host.name,
         "namespace": namespace_label(daemon),
         "by_agent": by_agent,
+        "generation": host.info["generation"],
         "has_router": daemon["has_router"],
         "router_id": daemon["router_id"],
         "local_as": daemon["local_as"],
@@ -165,6 +171,20 @@ def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
     router["links_down"] = sorted(link["name"] for link in links if _is_down(link))
     if host.is_complete("bgp", "bgp.links", "bgp.addresses"):
         router["cut_off"] = _is_cut_off(links)
+
+
+def _uplinks_by_address(fleet: Fleet) -> dict[tuple[str, str], NsdbBinding]:
+    """The bindings of router ports, by host and port address."""
+    addresses = {port["id"]: without_prefix_length(port["address"]) for port in listed.router_ports(fleet)}
+    return {(binding.host, addresses[binding.port]): binding for binding in fleet.bindings if binding.port in addresses}
+
+
+def _add_uplink(router: BgpRouter, uplinks: Mapping[tuple[str, str], NsdbBinding]) -> None:
+    keys = {(router["host"], address) for address in router["addresses"] or ()} & uplinks.keys()
+    if len(keys) == 1:
+        binding = uplinks[keys.pop()]
+        router["uplink_port"] = binding.port
+        router["uplink"] = binding.interface
 
 
 def _addresses(daemon: Daemon) -> list[str] | None:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from .....module_utils._host.facts._log import Log, Message, Signature
-from .....module_utils._host.facts.bgp import Peer
+from .....module_utils._host.facts.bgp import Peer, Session
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.facts.kernel_log import KernelLog
 from ..hosts import Host
@@ -27,6 +27,10 @@ class End(NamedTuple):
 
 BAD_AS = "Bad Peer AS"
 _TOO_MANY_PREFIXES = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
+_BAD_AS_SENT = f"Notification sent (OPEN Message Error/{BAD_AS})"
+_OPEN_REFUSED = "OPEN receipt failed"
+# Quagga 0.99 reads a notification's subcode without its code. So it reports Bad Peer AS (2/2) as Administrative Shutdown (6/2).
+_MISREAD_BAD_AS = "Admin. shutdown"
 _ASK_OPERATOR = "Ask the peer's operator"
 _CHECK_LOSS = "Check for packet loss on the uplink and high load at both ends"
 
@@ -57,7 +61,7 @@ _ENDS = (
     ),
     End(
         "",
-        "OPEN receipt failed",
+        _OPEN_REFUSED,
         "the peer connects and is refused: its AS number or router ID is not the expected one",
         "Compare AS numbers and router IDs of both ends",
     ),
@@ -90,16 +94,32 @@ def of_session(host: Host, daemon: Daemon, peer: Peer) -> End | None:
     """Why the session with a peer is down; None if it is not, or if no reason was reported."""
     if peer["state"] in (None, *WORKING_STATES):
         return None
-    last_reset = session_details(daemon, peer)["last_reset_reason"]
+    session = session_details(daemon, peer)
+    last_reset = session["last_reset_reason"]
+    refuses_opens = peer["state"] != "idle_admin" and _has_refused_opens(session)
     if peer["state"] == "idle_max_prefixes":
         last_reset = _TOO_MANY_PREFIXES
+    elif refuses_opens and last_reset == _MISREAD_BAD_AS:
+        last_reset = _BAD_AS_SENT
     bgp = host.facts["bgp"]
     messages = [
         last_reset or "",
         *_daemon_messages(peer, bgp["log"] if bgp else None),
         *_kernel_messages(peer, host.facts["kernel_log"]),
     ]
-    return _known_end(messages) or _other_notification(messages)
+    end = _known_end(messages) or _other_notification(messages)
+    # Without a first session there is no last reset, and only the counters show the refusals.
+    if end is None and refuses_opens and session["connections_established"] == 0:
+        return _known_end([_OPEN_REFUSED])
+    return end
+
+
+def _has_refused_opens(session: Session) -> bool:
+    """Whether the peer has sent OPEN messages that led to no session, and this host has answered with notifications."""
+    established = session["connections_established"]
+    if established is None:
+        return False
+    return (session["opens_received"] or 0) > established and bool(session["notifications_sent"])
 
 
 def _known_end(messages: list[str]) -> End | None:

@@ -13,8 +13,9 @@ from ..entry import UNMEASURED, HostEntry, Lists, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
+from .accept_rules import accept_command, networks_with
 from .observed_traffic import Traffic
-from .packet_filter import Verdict, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
+from .packet_filter import Verdict, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
 from .packet_matches import Packet, is_within
 from .required_traffic import Service, client_services, networks_of, server_services, tunnel_services
 
@@ -32,6 +33,7 @@ class FirewallPort(HostEntry):
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."]
     new_packets: Annotated[int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."]
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
+    accept_command: Annotated[str | None, "A command that accepts this traffic from its senders' networks; null if no safe one is known."]
 
 
 class FirewallFacts(TypedDict):
@@ -77,8 +79,10 @@ def build(fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, l
 def _firewall_ports(
     fleet: Fleet, endpoints: Mapping[str, Endpoint], peers: Mapping[str, list[str]], traffic: Traffic
 ) -> Iterator[FirewallPort]:
+    # A host probes only some of its peers, but all of them send to it.
+    tunnel_networks = networks_with(fleet, (endpoint["address"] or "" for endpoint in endpoints.values()))
     for host in fleet.hosts:
-        firewall = _HostFirewall(host, traffic)
+        firewall = _HostFirewall(fleet, host, traffic, tunnel_networks)
         if host.is_agent:
             yield from map(firewall.evaluate, tunnel_services(fleet, host, endpoints, peers.get(host.name, ())))
         yield from map(firewall.evaluate, server_services(fleet, host, traffic))
@@ -96,8 +100,10 @@ def _rank(port: FirewallPort) -> int:
 class _HostFirewall:
     """One host's firewall."""
 
-    def __init__(self, host: Host, traffic: Traffic) -> None:
+    def __init__(self, fleet: Fleet, host: Host, traffic: Traffic, tunnel_networks: set[str]) -> None:
+        self._fleet = fleet
         self._host = host
+        self._tunnel_networks = tunnel_networks
         self._traffic = traffic
         self._rules = host.facts["firewall"]
         self._why_unknown = _why_rules_are_unknown(host, self._rules)
@@ -121,7 +127,18 @@ class _HostFirewall:
         doubt = self._doubt(service, worst)
         if doubt:
             return {**unknown, "reason": doubt}
+        if worst["verdict"] != "accept":
+            chain = chain_of(self._rules, worst["rule"] or "")
+            worst["accept_command"] = accept_command(chain, service.packet, self._client_networks(service))
         return worst
+
+    def _client_networks(self, service: Service) -> set[str]:
+        """Where a service's packets come from; empty if that is only a guess."""
+        if service.senders_guessed:
+            return set()
+        if service.name == "tunnel":
+            return self._tunnel_networks
+        return networks_with(self._fleet, service.clients or service.senders.values())
 
     def _with_verdict(self, port: FirewallPort, trial: _Trial) -> FirewallPort:
         verdict = trial.verdict
@@ -196,6 +213,7 @@ def _without_verdict(host: Host, service: Service) -> FirewallPort:
         "is_aimed": False,
         "new_packets": None,
         "measured": UNMEASURED,
+        "accept_command": None,
         "reason": None,
     }
 

@@ -169,6 +169,17 @@ def thins_out_everything(firewall: Firewall, rule_text: str) -> bool:
     return bool(_THINNING.search(rule_text))
 
 
+def chain_of(firewall: Firewall, rule_text: str) -> str:
+    """The chain that has a verdict's rule or policy; empty if there is none, or if several have a rule that reads the same."""
+    chains = {rule["chain"] for rule in _rules(firewall) if rule["text"] == rule_text}
+    chains.update(chain["name"] for chain in _chains(firewall) if _policy_text(chain) == rule_text)
+    return chains.pop() if len(chains) == 1 else ""
+
+
+def _policy_text(chain: Chain) -> str:
+    return f"policy of {chain['name']}: {chain['policy'] or 'ACCEPT'}"
+
+
 def source_networks(firewall: Firewall) -> Iterator[str]:
     """The source networks and ranges that the rules match on."""
     for rule in _rules(firewall):
@@ -243,7 +254,7 @@ class _Traversal:
         """The decisions of a chain's rules and policy. A packet that the chain does not apply to is accepted."""
         policy = chain["policy"] or "ACCEPT"
         policy_outcome = _STOPPING_TARGETS.get(policy, "accept")
-        policy_text = f"policy of {chain['name']}: {policy}"
+        policy_text = _policy_text(chain)
         decisions = []
         for packet in packets:
             if not _applies_to(chain, packet):

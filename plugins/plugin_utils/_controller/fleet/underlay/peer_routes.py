@@ -21,6 +21,7 @@ class RouteTo(PairEntry):
     purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
     found: Annotated[bool | None, "Whether a route matches."]
     type: Annotated[str | None, "Type of the route: unicast, blackhole, unreachable, prohibit, …"]
+    is_host_route: Annotated[bool, "The route is in the main table and covers only this address, so deleting it affects no other."]
     link: Annotated[str | None, "Interface by which it leaves."]
     gateway: Annotated[str | None, "Next hop; null when the address is on link."]
     linkdown: Annotated[bool | None, "Whether the kernel marks the route's interface as down."]
@@ -98,6 +99,7 @@ class RouteFinder:
             "purpose": target.purpose,
             "found": None,
             "type": None,
+            "is_host_route": False,
             "link": None,
             "gateway": None,
             "linkdown": None,
@@ -115,6 +117,7 @@ class RouteFinder:
         else:
             route_to["found"] = True
             route_to["type"] = route["type"]
+            route_to["is_host_route"] = route["destination"] == f"{target.address}/32" and route in self._host.routes
             route_to["link"] = route["link"]
             route_to["gateway"] = route["gateway"]
             route_to["linkdown"] = route["linkdown"]

@@ -38,6 +38,7 @@ class Service:
     packet            the packet of a typical client; without a source, from anywhere
     senders           address by client, where they are known
     senders_guessed   no clients are configured, so the senders are only candidates
+    clients           the addresses of all clients, where `senders` does not have them
     doubt             why the host may not need this traffic
     """
 
@@ -45,6 +46,7 @@ class Service:
     packet: Packet
     senders: Mapping[str, str] = field(default_factory=dict)
     senders_guessed: bool = False
+    clients: Sequence[str] = ()
     doubt: str = ""
 
     @property
@@ -161,8 +163,10 @@ def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[Service]:
         return
     packet = _client_packet(fleet, host, {server["host"] for server in servers}, ("zookeeper",))
     ports = ensemble_ports(host)
-    yield Service("zookeeper_peers", packet._replace(port=ports.peer))
-    yield Service("zookeeper_election", packet._replace(port=ports.election))
+    addresses = [server["host"] or "" for server in servers]
+    clients = addresses if all(map(is_address, addresses)) else ()
+    yield Service("zookeeper_peers", packet._replace(port=ports.peer), clients=clients)
+    yield Service("zookeeper_election", packet._replace(port=ports.election), clients=clients)
 
 
 def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
