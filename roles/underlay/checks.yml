@@ -351,7 +351,7 @@ checks:
     remedy:
       - Change the address on either {host} or {card}. Neighbours may keep the wrong ARP entry for a minute.
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
-    proof: {run: ip -o addr show to {name}, output: underlay.ip_addr, line: '{name}'}
+    proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
 
   - id: underlay.addr.mask
     label: wrong netmasks
