@@ -126,6 +126,7 @@ bgp:
             accepted_prefixes: {description: Number of prefixes accepted., type: int}
             in_queue: {description: Number of messages in the input queue., type: int}
             out_queue: {description: Number of messages in the output queue., type: int}
+            opens_received: {description: Number of OPEN messages received since startup., type: int}
             notifications_sent: {description: Number of notifications sent since startup., type: int}
             notifications_received: {description: Number of notifications received since startup., type: int}
             connections_established: {description: Number of sessions established since startup., type: int}
@@ -318,9 +319,9 @@ bgp:
             prefixes_received: 2, prefixes_sent: 3, uptime_s: 734, neighbour_state: reachable}
         sessions:
           - {address: 203.0.113.2, state: established, hold_time_s: 9, keepalive_s: 3, configured_hold_time_s: 9, configured_keepalive_s: 3,
-            connect_retry_s: 120, accepted_prefixes: 2, in_queue: 0, out_queue: 0, notifications_sent: 0, notifications_received: 0,
-            connections_established: 1, connections_dropped: 0, last_reset_s: 736, last_reset_reason: Waiting for peer
-              OPEN, local_as: 64513, password: false}
+            connect_retry_s: 120, accepted_prefixes: 2, in_queue: 0, out_queue: 0, opens_received: 1, notifications_sent: 0,
+            notifications_received: 0, connections_established: 1, connections_dropped: 0, last_reset_s: 736, last_reset_reason: Waiting
+              for peer OPEN, local_as: 64513, password: false}
         filters_out: false
         routes:
           networks: 3

@@ -874,6 +874,7 @@ ansible_facts:
           contains:
             running: {description: Whether Tomcat or the MidoNet cluster is running., type: bool}
             kind: {description: tomcat (up to 2015.06) or cluster (5.x)., type: str}
+            service: {description: 'The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown.', type: str}
             answers: {description: Whether it responds to HTTP requests., type: bool}
             http_status: {description: HTTP status of an anonymous request to the API root., type: int}
             http_json: {description: Whether the response is JSON., type: bool}

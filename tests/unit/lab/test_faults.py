@@ -309,7 +309,7 @@ def test_nothing_is_injected_twice_or_tried_beside_another(fault: fault_file.Fau
     with pytest.raises(LabError, match="is injected already; make unfault FAULT="):
         faults.inject(FLEET, fault)
     with pytest.raises(LabError, match="injected, and not mended; make unfault mends it"):
-        run_faults.try_all([str(fault.path)], None, None, None)
+        run_faults.try_all([str(fault.path)], None, None, run_faults.Options())
     assert taken == ["break"]
 
 
@@ -335,19 +335,19 @@ class Tried:
         monkeypatch.setattr(faults, "recover", lambda *_: None)
         for name in ("fits", "recover"):
             monkeypatch.setattr(run_faults, name, getattr(faults, name))
-        monkeypatch.setattr(run_faults, "diagnosed", told)
+        monkeypatch.setattr(run_faults, "troubleshoot", told)
 
 
 def test_a_try_from_end_to_end(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     tried = Tried(monkeypatch, lambda *_: diagnosis([finding(CARRIER, "compute1")]), {"break": "down"})
-    result = run_faults.attempt(FLEET, fault, None)
+    result = run_faults.attempt(FLEET, fault, run_faults.Options())
     assert (result.verdict, result.named) == ("exact", [f"{CARRIER}@compute1"])
     assert tried.lab.taken == ["break", "mend"]
 
 
 def test_without_proof_nothing_is_diagnosed_and_all_is_undone(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     tried = Tried(monkeypatch, lambda *_: pytest.fail("diagnosed"), {})
-    result = run_faults.attempt(FLEET, fault, None)
+    result = run_faults.attempt(FLEET, fault, run_faults.Options())
     assert result.verdict == "NO PROOF" and "after the injection" in result.why
     assert tried.lab.taken == ["break", "mend"]
 
@@ -357,7 +357,7 @@ def test_a_diagnosis_that_breaks_leaves_nothing_injected(fault: fault_file.Fault
         raise LabError("troubleshoot ended with 4")
 
     tried = Tried(monkeypatch, broken, {"break": "down"})
-    result = run_faults.attempt(FLEET, fault, None)
+    result = run_faults.attempt(FLEET, fault, run_faults.Options())
     assert (result.verdict, result.why) == ("FAILED", "troubleshoot ended with 4")
     assert tried.lab.taken == ["break", "mend"]
 
@@ -368,7 +368,7 @@ def test_an_interrupted_try_leaves_nothing_injected(fault: fault_file.Fault, mon
 
     tried = Tried(monkeypatch, interrupted, {"break": "down"})
     with pytest.raises(KeyboardInterrupt):
-        run_faults.attempt(FLEET, fault, None)
+        run_faults.attempt(FLEET, fault, run_faults.Options())
     assert tried.lab.taken == ["break", "mend"]
 
 
@@ -378,7 +378,7 @@ def test_a_lab_that_does_not_recover_counts_more_than_the_verdict(fault: fault_f
 
     Tried(monkeypatch, lambda *_: diagnosis([finding(CARRIER, "compute1")]), {"break": "down"})
     monkeypatch.setattr(run_faults, "recover", ill)
-    result = run_faults.attempt(FLEET, fault, None)
+    result = run_faults.attempt(FLEET, fault, run_faults.Options())
     assert result.verdict == "NO PROOF"
     assert result.why == "9 s after the undo: compute1: look is broken: healthy matches nothing, broken matches 'down' (before that: exact)"
 

@@ -73,7 +73,7 @@ MEANINGS = {
         routine=True,
         tolerable=True,
     ),
-    "chain_missing": Meaning("a rule jumps to a chain that does not exist", "Remove the rule, or create the chain again", routine=True),
+    "chain_missing": Meaning("a rule jumps to a chain that does not exist", "Create the chain again, or delete the rule", routine=True),
     "interface_mtu_unknown": Meaning(
         "VMs get no DHCP reply", "Check that the host is in a tunnel zone, with an address that one of its interfaces has"
     ),
@@ -99,7 +99,7 @@ MEANINGS = {
     # The cluster and the API
     "topology_lock_timeout": Meaning(
         "ports and networks cannot be created or changed",
-        "Check ZooKeeper's latency. If it is normal, restart the API servers in turn to release the lock",
+        "Check ZooKeeper's latency. If it is normal, restart the API servers in turn to release the lock, which interrupts their requests",
     ),
     "container_not_scheduled": Meaning(
         "a VPN or load balancer has no host to run on",
@@ -130,7 +130,7 @@ MEANINGS = {
 
 # Remedies by error pattern. The first match wins.
 _REFILL = "Check that the other servers have a quorum. Move dataDir/version-2 away, and the server will resync from them"
-_SEGMENT = "Move the broken segment out of the commit log directory, and repair the node once it is up"
+_SEGMENT = "Move the broken segment out of the commit log directory, which loses its writes, and repair the node once it is up"
 _REMEDIES = (
     ("No space left on device", "Free space on the disk"),
     ("Read-only file system", "Repair the file system, which the kernel made read-only after a disk error"),
@@ -160,14 +160,15 @@ _REMEDIES = (
     ),
     (
         "No snapshot found",
-        "Copy the newest snapshot from another server into dataDir/version-2, or empty that directory if the others have a quorum: "
+        "Copy the newest snapshot from another server into dataDir/version-2, or move that directory away if the others have a quorum: "
         "the server will resync. After an upgrade from 3.4, set snapshot.trust.empty=true for the first start",
     ),
     ("Unable to load database|CRC check failed|is older than the last zxid|is less than (?:the current|accepted|our) epoch", _REFILL),
     ("myid file is missing", "Write the server's ID to the myid file in its dataDir"),
     (
         "seen zxid",
-        "ZooKeeper's data is older than what its clients have seen, as after a restore: restart all agents and API servers in turn",
+        "ZooKeeper's data is older than what its clients have seen, as after a restore: restart all agents and API servers in turn, "
+        "which interrupts VM traffic",
     ),
     (r"Packet len\S* is out of range", "Raise jute.maxbuffer for both this service and the ZooKeeper servers: a reply exceeds the limit"),
     # Cassandra
@@ -179,7 +180,7 @@ _REMEDIES = (
     ("Cannot change the number of tokens", "Set num_tokens back to the number that the node joined the ring with"),
     ("Unable to gossip with any", "Start a seed node and make sure its port 7000 is reachable"),
     ("CommitLogRe(?:play|ad)Exception", _SEGMENT),
-    ("CorruptSSTableException", "Run sstablescrub on the table, or remove the broken file and repair the node"),
+    ("CorruptSSTableException", "Scrub the table with sstablescrub, which deletes unreadable rows, and repair the node once it is up"),
     ("Unable to lock JVM memory", "Raise the memlock limit for the service's user"),
 )
 

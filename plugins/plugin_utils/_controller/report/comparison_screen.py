@@ -70,7 +70,7 @@ class _Comparison(Page):
             self.put("      ", t("word.more", n=len(cause["findings"]) - _FACTS), "dim")
         if cause["explains"]:
             self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
-        self.fix(cause["remedy"], most=3)
+        self.fix(cause["remedy"])
 
     def _previous_state(self, finding: Mapping[str, Any]) -> None:
         """Describe the previous state of a finding."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..texts import t
-from .plain import plain, width_of, wrap
+from .plain import plain, width_of, wrap, wrap_around_commands
 
 _NARROWEST = 40
 _NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns
@@ -68,10 +68,14 @@ class Page:
         for line in lines[1:]:
             self.line(" " * width_of(lead), line, style)
 
-    def fix(self, remedy: str, most: int = 0) -> None:
-        """A remedy, if there is one."""
-        if remedy:
-            self.put(f"    {t('word.fix')} ", plain(remedy), most=most)
+    def fix(self, remedy: str) -> None:
+        """A remedy, if there is one. It is never shortened, and its commands may exceed the width."""
+        if not remedy:
+            return
+        lead = f"    {t('word.fix')} "
+        for line in wrap_around_commands(plain(remedy), self.width - width_of(lead)):
+            self.line(lead, line)
+            lead = " " * width_of(lead)
 
     def line(self, lead: str, text: str, style: str = "", right: str = "") -> None:
         """One line, with `right` at its right edge when there is room."""

@@ -109,6 +109,18 @@ def wrap(text: str, width: int, most: int = 0) -> list[str]:
     return lines
 
 
+def wrap_around_commands(text: str, width: int) -> list[str]:
+    """Like wrap, but a `command` that is too long gets a line of its own: pasted with a line break, only half of it would run."""
+    lines: list[str] = []
+    position = 0
+    for word in _WORD.finditer(text):
+        if word[0].count("`") > 1 and width_of(word[0]) > width:
+            lines += [*wrap(text[position : word.start()], width), word[0]]
+            position = word.end()
+    lines += wrap(text[position:], width)
+    return list(filter(None, lines))
+
+
 def _words(text: str, width: int) -> Iterator[str]:
     """The words of a text. A `command` counts as one word if it fits on a line."""
     for word in _WORD.findall(text):

@@ -500,7 +500,8 @@ trace_answer:
   one_service: Other traffic gets through, but {traffic} does not. {answer}
 
 trace_fix:
-  drops_anyway: Add -e midonet_mm_trace=true to see what the agent on {x} decides. If it works from stale data, restart it.
+  drops_anyway: Add -e midonet_mm_trace=true to see what the agent on {x} decides. If it works from stale data, restart it, which
+    interrupts VM traffic.
   only_dhcp: Run again with {x} in the inventory, and with --become.
   only_metadata: If it does not answer, check the metadata proxy (MidoNet's agent on {x}, or Neutron's DHCP and metadata agents) and Nova's
     metadata API.
@@ -510,7 +511,8 @@ trace_fix:
     troubleshoot finds the host and the tap.'
   no_tap: 'Ask Nova where the VM is (openstack server show), and bind its port there: mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
-  not_plugged: Search the agent log on {x} for {tap}. If the agent is running, unbind port {port} and bind it again.
+  not_plugged: 'If the agent on {x} is running, bind the port again there: mm-ctl --unbind-port {port}, then mm-ctl --bind-port {port} {tap}.
+    This interrupts only that port. If it doesn''t help, search the agent log for {tap}.'
   inactive: Check on {x} that the VM is running and that {tap} is up (ip link show {tap}), then search the agent log for it.
   silent:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the VM's console, interface, address and routes.
@@ -525,11 +527,12 @@ trace_fix:
   no_answer_to_arp: Check the address of the port of {b} (openstack port show {other_port}), and that both VMs are on the same network.
   dropped: 'Compare the ports (openstack port show {port} and {other_port}): security groups, addresses, admin state, and the routes of the
     routers between them.'
-  wrong_host: Correct the binding of port {other_port} or the tunnel address of {y} in NSDB, then restart the agent on {x}.
+  wrong_host: Correct the binding of port {other_port} or the tunnel address of {y} in NSDB, then restart the agent on {x}, which
+    interrupts VM traffic.
   lost_between: Check the routes between {x} and {y}, and that firewalls allow the tunnel port.
   too_large: Use the same MTU along the whole path between {x} and {y}, or lower the MTU of the VMs' networks.
   dropped_there: Check the security groups of {b} (openstack port show {other_port}) and the agent log on {y}.
-  wrong_port: Compare the MAC addresses of the port and the VM. If they match, restart the agent on {y}.
+  wrong_port: Compare the MAC addresses of the port and the VM. If they match, restart the agent on {y}, which interrupts VM traffic.
   no_answer: Check that {b} is running and has its address, that the service is listening, that its firewall allows {a}, and that it has a route back.
   not_delivered: Check that the firewall of {y} accepts tunnel packets, then the MTU and filters of {other_tap}, then the agent log.
   uplink_down: Check {tap} on {x} (ip link show {tap}), its cable, and its binding to the port {port}.

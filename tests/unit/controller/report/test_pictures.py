@@ -146,12 +146,12 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
     ],
 )  # fmt: skip
 def test_a_command_proves_the_cause(found, commands) -> None:
-    assert prove(entries(*found), "-i x", {"zookeeper": "zk1", "api": "api1"}) == commands
+    assert prove(entries(*found), "-i x", {"zookeeper": "zk1", "api": "api1"}, {}) == commands
 
 
 @pytest.mark.parametrize("check", ["agent.bindings.unique", "agent.bindings.agree", "topology.port.bound"])
 def test_a_binding_is_proved_by_the_lists_of_the_hosts(check: str) -> None:
-    (command,) = prove(entries(finding(check, "a", kind="port", name="tap1", key="p1")), "-i x", {"api": "api1"})
+    (command,) = prove(entries(finding(check, "a", kind="port", name="tap1", key="p1")), "-i x", {"api": "api1"}, {})
     assert "list binding" in command
     assert "grep -e p1 -e tap1" in command
 
@@ -168,13 +168,13 @@ def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending:
     problem = {"kind": "not_made", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "cli_query": query}
     checks = [check for check in pipeline.collection_checks() if check.id == "topology.translation"]
     found = evaluate(checks, [], {"topology_problems": [problem], "about": {}})
-    (command,) = prove(entries(*found), "-i x", {"api": "api1"})
+    (command,) = prove(entries(*found), "-i x", {"api": "api1"}, {})
     assert command.endswith(ending)
 
 
 def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
     found = [finding("overlay.zone.member", host) for host in "abcd"]
-    (command,) = prove(entries(*found), "-i x", {"api": "api1"})
+    (command,) = prove(entries(*found), "-i x", {"api": "api1"}, {})
     assert command.startswith("ansible api1 -i x -m raw -a ")
     assert "list member" in command
 
