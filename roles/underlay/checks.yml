@@ -744,7 +744,7 @@ checks:
     none_reason: the inventory has no agent host
     fails_when: len(taken_udp_ports) > 0
     message: UDP port {taken_udp_ports} is in use, so the kernel cannot open it for tunnels
-    remedy: Stop that program on {host} or move it to another port, then restart the agent.
+    remedy: Stop that program on {host} or move it to another port, then restart the agent, which interrupts VM traffic.
     unknown_reason: the owners of the host's UDP ports are unknown
     proof: {run: ss -lunp, output: underlay.sockets}
 
@@ -919,7 +919,7 @@ checks:
       - "{host} shares the {what} {value} with {others}"
     remedy:
       - when: what == 'host name'
-        text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute.
+        text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute. This interrupts VM traffic.
       - Change the {what} on either {host} or {others}.
     proof: {run: hostname}
 

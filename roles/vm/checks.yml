@@ -25,7 +25,7 @@ checks:
           text: Search /var/log/midolman on {host} for {interface} to see why the container did not start. It needs libreswan or haproxy.
         - when: known(meant_tap)
           text: >-
-            The binding names the wrong interface: {host} has {meant_tap}, and no port is bound to it. Run
+            The binding looks misspelt: {host} has {meant_tap}, and no port is bound to it. If that is this port's VM, run
             `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {meant_tap}` on {host}. This interrupts nothing: the port has no traffic.
         - when: purpose == 'uplink'
           text: Create {interface} on {host} and make it permanent. If it was renamed, bind port {key} to the new name.

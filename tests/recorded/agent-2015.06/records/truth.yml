@@ -32,6 +32,7 @@
   exit: 2
   causes: [underlay.firewall.ports gw1]
   never: [the log covers only]
+  says: [iptables -I INPUT -s 192.0.2.0/24 -p gre -j ACCEPT]
 2015.06-not-in-zone:
   truth: compute1 was removed from the tunnel zone
   exit: 2
@@ -39,11 +40,14 @@
 2015.06-bgp-wrong-as:
   truth: the upstream router 198.51.100.1 has AS 64531, and MidoNet expects 64513
   exit: 2
-  causes: [bgp.session gw1]
+  causes: [bgp.config gw1]
+  says: [the AS numbers don't match, Ask the operator of 198.51.100.1]
+  never: [port 179]
 2015.06-bgpd-killed:
   truth: the agent's bgpd on gw1 was killed, and the agent does not restart it
   exit: 2
   causes: [bgp.process gw1]
+  says: [never restarts the daemon, mm-ctl --bind-port 89f5f8b6-992b-42d8-9800-c92741c8cbda eth1]
 2015.06-vm-mtu-1500:
   truth: the DHCP subnet of net1 gives MTU 1500, over GRE on an underlay of 1500
   exit: 2
@@ -52,6 +56,8 @@
   truth: Tomcat was stopped in an orderly way
   exit: 2
   causes: [api.process nsdb1]
+  says: [service tomcat7 start]
+  never: [its log says, Fix the error in the log, midonet-cluster start]
 2015.06-zookeeper-stopped:
   truth: ZooKeeper was stopped 55 s before; compute1's agent was restarted and waits, and gw1's hangs in its shutdown
   exit: 2

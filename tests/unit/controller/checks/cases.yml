@@ -7,6 +7,7 @@
 #                   with none of these, the command timed out
 #   and             further changes made before
 #   says            words of the message or the reason
+#   fix             words of the remedy
 #   vague           the message may show a value that is unknown
 
 - {check: meta.host.answered, host: c1, host_state: not_reached, expect: fail, says: timed out}
@@ -56,7 +57,7 @@
 - {check: underlay.mtu.headroom, host: a1, item: [overlay.tunnel_zones, topology.rest], at: c1, expect: unknown, says: API}
 
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: fail, says: "1500", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 1400"]}
-- {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: warn, says: "9000", replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 9000"]}
+- {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: warn, says: "9000", fix: needs the larger MTU, replace: ["LOWER_UP> mtu 1500", "LOWER_UP> mtu 9000"]}
 - {check: underlay.mtu.consistent, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: underlay.mtu.uplink, host: g1, item: underlay.ip_link, name: eth2, expect: fail, says: "1300", replace: ["eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500", "eth2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1300"]}
@@ -104,6 +105,10 @@
    replace: ["172.16.0.0/24 dev eth1 proto kernel scope link src 172.16.0.11", "blackhole 172.16.0.0/24"]}
 - {check: underlay.route.peers, host: c1, item: underlay.ip_route, expect: fail, says: blackhole, and: [{host: c1, item: underlay.ping}],
    replace: ["172.16.0.0/24 dev eth1 proto kernel scope link src 172.16.0.11", "blackhole 172.16.0.0/24"]}
+- {check: underlay.route.peers, host: c1, item: underlay.ip_route, expect: fail, note: other addresses may need the route, fix: Correct the route,
+   and: [{host: c1, item: underlay.ping}], replace: ["172.16.0.0/24 dev eth1 proto kernel scope link src 172.16.0.11", "blackhole 172.16.0.0/24"]}
+- {check: underlay.route.peers, host: c1, item: underlay.ip_route, name: 172.16.0.12, expect: fail, note: a route to one address, and: [{host: c1, item: underlay.ping}],
+   replace: ["172.16.0.0/24 dev eth1", "blackhole 172.16.0.12\n172.16.0.0/24 dev eth1"], fix: "`ip route del blackhole 172.16.0.12/32`"}
 - {check: underlay.route.peers, host: c1, item: underlay.ip_route, expect: unknown}
 
 - {check: underlay.neigh.peers, host: c1, item: underlay.ip_neigh, name: 172.16.0.12, expect: fail,
@@ -143,19 +148,19 @@
 - {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: unknown}
 
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: info, says: got through, replace: ["--dports 2181,2888", "--dports 2888"]}
-- {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: c1 timed out, replace: ["--dports 2181,2888", "--dports 2888"],
+- {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: c1 timed out, fix: "`iptables -I INPUT -s 10.0.0.0/24 -p tcp --dport 2181 -j ACCEPT`", replace: ["--dports 2181,2888", "--dports 2888"],
    and: [{host: c1, item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 timeout]}]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: got a refusal, note: a server with sessions listens,
    replace: ["--dports 2181,2888,3888,9042,8181 -j ACCEPT", "--dports 2181 -j REJECT"],
    and: [{host: [c1, c2, c3, g1, g2, a1], item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 refused]}]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper_peers, expect: warn, says: could not connect again, replace: ["--dports 2181,2888", "--dports 2181"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, says: got through, replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"]}
-- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, says: "udp/6677", replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"],
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, says: "udp/6677", fix: "-s 172.16.0.0/24 -p udp", replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"],
    and: [{host: c1, item: overlay.datapath, round: 2}]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, note: a limit may drop it,
    and: [{host: c1, item: overlay.datapath, round: 2}],
    replace: ["[10:900] -A INPUT -s 172.16", "[10:900] -A INPUT -p udp -m limit --limit 5/sec -j DROP\n[10:900] -A INPUT -s 172.16"]}
-- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, note: outgoing, says: "udp/6677 out",
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, note: outgoing, says: "udp/6677 out", fix: "`iptables -I OUTPUT -p udp --dport 6677 -j ACCEPT`",
    replace: ["[10:900] -A INPUT -s 172.16", "[9:900] -A OUTPUT -p udp --dport 6677 -j DROP\n[10:900] -A INPUT -s 172.16"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: pass, note: by another interface, name: tunnel,
    replace: ["[10:900] -A INPUT -s 172.16", "[0:0] -A OUTPUT -o eth7 -p udp --dport 6677 -j DROP\n[10:900] -A INPUT -s 172.16"]}
@@ -541,7 +546,7 @@
 - {check: cassandra.disk, host: k1, item: underlay.filesystems, expect: fail, regex: ['\d{8} .*%(?= /var/lib)', "20511312 19485746   1025566      95%"]}
 - {check: cassandra.disk, host: k1, item: underlay.filesystems, expect: unknown}
 
-- {check: api.process, host: a1, item: agent.processes, expect: fail, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
+- {check: api.process, host: a1, item: agent.processes, expect: fail, fix: "`service midonet-cluster start`", replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
    and: [{host: a1, item: api.http, text: "", output: {exit_code: 0, stderr: "connect: Connection refused\n"}}]}
 - {check: api.process, host: a1, item: agent.processes, expect: fail, note: it ended itself, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
    says: "its log says (33 s ago): Backend connection is lost after being disconnected for 30000 milliseconds: shutting down",
@@ -589,7 +594,7 @@
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, text: "", output: {exit_code: 0}, expect: fail}
 - {check: bgp.namespace, host: g1, item: bgp.namespaces, expect: unknown}
 
-- {check: bgp.process, host: g1, item: bgp.namespaces, expect: fail, regex: ['.*/quagga/bgpd .*\n', ""]}
+- {check: bgp.process, host: g1, item: bgp.namespaces, expect: fail, fix: must be failing as it starts, regex: ['.*/quagga/bgpd .*\n', ""]}
 - {check: bgp.process, host: g1, item: bgp.namespaces, expect: unknown}
 
 - {check: bgp.ns.link, host: g1, item: bgp.links, expect: fail, says: bgp-14f2c21_m, replace: ["_m@if45: <BROADCAST,MULTICAST,UP,LOWER_UP>", "_m@if45: <BROADCAST,MULTICAST>"]}
@@ -606,8 +611,10 @@
 - {check: bgp.config, host: g1, item: bgp.sessions, expect: fail, says: "203.0.113.1", replace: ["Established, up for 01:55:33", "Idle"], and: [{host: g1, item: bgp.sessions, replace: [reset never, "reset 01:55:40,  Notification sent (OPEN Message Error/Bad Peer AS)"]}]}
 - {check: bgp.config, host: g1, item: bgp.sessions, expect: pass, note: down for another reason, replace: ["Established, up for 01:55:33", "Idle"],
    and: [{host: g1, item: bgp.sessions, replace: ["Last reset never", "Last reset 01:55:40,  Notification sent (Hold Timer Expired)"]}]}
-- {check: bgp.config, host: a1, item: topology.rest, at: g1, expect: fail, says: "203.0.113.1", note: the database has another number for the peer,
+- {check: bgp.config, host: a1, item: topology.rest, at: g1, expect: fail, says: "203.0.113.1", note: the database has another number for the peer, fix: "eth2` on g1",
    replace: ['asNumber":64512', 'asNumber":64999']}
+- {check: bgp.config, host: g1, item: bgp.sessions, expect: pass, note: it was shut down and enabled again, replace: ["Established, up for 01:55:33", "Idle"],
+   and: [{host: g1, item: bgp.sessions, replace: ["Last reset never", "Last reset 00:00:05, due to Admin. shutdown"]}]}
 - {check: bgp.config, host: g1, item: bgp.config, expect: unknown}
 
 - {check: bgp.session, host: g1, item: bgp.summary, expect: fail, says: active, replace: ["01:55:33        2", "never    Active"]}
@@ -616,6 +623,8 @@
    and: [{host: g1, item: agent.processes, replace: ["02:00:00 /usr/bin/java", "00:40 /usr/bin/java"]}]}
 - {check: bgp.session, host: g1, item: bgp.sessions, expect: fail, says: OpenSent, note: lost between two commands,
    replace: ["Established, up for 01:55:33", "OpenSent"]}
+- {check: bgp.session, host: g1, item: bgp.summary, expect: fail, note: every OPEN was refused, fix: Compare AS numbers, replace: ["01:55:33        2", "never    Active"],
+   and: [{host: g1, item: bgp.sessions, replace: [Connections established 1, Connections established 0]}, {host: g1, item: bgp.sessions, regex: ['(Notifications: +)0', '\g<1>1']}]}
 - {check: bgp.session, host: g1, item: bgp.summary, expect: unknown}
 
 - {check: bgp.prefixes, host: g1, item: bgp.summary, expect: warn, replace: ["01:55:33        2", "01:55:33        0"]}
@@ -633,7 +642,10 @@
 - {check: bgp.redundancy, host: [g1, g2], item: bgp.summary, at: "", expect: fail, replace: ["01:55:33        2", "never    Active"]}
 - {check: bgp.redundancy, host: [g1, g2], item: bgp.summary, at: "", expect: unknown}
 
-- {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"]}
+- {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, fix: virsh list, replace: [" tap11f2c21f-6b:", " tap99f2c21f-6b:"]}
+- {check: vm.tap.name, host: a1, item: [overlay.bindings, topology.rest], at: c1, name: vnet7, expect: fail, note: the tap has the usual name,
+   regex: [tap11f2c21f-6b, vnet7], fix: "tap11f2c21f-6b` on c1"}
+- {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: fail, note: one slip, replace: [" tap11f2c21f-6b:", " tap11f2c21f_6b:"], fix: "tap11f2c21f_6b` on c1"}
 - {check: vm.tap.name, host: c1, item: underlay.ip_link, expect: unknown}
 
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: fail, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <BROADCAST,MULTICAST>"]}

@@ -172,6 +172,30 @@ def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending:
     assert command.endswith(ending)
 
 
+@pytest.mark.parametrize(
+    ("generation", "command"),
+    [
+        ("v5", "mm-dpctl datapath --show midonet"),
+        ("legacy", "mm-dpctl --show-dp midonet"),
+        (None, "mm-dpctl datapath --show midonet || mm-dpctl --show-dp midonet"),
+    ],
+)
+def test_a_proof_is_for_the_generation_of_its_host(generation: str | None, command: str) -> None:
+    found = entries(finding("overlay.datapath.lost", "a"))
+    assert prove(found, "-i x", {}, {"a": generation}) == [f"ansible a -i x -m raw -a '{command}'"]
+
+
+def test_a_duplicate_is_proved_on_both_of_its_hosts() -> None:
+    found = entries(*(finding("underlay.addr.unique", host, name="192.0.2.1") for host in "ab"))
+    assert prove(found, "-i x", {}, {}) == ["ansible a,b -i x -m raw -a 'ip -o addr show to 192.0.2.1'"]
+
+
+def test_lost_tunnel_packets_are_proved_at_both_ends() -> None:
+    addresses = {"from_address": "192.0.2.1", "to_address": "192.0.2.2"}
+    (command,) = prove(entries(finding("overlay.tunnel.delivery", "a", kind="pair", peer="b", values=addresses)), "-i x", {}, {})
+    assert command.startswith("ansible a,b -i x -m raw ")
+
+
 def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
     found = [finding("overlay.zone.member", host) for host in "abcd"]
     (command,) = prove(entries(*found), "-i x", {"api": "api1"}, {})

@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     Material,
     diagnosis,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.page import Page
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.plain import (
     hosts,
     natural,
@@ -193,3 +194,10 @@ def test_hosts_that_are_silent_for_one_reason_are_one_line() -> None:
     drawn = screen(diagnosis(Material(hosts=hosts, findings=[])), 140)
     (line,) = [line for line in drawn.splitlines() if "No route to host" in line]
     assert "compute1–compute60" in line  # noqa: RUF001
+
+
+def test_a_command_in_a_fix_is_never_broken() -> None:
+    command = f"`mm-ctl --unbind-port {'0' * 36} && mm-ctl --bind-port {'0' * 36} eth1`"
+    page = Page(80, colour=False)
+    page.fix(f"Run {command} on gw1.")
+    assert [line.strip() for line in page.lines] == ["fix Run", command, "on gw1."]

@@ -1,0 +1,66 @@
+"""How the lab's runner follows printed advice; the lab itself is not needed here."""
+
+from __future__ import annotations
+
+from subprocess import CompletedProcess
+from typing import Any
+
+import pytest
+from lab import advice
+from lab.advice import Advice, Fix
+from lab.commands import LabError
+from lab.fleet import load
+
+TITLE = "zk1 and zk2: ZooKeeper is not running"
+
+
+@pytest.mark.parametrize(
+    ("remedy", "fixes"),
+    [
+        ("Read `dmesg`, then run `service x start`.", [Fix("service x start", "here")]),
+        ("Run `a && b` on gw1.example.org. If it stays, run `c` on gw2, too.", [Fix("a && b", "gw1.example.org"), Fix("c", "gw2")]),
+        ("Compare `ip route` with a neighbour, and run again.", []),
+    ],
+)
+def test_a_fix_is_a_command_after_the_word_run(remedy: str, fixes: list[Fix]) -> None:
+    assert advice.fixes_in(remedy, "here") == fixes
+
+
+@pytest.mark.parametrize(
+    ("faulty", "healthy", "proved"), [("DOWN", "UP", "shows"), ("DOWN 7", "DOWN 9", "DOES NOT SHOW"), ("no nc", "UP", "DOES NOT SHOW")]
+)
+def test_a_proof_shows_what_only_the_faulty_lab_has(faulty: str, healthy: str, proved: str) -> None:
+    printed = Advice("a.b", "ansible …", "", output={"faulty": faulty, "healthy": healthy})
+    advice.judge_proof(printed, ("DOWN",))
+    assert printed.proved == proved
+
+
+@pytest.mark.parametrize(
+    ("remedy", "result", "commands"),
+    [
+        ("Run `cure`.", "cured", ["cure", "cure"]),
+        ("Run `true`. If it stays, run `cure`.", "cured by the fallback", ["true", "true", "cure", "cure"]),
+        ("Run `true`.", "NOT CURED: recheck does not report it as fixed", ["true", "true"]),
+        ("Run `false`.", "NOT CURED: exit code 1", ["false"]),
+        ("Run `chronyc makestep`.", "not run: changes the clock or the kernel, which all hosts share", []),
+        ("Replace the cable.", "prose", []),
+    ],
+)
+def test_only_recheck_decides_whether_a_fix_cured(remedy: str, result: str, commands: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    taken: list[str] = []
+
+    def take(_fleet: Any, step: Any) -> None:
+        taken.append(step.run)
+        if step.run == "false":
+            raise LabError("exit code 1")
+
+    def recheck(command: str) -> CompletedProcess[str]:
+        screen = f"fixed   {TITLE}\n" if "cure" in taken else f" 1  {TITLE}\nnot fixed: 1 cause\n"
+        return CompletedProcess(command, 0, screen)
+
+    monkeypatch.setattr(advice, "take", take)
+    monkeypatch.setattr(advice, "on_controller", recheck)
+    monkeypatch.setattr(advice, "_WAITS_BEFORE_RECHECK_S", (0,))
+    cause = {"title": TITLE, "remedy": remedy, "findings": [{"remedy": remedy, "subject": {"host": host}} for host in ("zk1", "zk2")]}
+    assert advice.try_fixes(load("default"), cause, "recheck") == result
+    assert taken == commands
