@@ -5,7 +5,7 @@
 
     python tools/generate_fault_table.py                                       writes the table
     python tools/generate_fault_table.py --check                               exit code 1 when it is stale
-    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   notes a run first, from `try-faults` or `try-fixes` with ARGS="--json …"
+    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   notes a run first, from `try-faults ARGS="--json …"`
 
 WORDS are the command and what else is to be known. A later run of some faults in a lab of the same kind replaces what the one before
 told of these.

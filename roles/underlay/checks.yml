@@ -855,8 +855,8 @@ checks:
     info_when: delta.reassembly_failures > 2
     message: "reassembly of fragmented packets failed {delta.reassembly_failures} times in {delta.seconds:.0f} s"
     remedy: >-
-      Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are expected, raise
-      net.ipv4.ipfrag_high_thresh.
+      Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are
+      expected, raise net.ipv4.ipfrag_high_thresh.
     proof: {run: nstat -asz IpReasmFails}
 
   - id: underlay.packets.discarded
@@ -1157,7 +1157,8 @@ checks:
     # A backup does this, too.
     info_when: delta.iowait_ratio >= limit('underlay_cpu_wait_ratio')
     message: "the CPUs spend {delta.iowait_ratio:.0%} of their time in I/O wait"
-    remedy: Find the busy disk on {host} (`iostat -x 1 3`) and the program that uses it (`iotop -b -o -n 3`). ZooKeeper's transaction log needs a disk of its own.
+    remedy: >-
+      Find the busy disk on {host} (`iostat -x 1 3`) and the program that uses it (`iotop -b -o -n 3`). ZooKeeper's transaction log needs a disk of its own.
     proof: {run: vmstat 1 3}
 
   - id: underlay.resource.load

@@ -30,7 +30,11 @@ checks:
         - when: purpose == 'uplink'
           text: Create {interface} on {host} and make it permanent. If it was renamed, bind port {key} to the new name.
         - Check with `virsh list` whether the VM is running on {host}. If it has moved, bind its port on the new host.
-    proof: {run: 'ip link show {name}', output: overlay.bindings, line: '{key}'}
+    proof:
+      run: ip link show {name} || ip -o link show | grep ' tap'
+      look_for: no such device, and perhaps a tap with a similar name and no master
+      output: overlay.bindings
+      line: '{key}'
 
   - id: vm.tap.up
     label: taps down

@@ -14,4 +14,4 @@ lab:
       item: overlay.datapath
       healthy: '\btap[0-9a-f-]{11}\b'
       broken: 'tnvxlan-overlay(?![\s\S]*\btap[0-9a-f])'
-  proof_shows: does not exist
+  proof_shows: 'does not exist[\s\S]*^\d+: tap(?!.* master )'

@@ -18,7 +18,7 @@ CHANGES = re.compile(
     r"|^(?:service|kill|modprobe|zkCleanup)|\bsystemctl (?:re)?start|\bmakestep|\bnodetool (?:enable|reset|clear)"
 )
 HARMS = re.compile(r"\brestart$|--unbind-port|\bdel\b| mtu |\bethtool -[sKGL]|\bmakestep|\bresetlocalschema")
-WARNS = re.compile(r"\b(?:interrupt|delete)")
+WARNS = re.compile(r"\b(?:interrupt|delete|drops the session)")
 NEVER_ENDS = re.compile(r"^(?:top|iotop|iostat -x 1)$|^tcpdump|\bsystemctl (?!--no-pager)|\bvtysh (?!.*\| cat$)")
 
 

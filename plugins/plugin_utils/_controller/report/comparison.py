@@ -128,19 +128,36 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
     """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
+    renamed: dict[tuple[str, str, str], Finding] = {}
+    keyed_roots = _keyed_roots(before.diagnosis)
     for finding in after.findings():
         key = finding_key(finding)
         fingerprint = unmatched.pop(hash(key), None)
         has_changed = fingerprint is not None and fingerprint != _fingerprint(finding)
         if has_changed or _is_problem(finding):
             later[key] = finding
+        elif fingerprint is None and _identity(finding) in keyed_roots:
+            renamed[_identity(finding)] = finding
     earlier: dict[FindingKey, Finding] = {}
     for finding in before.findings():
         key = finding_key(finding)
         is_vanished_problem = hash(key) in unmatched and _is_problem(finding)
         if key in later or is_vanished_problem:
             earlier[key] = finding
+        if is_vanished_problem and _identity(finding) in renamed:
+            later[key] = renamed[_identity(finding)]
     return {key: _Pair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
+
+
+def _identity(finding: Finding) -> tuple[str, str, str]:
+    """What stays when a fix renames the subject, such as a port that is bound to another interface."""
+    return finding.check, finding.subject.host, finding.subject.key
+
+
+def _keyed_roots(diagnosis: Mapping[str, Any]) -> set[tuple[str, str, str]]:
+    """The identities of the causes' findings that have a key."""
+    roots = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
+    return {(root["check"], root["subject"]["host"], root["subject"]["key"]) for root in roots if root["subject"]["key"]}
 
 
 def _fingerprint(finding: Finding) -> int:

@@ -114,6 +114,14 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     assert gone["judged"]
 
 
+@pytest.mark.parametrize(("port", "is_fixed"), [("p1", True), ("p2", False)])
+def test_a_subject_that_its_fix_renamed_is_fixed(port: str, is_fixed: bool) -> None:
+    misspelt = finding("vm.tap.name", "c1", name="tab1", key="p1")
+    corrected = finding("vm.tap.name", "c1", "pass", name="tap1", key=port)
+    (gone,) = compared(of(misspelt, causes=[Cause("no tab1", (misspelt,))]), of(corrected))["causes"]["gone"]
+    assert gone["judged"] is is_fixed
+
+
 def test_what_a_cause_left_behind_is_not_new() -> None:
     """A symptom that outlives its cause failed before."""
     root, symptom = finding("a.b", "c1"), finding("a.c", "c1")
