@@ -11,4 +11,6 @@ bugfixes:
   - The fix for a dead bgpd said that the agent restarts it, which an agent of 2015.06 never does.
   - Tomcat's ordinary messages at shutdown were quoted as the reason for its end.
   - The fix for a misspelt binding now names the tap that was meant.
+  - "``recheck`` did not report a missing datapath, a misspelt binding or a route to a tunnel peer as fixed, because the fix renames or removes the subject."
+  - A warning that healthy services log too, such as ZooKeeper's broken connection to a stopped peer, is no longer quoted as the reason for a stop.
   - No command is offered any more that lowers an interface's MTU or opens the tunnel port to everybody.

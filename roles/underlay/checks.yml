@@ -395,6 +395,7 @@ checks:
     layer: underlay
     guide: [G03]
     subjects: fleet.routes_to
+    merges_healthy: true
     subject: {kind: route, name: address}
     none_reason: no host has peers or servers
     fails_when: not found or type in ['blackhole', 'unreachable', 'prohibit'] or link == 'lo' or linkdown

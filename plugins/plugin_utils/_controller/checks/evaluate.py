@@ -342,7 +342,7 @@ def _with_last_error(context: Context, finding: Finding) -> Finding:
     if error["remedy"]:
         remedy = t("cause.restart", fix=error["remedy"], host=host)
     elif finding.values.get("running") is False:
-        remedy = f"Fix the error in the log first, or the service will stop again. {finding.remedy}"
+        remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
     else:
         remedy = finding.remedy
     age = "" if error["age_s"] is None else duration(error["age_s"])

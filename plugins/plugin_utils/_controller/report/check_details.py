@@ -44,6 +44,11 @@ def is_rate(check_id: str) -> bool:
     return bool(_checks().get(check_id, {}).get("rate"))
 
 
+def merges_healthy(check_id: str) -> bool:
+    """Whether one finding stands for all healthy subjects of a host, so that a subject has none of its own once it is fixed."""
+    return bool(_checks().get(check_id, {}).get("merges_healthy"))
+
+
 def proof_of(check_id: str) -> Proof:
     """The check's own proof, completed by that of its role."""
     of_role = _role_files().get(check_id.partition(".")[0], {}).get("proof", {})

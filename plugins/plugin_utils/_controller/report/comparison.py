@@ -15,12 +15,15 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import Finding
+from .check_details import merges_healthy
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import natural
 from .types import Threshold
 
 FORMAT = 1
+
+_Identity = tuple[str, ...]
 
 # The statuses that count as a problem at each threshold. With "never", they are still reported.
 _COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
@@ -128,36 +131,43 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
     """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
-    renamed: dict[tuple[str, str, str], Finding] = {}
-    keyed_roots = _keyed_roots(before.diagnosis)
+    successors: dict[_Identity, Finding] = {}
+    root_checks = {root["check"] for cause in before.diagnosis["causes"] for root in cause["findings"]}
     for finding in after.findings():
         key = finding_key(finding)
         fingerprint = unmatched.pop(hash(key), None)
         has_changed = fingerprint is not None and fingerprint != _fingerprint(finding)
         if has_changed or _is_problem(finding):
             later[key] = finding
-        elif fingerprint is None and _identity(finding) in keyed_roots:
-            renamed[_identity(finding)] = finding
+        if finding.check in root_checks and _may_succeed(finding, is_new=fingerprint is None):
+            successors[_identity(finding)] = finding
     earlier: dict[FindingKey, Finding] = {}
     for finding in before.findings():
         key = finding_key(finding)
         is_vanished_problem = hash(key) in unmatched and _is_problem(finding)
         if key in later or is_vanished_problem:
             earlier[key] = finding
-        if is_vanished_problem and _identity(finding) in renamed:
-            later[key] = renamed[_identity(finding)]
+        if is_vanished_problem and _can_have_successor(finding) and _identity(finding) in successors:
+            later[key] = successors[_identity(finding)]
     return {key: _Pair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
 
 
-def _identity(finding: Finding) -> tuple[str, str, str]:
-    """What stays when a fix renames the subject, such as a port that is bound to another interface."""
-    return finding.check, finding.subject.host, finding.subject.key
+def _identity(finding: Finding) -> _Identity:
+    """What stays when a fix renames a subject, such as a port that is bound to another interface, or merges it with the healthy ones."""
+    subject = finding.subject
+    if merges_healthy(finding.check):
+        return finding.check, subject.host
+    return finding.check, subject.host, subject.peer, subject.key
 
 
-def _keyed_roots(diagnosis: Mapping[str, Any]) -> set[tuple[str, str, str]]:
-    """The identities of the causes' findings that have a key."""
-    roots = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
-    return {(root["check"], root["subject"]["host"], root["subject"]["key"]) for root in roots if root["subject"]["key"]}
+def _may_succeed(finding: Finding, is_new: bool) -> bool:
+    return _is_healthy(finding) and (is_new or merges_healthy(finding.check))
+
+
+def _can_have_successor(finding: Finding) -> bool:
+    """A subject that has nothing but its name is another one under another name."""
+    subject = finding.subject
+    return bool(subject.key) or not subject.name or merges_healthy(finding.check)
 
 
 def _fingerprint(finding: Finding) -> int:

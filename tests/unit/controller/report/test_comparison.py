@@ -114,11 +114,19 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     assert gone["judged"]
 
 
-@pytest.mark.parametrize(("port", "is_fixed"), [("p1", True), ("p2", False)])
-def test_a_subject_that_its_fix_renamed_is_fixed(port: str, is_fixed: bool) -> None:
-    misspelt = finding("vm.tap.name", "c1", name="tab1", key="p1")
-    corrected = finding("vm.tap.name", "c1", "pass", name="tap1", key=port)
-    (gone,) = compared(of(misspelt, causes=[Cause("no tab1", (misspelt,))]), of(corrected))["causes"]["gone"]
+@pytest.mark.parametrize(
+    ("check", "broken", "healthy", "is_fixed"),
+    [
+        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap1", "key": "p1"}, True),
+        ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap2", "key": "p2"}, False),
+        ("overlay.datapath.exists", {}, {"name": "midonet"}, True),
+        ("underlay.route.peers", {"name": "192.0.2.2", "peer": "c2"}, {"name": "192.0.2.3", "peer": "c3"}, True),
+        ("underlay.link.carrier", {"name": "eth1"}, {"name": "eth2"}, False),
+    ],
+)
+def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, healthy: dict, is_fixed: bool) -> None:
+    root = finding(check, "c1", **broken)
+    (gone,) = compared(of(root, causes=[Cause("broken", (root,))]), of(finding(check, "c1", "pass", **healthy)))["causes"]["gone"]
     assert gone["judged"] is is_fixed
 
 
