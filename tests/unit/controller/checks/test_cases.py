@@ -110,6 +110,7 @@ def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) ->
         if one.status == case["expect"]:
             assert case.get("says", "") in one.message + one.reason
             assert one.reason if one.status in ("unknown", "skipped") else "unknown" not in one.message or case.get("vague")
+            assert "never" not in case or case["never"] not in one.message
             assert case.get("fix", "") in one.remedy
             assert one.remedy if one.status in ("fail", "warn") else True
 
