@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model import Finding
+from ..model import Finding, Subject
 from .check_details import merges_healthy
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
@@ -22,8 +22,6 @@ from .plain import natural
 from .types import Threshold
 
 FORMAT = 1
-
-_Identity = tuple[str, ...]
 
 # The statuses that count as a problem at each threshold. With "never", they are still reported.
 _COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
@@ -131,7 +129,7 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
     """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
-    successors: dict[_Identity, Finding] = {}
+    candidates: dict[tuple[str, str], list[Finding]] = {}
     root_checks = {root["check"] for cause in before.diagnosis["causes"] for root in cause["findings"]}
     for finding in after.findings():
         key = finding_key(finding)
@@ -140,34 +138,37 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
         if has_changed or _is_problem(finding):
             later[key] = finding
         if finding.check in root_checks and _may_succeed(finding, is_new=fingerprint is None):
-            successors[_identity(finding)] = finding
+            candidates.setdefault((finding.check, finding.subject.host), []).append(finding)
     earlier: dict[FindingKey, Finding] = {}
     for finding in before.findings():
         key = finding_key(finding)
         is_vanished_problem = hash(key) in unmatched and _is_problem(finding)
         if key in later or is_vanished_problem:
             earlier[key] = finding
-        if is_vanished_problem and _can_have_successor(finding) and _identity(finding) in successors:
-            later[key] = successors[_identity(finding)]
+        if is_vanished_problem and (successor := _successor(finding, candidates)):
+            later[key] = successor
     return {key: _Pair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
-
-
-def _identity(finding: Finding) -> _Identity:
-    """What stays when a fix renames a subject, such as a port that is bound to another interface, or merges it with the healthy ones."""
-    subject = finding.subject
-    if merges_healthy(finding.check):
-        return finding.check, subject.host
-    return finding.check, subject.host, subject.peer, subject.key
 
 
 def _may_succeed(finding: Finding, is_new: bool) -> bool:
     return _is_healthy(finding) and (is_new or merges_healthy(finding.check))
 
 
-def _can_have_successor(finding: Finding) -> bool:
-    """A subject that has nothing but its name is another one under another name."""
-    subject = finding.subject
-    return bool(subject.key) or not subject.name or merges_healthy(finding.check)
+def _successor(vanished: Finding, candidates: Mapping[tuple[str, str], list[Finding]]) -> Finding | None:
+    """The healthy finding that a fixed one has become. A fix can rename its subject, as when a port is bound to another interface."""
+    for candidate in candidates.get((vanished.check, vanished.subject.host), ()):
+        if merges_healthy(vanished.check) or _is_same_thing(vanished.subject, candidate.subject):
+            return candidate
+    return None
+
+
+def _is_same_thing(earlier: Subject, later: Subject) -> bool:
+    """Whether the key stayed, or else the name. Without either, the earlier subject was its host's only one."""
+    if earlier.peer != later.peer:
+        return False
+    if earlier.key:
+        return earlier.key == later.key
+    return earlier.name in ("", later.name)
 
 
 def _fingerprint(finding: Finding) -> int:

@@ -419,7 +419,7 @@
 - {check: zookeeper.process, host: z1, item: agent.processes, expect: fail, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"],
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]}]}
 - {check: zookeeper.process, host: z1, item: zookeeper.log, expect: fail, note: a peer stopped before it, fix: Check free disk space, never: its log says,
-   append: "2026-11-22 03:13:40,279 - WARN  [RecvWorker:1:QuorumCnxManager$RecvWorker@1402] - Connection broken for id 1, my id = 2\njava.io.EOFException\n",
+   append: "2026-11-22 12:13:40,279 - WARN  [RecvWorker:1:QuorumCnxManager$RecvWorker@1402] - Connection broken for id 1, my id = 2\njava.io.EOFException\n",
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]},
          {host: z1, item: agent.processes, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}]}
 - {check: zookeeper.process, host: z1, item: agent.processes, expect: pass, note: something answers, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}

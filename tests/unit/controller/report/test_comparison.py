@@ -119,6 +119,7 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     [
         ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap1", "key": "p1"}, True),
         ("vm.tap.name", {"name": "tab1", "key": "p1"}, {"name": "tap2", "key": "p2"}, False),
+        ("underlay.mtu.consistent", {"name": "eth1"}, {"name": "eth1", "key": "zone1"}, True),
         ("overlay.datapath.exists", {}, {"name": "midonet"}, True),
         ("underlay.route.peers", {"name": "192.0.2.2", "peer": "c2"}, {"name": "192.0.2.3", "peer": "c3"}, True),
         ("underlay.link.carrier", {"name": "eth1"}, {"name": "eth2"}, False),
