@@ -57,9 +57,10 @@ def note(results: Path, date: str, commit: str, words: str) -> None:
     runs = [*told["runs"], run]
     faults = told["faults"]
     advice = told.get("advice", {})
+    ours = {row["id"] for row in rows()}
     for one in json.loads(results.read_text("utf-8")):
         kind = _kind(one["fleet"], one["generation"])
-        if not one["id"].startswith("healthy"):
+        if one["id"] in ours:
             faults.setdefault(one["id"], {})[kind] = [one["verdict"], len(runs) - 1]
         if one["advice"]:
             advice[f"{one['id']} {kind}"] = [{key: said[key] for key in ("check", "remedy", "proved", "fixed")} for said in one["advice"]]

@@ -183,7 +183,7 @@ def attempt(fleet: Fleet, fault: Fault, options: Options) -> Result:
                 diagnosis = _diagnose(result, fault, directory)
                 clock.lap("diagnose")
                 if options.follows_advice:
-                    _follow_advice(fleet, result, diagnosis)
+                    _follow_advice(fleet, result, fault, diagnosis)
                     clock.lap("fix")
         finally:
             # Also when somebody interrupts.
@@ -210,14 +210,16 @@ def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str,
     return diagnosis
 
 
-def _follow_advice(fleet: Fleet, result: Result, diagnosis: dict[str, Any]) -> None:
-    """Run the proofs of all causes while the whole fault lasts, then their fixes."""
-    result.advice = [printed_for(cause) for cause in diagnosis["causes"]]
+def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[str, Any]) -> None:
+    """Run the proofs of the expected causes while the whole fault lasts, then their fixes."""
+    expected = {one.check for one in fault.causes}
+    causes = [cause for cause in diagnosis["causes"] if any(finding["check"] in expected for finding in cause["findings"])]
+    result.advice = list(map(printed_for, causes))
     for one in result.advice:
         run_proof(one, "faulty")
     recheck = next((step["do"] for step in diagnosis["next"] if "diagnostics.recheck" in step["do"]), "")
     with firewalls_restored(fleet, {finding["subject"]["host"] for finding in findings_of(diagnosis, "fail")}):
-        for one, cause in zip(result.advice, diagnosis["causes"], strict=True):
+        for one, cause in zip(result.advice, causes, strict=True):
             one.fixed = try_fixes(fleet, cause, recheck)
 
 
