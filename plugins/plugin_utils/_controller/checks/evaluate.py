@@ -227,7 +227,7 @@ def evaluate_entry(context: Context, entry: Facts, brief: bool = False) -> Findi
         _add_message(finding, check, frame)
         _overrule_by_observed_traffic(finding, entry, frame)
         _note_consequence(finding, check, frame)
-        if finding.status == "fail":
+        if finding.status == "fail" or CONSEQUENCE in frame.reads:  # such a warning may become a cause
             frame.reads.update({name: entry[name] for name in check.proof_fields if name in entry})
     except Exception as error:  # the other subjects are still evaluated
         if subject is None:

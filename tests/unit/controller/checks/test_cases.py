@@ -130,6 +130,12 @@ def test_voters_outside_the_run_are_not_counted_as_down(healthy_facts: dict[str,
     assert "does not include 2 of the 3 voters" in finding.reason
 
 
+def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof(healthy_facts: dict[str, dict[str, Any]]) -> None:
+    no_prefixes = {"host": ["g1", "g2"], "item": "bgp.summary", "replace": ["01:55:33        2", "01:55:33        0"]}
+    found = judge(["bgp.prefixes"], changed(no_prefixes, healthy_facts))
+    assert [one.values["namespace"] for one in found if one.subject.host == "g1"] == ["bgp-14f2c21"]
+
+
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
     found = judge(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}
