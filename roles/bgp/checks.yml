@@ -264,7 +264,8 @@ checks:
       - "Check the uplink from {host} to router {address}: cable and VLAN."
     unknown_reason: the neighbour table of the namespace was not read
     proof:
-      run: ip -all netns exec ip neigh show {name}
+      # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
+      run: ip netns exec {namespace} ping -n -w 4 {name} >/dev/null; ip netns exec {namespace} ip neigh show {name}
       look_for: FAILED or INCOMPLETE
       output: bgp.neighbours
       line: ^{name}
