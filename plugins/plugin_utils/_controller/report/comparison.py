@@ -129,37 +129,41 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
     """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
-    candidates: dict[tuple[str, str], list[Finding]] = {}
-    root_checks = {root["check"] for cause in before.diagnosis["causes"] for root in cause["findings"]}
+    successors = _Successors(before.diagnosis)
     for finding in after.findings():
         key = finding_key(finding)
         fingerprint = unmatched.pop(hash(key), None)
         has_changed = fingerprint is not None and fingerprint != _fingerprint(finding)
         if has_changed or _is_problem(finding):
             later[key] = finding
-        if finding.check in root_checks and _may_succeed(finding, is_new=fingerprint is None):
-            candidates.setdefault((finding.check, finding.subject.host), []).append(finding)
+        successors.offer(finding, is_new=fingerprint is None)
     earlier: dict[FindingKey, Finding] = {}
     for finding in before.findings():
         key = finding_key(finding)
         is_vanished_problem = hash(key) in unmatched and _is_problem(finding)
         if key in later or is_vanished_problem:
             earlier[key] = finding
-        if is_vanished_problem and (successor := _successor(finding, candidates)):
+        if is_vanished_problem and (successor := successors.of(finding)):
             later[key] = successor
     return {key: _Pair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
 
 
-def _may_succeed(finding: Finding, is_new: bool) -> bool:
-    return _is_healthy(finding) and (is_new or merges_healthy(finding.check))
+class _Successors:
+    """Finds the healthy finding that a fixed one has become. A fix can rename its subject, as when a port is bound to another interface."""
 
+    def __init__(self, earlier_diagnosis: Mapping[str, Any]) -> None:
+        self._checks = {root["check"] for cause in earlier_diagnosis["causes"] for root in cause["findings"]}
+        self._candidates: dict[tuple[str, str], list[Finding]] = {}
 
-def _successor(vanished: Finding, candidates: Mapping[tuple[str, str], list[Finding]]) -> Finding | None:
-    """The healthy finding that a fixed one has become. A fix can rename its subject, as when a port is bound to another interface."""
-    for candidate in candidates.get((vanished.check, vanished.subject.host), ()):
-        if merges_healthy(vanished.check) or _is_same_thing(vanished.subject, candidate.subject):
-            return candidate
-    return None
+    def offer(self, later: Finding, is_new: bool) -> None:
+        if later.check in self._checks and _is_healthy(later) and (is_new or merges_healthy(later.check)):
+            self._candidates.setdefault((later.check, later.subject.host), []).append(later)
+
+    def of(self, vanished: Finding) -> Finding | None:
+        for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
+            if merges_healthy(vanished.check) or _is_same_thing(vanished.subject, candidate.subject):
+                return candidate
+        return None
 
 
 def _is_same_thing(earlier: Subject, later: Subject) -> bool:
