@@ -74,8 +74,8 @@ def load(name: str) -> Fault:
 
 @cache
 def every() -> tuple[Fault, ...]:
-    """The faults that come with the project, by id."""
-    return tuple(load(path.stem) for path in sorted(faults.OURS.glob("*.yml")))
+    """The faults that come with the project and are not for the lab alone, by id."""
+    return tuple(load(path.stem) for path in sorted(faults.OURS.glob("*.yml")) if "simulator" in faults.read(path))
 
 
 def inject(fleet: Fleet, wanted: list[Fault]) -> Expected:
