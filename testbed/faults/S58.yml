@@ -24,4 +24,4 @@ lab:
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
   settle_seconds: 15
-  proof_shows: '172\.16\.2\.44'
+  proof_shows: '> 172\.16\.2\.44\.6677.*\n.*> 10\.0\.0\.43'
