@@ -463,7 +463,7 @@ checks:
       Check that the VM's port is bound to the host it runs on, and that the tunnel zone has the right addresses. If {host} still sends to
       {to_address}, restart its agent, which interrupts VM traffic.
     proof:
-      run: timeout 10 tcpdump -n -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
+      run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
       look_for: tunnel packets that carry traffic for a VM on another host
 
   - id: overlay.tunnel.tested
