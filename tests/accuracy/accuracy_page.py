@@ -39,17 +39,29 @@ Two clouds of real MidoNet 5.6.0 agents carried ping, TCP and BGP on Open vSwitc
 0.99.24.1). The collection was mended with their records at hand, so these are regression tests and no blind trial: all 31 that are kept
 get their known truth. `make demo-real` lists and shows them.
 
+Of 16 records of real 2015.06 agents, 14 get their truth, also not blind. In the other two, a harmless log message that repeats is taken
+for a cause. On a cloud that a real Neutron 13 made, nothing false is reported, all 141 recorded connections end as with the real agent,
+and 8 of 10 drifts are named; routes and address pairs are not compared with Neutron's. These were at hand too.
+
 | | held against the real thing | not held against it |
 | --- | --- | --- |
-| agents | 5.6.0, up to three, one gateway | 2015.06 and all other releases; fast reboot; hardware VTEPs |
+| agents | 5.6.0 and 2015.06, up to three, one gateway | all other releases; fast reboot; hardware VTEPs |
 | tunnels | VXLAN and GRE zones | more than one zone; real network cards, bonds and switches |
-| NSDB | one ZooKeeper server, and an ensemble of three | Cassandra with an agent |
+| NSDB | one ZooKeeper server, and an ensemble of three; one Cassandra node | a ring of Cassandra nodes with an agent |
 | topology | bridges, routers, chains and NAT; a load balancer and a firewall, without a kernel | VPNs; service insertion; router peering |
-| Neutron | security groups, SNAT and floating addresses made through `/neutron` | Neutron and Nova with an agent |
+| Neutron | security groups, SNAT and floating addresses made through `/neutron`; Neutron 13 behind Keystone, without agents | Neutron and Nova with an agent |
 | tools | `mm-dpctl`, `mm-trace`, `mn-conf`, `midonet-cli`, and the opt-in tools of `trace` | |
 
 Known gaps on these clouds: metadata was only seen with a listening proxy, and without Nova. Pings through security groups
 leave no flow, so a `trace` of them needs `midonet_capture` to say that the path works. Restarts by hand count towards a restart loop.
+
+### Fixes, blind
+
+Somebody who had not read the code made 14 faults under a real Neutron 13 and MidoNet 5.6.0, without agents. Ten were named, and each of
+their fixes cured its fault, as judged from both databases. Three left a link missing that only a later change of the subnet needs. The
+screen then broke long commands across lines, and half a command detached a floating IP; commands now stay on one line. The four misses
+were a subnet's DNS server, a router's next hop, a firewall's rule and the rule for an address pair.
+[All fixes that were run](behaviour.md#fixes-that-were-run-against-real-servers).
 
 ### The virtual topology, blind
 

@@ -18,8 +18,8 @@ from ..texts import count, t, term
 from .check_details import assertion_of, label_of
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
-_PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
+_PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
 _LONGEST_NAME = 60  # columns of one name in a list
 _MOST_MARKS = 3  # combining marks that may follow each other
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")

@@ -1,0 +1,48 @@
+"""The printed fixes that change the kernel, which the lab's hosts share, run in a guest."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from guest import HOST, Guest, boot
+from lab.advice import fixes_in
+from test_side_effects import READS, collect, pytestmark
+
+__all__ = ["pytestmark"]
+
+COMMANDS = [command for command in READS if command.id.startswith(("underlay.kernel", "underlay.resources"))]
+FILL_CONNTRACK = """
+iptables-legacy -A OUTPUT -m conntrack --ctstate NEW -j ACCEPT
+sysctl -w net.netfilter.nf_conntrack_max=64
+python3 -S -c '
+import socket
+for port in range(1000, 1063):
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b"", ("192.0.2.10", port))
+'
+"""
+
+
+def finding_of(check: str, guest: Guest, directory: Path) -> Finding:
+    record = Record.create(directory, {"kind": "troubleshoot", "roles": ["underlay"], "hosts": {HOST: {"groups": ["compute"]}}})
+    record.write_answer(HOST, ["compute"], 1, "complete", "", collect(guest, COMMANDS).values())
+    [finding] = [finding for finding in pipeline.every_finding(record)["underlay"] if finding.check == check]
+    return finding
+
+
+def assert_cured(check: str, guest: Guest, directory: Path) -> None:
+    finding = finding_of(check, guest, directory / "before")
+    assert finding.status in ("fail", "warn"), finding
+    guest.run(fixes_in(finding.remedy)[0].command)
+    assert finding_of(check, guest, directory / "after").status == "pass"
+
+
+def test_a_missing_module_and_a_full_conntrack_table_are_cured(tmp_path: Path, tmp_path_factory: pytest.TempPathFactory) -> None:
+    with boot(tmp_path_factory.mktemp("guest")) as guest:
+        assert_cured("underlay.kernel.ovs_loaded", guest, tmp_path / "module")
+        guest.run("sysctl -w net.netfilter.nf_conntrack_udp_timeout=600")
+        guest.run(FILL_CONNTRACK)
+        assert_cured("underlay.kernel.conntrack", guest, tmp_path / "conntrack")
