@@ -49,7 +49,7 @@ and 8 of 10 drifts are named; routes and address pairs are not compared with Neu
 | tunnels | VXLAN and GRE zones | more than one zone; real network cards, bonds and switches |
 | NSDB | one ZooKeeper server, and an ensemble of three; one Cassandra node | a ring of Cassandra nodes with an agent |
 | topology | bridges, routers, chains and NAT; a load balancer and a firewall, without a kernel | VPNs; service insertion; router peering |
-| Neutron | security groups, SNAT and floating addresses made through `/neutron`; Neutron 13 behind Keystone, without agents | Neutron and Nova with an agent |
+| Neutron | security groups, SNAT and floating addresses made through `/neutron`; a real Neutron 13 | Neutron and Nova with an agent |
 | tools | `mm-dpctl`, `mm-trace`, `mn-conf`, `midonet-cli`, and the opt-in tools of `trace` | |
 
 Known gaps on these clouds: metadata was only seen with a listening proxy, and without Nova. Pings through security groups
