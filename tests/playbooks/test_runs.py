@@ -234,7 +234,7 @@ def test_a_role_alone(shop):
     findings = json.loads((shop.path / "findings.json").read_text())
     assert {finding["host"] for finding in findings} == {"zk2", ""}
     assert any(finding["status"] == "fail" for finding in findings)
-    assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix Purge old snapshots", ended.output, re.MULTILINE), ended.output
+    assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix Free space on", ended.output, re.MULTILINE), ended.output
     ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
     assert ended.code == 2, ended.output
     assert "; fix: " in ended.output

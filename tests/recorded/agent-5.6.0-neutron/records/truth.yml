@@ -72,7 +72,7 @@ neutron-datapath-deleted:
   truth: the datapath of hv1 was deleted under its running agent
   exit: 2
   causes: [overlay.datapath.exists hv1]
-  says: [Restart the agent on hv1]
+  says: ["`service midolman restart` on hv1"]
 neutron-quorum-lost:
   truth: ZooKeeper was stopped on db2 and db3, and the API server then exited
   exit: 2

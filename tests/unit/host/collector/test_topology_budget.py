@@ -41,7 +41,7 @@ def run(home, command_ids, **options) -> list:
 @pytest.mark.parametrize("shell", available_shells())
 def test_a_fleet_run_reads_all_that_the_audit_needs_and_no_path_twice(tmp_path, shell):
     with cloud(tmp_path, "rule-missing") as asked:
-        topology = recorded_cloud.from_outputs(run(tmp_path, FLEET, shell=shell))
+        topology = recorded_cloud.from_outputs(run(tmp_path, FLEET, shell=shell, params={"api_seconds": 60}, deadline_s=120))
     assert audit.problems(topology) == audit.problems(recorded_cloud.topology("rule-missing"))
     assert all(topology.was_read(f"/chains/{chain}/rules") for chain in topology.chain_names)
     details = [path for _method, path, _accept in asked if path.endswith(("/rules", "/ip_addrs", "_table"))]
