@@ -154,6 +154,10 @@ units-oldest: .venv-oldest
 accuracy: .venv/.lint ## check the diagnosis of generated fleets with known faults, up to 300 hosts (long; ARGS="-m 'not slow'" is shorter)
 	.venv/bin/python -m pytest -n auto -p no:cacheprovider tests/accuracy $(ARGS)
 
+.PHONY: same
+same: .venv/.lint ## compare facts, diagnoses and traces with those of another commit (BASE=main; ARGS="--only records" is the quick part)
+	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
+
 .PHONY: accuracy-page
 accuracy-page: .venv/.lint ## write docs/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	.venv/bin/python tests/accuracy/accuracy_page.py

@@ -95,9 +95,10 @@ def _generate(path: Path, fault: str, generation: str) -> list[str]:
     raise LookupError(f"no fleet is large enough for {fault}")
 
 
-def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets) -> list[str]:
+def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fleets) -> list[str]:
+    """Write the record of a case, and return the hosts that are at fault in its base."""
     base, roots = fleets.get(case["base"], case.get("generation", "v5"))
-    record = Path(shutil.copytree(base, here / "record"))
+    shutil.copytree(base, record)
     aliases = {"ROOT": roots[:1], "ALL": Record.open(record).hosts()}
     edited_hosts = set()
     for edit in case["edits"]:
@@ -106,6 +107,12 @@ def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets
             edited_hosts.add(host)
     for host in edited_hosts:
         _redact(record, host)
+    return roots
+
+
+def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets) -> list[str]:
+    record = here / "record"
+    roots = write_record(directory, case, record, fleets)
     told = pipeline.diagnose(Record.open(record))
     return _differences(json.loads(json.dumps(case["expect"]).replace("ROOT", roots[0] if roots else "")), told)
 

@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Write the records that `make same` analyses, and print their paths: inputs.py DIRECTORY KIND…
+
+records  every record that is kept in the repository
+faults   the smallest generated fleet with each fault, and healthy ones, of both generations
+cases    the edited records of tests/cases
+
+The name of a record ends with a digest of what it was made from, so that it and its snapshots can be used again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import shutil
+import sys
+import tarfile
+import tempfile
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases")]
+
+import test_cases  # noqa: E402
+from accuracy_cases import GENERATIONS  # noqa: E402
+from accuracy_harness import faults_of, smallest  # noqa: E402
+from simulator import generate, peculiar, write  # noqa: E402
+from simulator.model import Generation  # noqa: E402
+
+_HEALTHY_HOSTS = 14
+
+
+class Input(NamedTuple):
+    name: str
+    digest: str
+    write: Callable[[Path], object]
+
+
+def digest_of(*sources: Path) -> str:
+    """Of these files, and all files in these directories."""
+    digest = hashlib.sha256()
+    for source in sources:
+        for file in sorted([source, *source.rglob("*")]):
+            if file.is_file() and file.suffix != ".pyc":
+                digest.update(file.read_bytes())
+    return digest.hexdigest()[:8]
+
+
+def generator_digest() -> str:
+    return digest_of(*(ROOT / "testbed" / name for name in ("simulator", "faults", "formats")), *sorted(ROOT.glob("roles/*/commands.yml")))
+
+
+def kept_records() -> Iterator[Input]:
+    for manifest in sorted(ROOT.glob("inventories/*/manifest.json")):
+        yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
+    for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
+        yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))
+
+
+def _unpack(archive: Path, target: Path) -> None:
+    with tempfile.TemporaryDirectory() as directory, tarfile.open(archive) as tar:
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+        tar.extractall(directory)
+        [manifest] = Path(directory).rglob("manifest.json")
+        shutil.copytree(manifest.parent, target)
+
+
+def generated_fleets() -> Iterator[Input]:
+    digest = generator_digest()
+    for generation in GENERATIONS:
+        for fault in faults_of(generation):
+            yield Input(f"{fault}-{generation}", digest, partial(_write_faulty, fault, generation))
+        for oddity in ("", *peculiar.names(generation)):
+            yield Input(f"{oddity or 'healthy'}-{generation}", digest, partial(_write_healthy, oddity, generation))
+
+
+def _write_faulty(fault: str, generation: Generation, target: Path) -> None:
+    world, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
+    write.write(world, target)
+
+
+def _write_healthy(oddity: str, generation: Generation, target: Path) -> None:
+    world, _expected = generate.fleet(_HEALTHY_HOSTS, generation, 1, (), oddity=oddity)
+    write.write(world, target)
+
+
+def edited_records() -> Iterator[Input]:
+    bases = generator_digest() + digest_of(ROOT / "inventories/demo-healthy")
+    with tempfile.TemporaryDirectory() as scratch:
+        fleets = test_cases.Fleets(Path(scratch))
+        for name in test_cases.NAMES:
+            directory = test_cases.HERE / name
+            case = json.loads((directory / "case.json").read_text("utf-8"))
+            if case["base"] not in ("parser", "shell"):
+                writer = partial(test_cases.write_record, directory, case, fleets=fleets)
+                yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
+
+
+def main(directory: str, *kinds: str) -> None:
+    sources = {"records": kept_records, "faults": generated_fleets, "cases": edited_records}
+    Path(directory).mkdir(parents=True, exist_ok=True)
+    for kind in kinds:
+        for record in sources[kind]():
+            target = Path(directory) / f"{record.name}@{record.digest}"
+            if not target.exists():
+                with tempfile.TemporaryDirectory(dir=directory) as unfinished:
+                    record.write(Path(unfinished) / "record")
+                    (Path(unfinished) / "record").rename(target)
+            print(target)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,203 @@
+#!/usr/bin/env python3
+"""Write what this tree makes of some subjects, for `make same` to compare: snapshot.py DIRECTORY SUBJECT…
+
+A subject is the path of a record, or "traces" for the cases of the unit tests. Each gets DIRECTORY/NAME.json.gz, with its results by the
+name of the case. Keep that format and the order of the random choices when you change this file: other commits are compared with it.
+"""
+
+from __future__ import annotations
+
+import copy
+import dataclasses
+import gzip
+import json
+import random
+import shutil
+import sys
+import tempfile
+from collections.abc import Iterator, Mapping
+from itertools import permutations
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, paths, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import real_records
+
+_REAL_RECORDS = real_records.real_records()
+_TRACE_TESTS = "tests/unit/controller/paths"
+_VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
+_TRACED_VMS = 2  # of a real record that is no trace itself
+_MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
+
+
+def plain(value: Any) -> Any:
+    """The JSON form of what json.dumps does not know."""
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return dataclasses.asdict(value)
+    if isinstance(value, Mapping):
+        return dict(value)
+    return sorted(value, key=str) if isinstance(value, set | frozenset) else list(value)
+
+
+# Traces
+
+
+class TraceRecorder:
+    """Wraps the function that diagnoses a trace, and notes its result for each call and for random variants of the measurements."""
+
+    def __init__(self, variants: int, name: str = "") -> None:
+        self.results: dict[str, Any] = {}
+        self._variants = variants
+        self._name = name
+        self._calls = 0
+        self._diagnose = paths.follow
+
+    def pytest_runtest_setup(self, item: pytest.Item) -> None:
+        self._name, self._calls = item.name, 0
+
+    def __call__(
+        self, topology: Any, facts: Any, start: Any, goal: Any, service: Any = None, tools: Any = None, link_rule: Any = None
+    ) -> Any:
+        service = service or paths.Service()
+        self._calls += 1
+        for variant in range(self._variants + 1):
+            name = f"{self._name} call {self._calls} variant {variant}"
+            chance = random.Random(name)
+            measured = (_varied_facts(facts, chance), _varied_tools(tools or {}, chance)) if variant else (facts, tools)
+            self.results[name] = self._worded(topology, measured[0], start, goal, service, measured[1], link_rule)
+        return self._diagnose(topology, facts, start, goal, service, tools, link_rule)
+
+    def _worded(self, *arguments: Any) -> Any:
+        try:
+            return paths.worded(self._diagnose(*arguments))
+        except Exception as error:  # a variant can be one that no host produces
+            return type(error).__name__
+
+    def installed(self) -> Any:
+        return mock.patch.object(paths, "follow", self)
+
+
+def _varied_facts(facts: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
+    """A copy with a few values changed, mostly in flows and counters."""
+    varied = {name: {**host, **{part: copy.deepcopy(host.get(part)) for part in _MEASURED}} for name, host in facts.items()}
+    for _change in range(chance.randint(0, 4) if varied else 0):
+        host = varied[chance.choice(sorted(varied))]
+        [part] = chance.choices(_MEASURED, weights=(12, 1, 1, 1))
+        slots = list(_slots(host[part]))
+        if not slots or chance.random() < 0.05:
+            host[part] = None
+            continue
+        container, key = chance.choice(slots)
+        container[key] = _varied_value(container[key], chance)
+    return varied
+
+
+def _slots(value: Any) -> Iterator[tuple[Any, Any]]:
+    """The container and key of each number, flag and list within a value."""
+    if not isinstance(value, dict | list):
+        return
+    for key in sorted(value) if isinstance(value, dict) else range(len(value)):
+        if isinstance(value[key], int | list):
+            yield value, key
+        yield from _slots(value[key])
+
+
+def _varied_value(value: int | list[Any], chance: random.Random) -> Any:
+    if isinstance(value, list):
+        return [item for item in value if chance.random() < 0.5]
+    if isinstance(value, bool):
+        return not value
+    return chance.choice([0, 1, 6, 17, 54, 74, 1400, value // 2, value + 28, value * 10])
+
+
+def _varied_tools(tools: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
+    """A copy in which some captures are missing, have stopped early or lack packets."""
+    varied = {}
+    for host, results in sorted(tools.items()):
+        captures = {}
+        for point, capture in sorted(results.captures.items()):
+            kept_share = chance.choice([1, 1, 1, 1, 0.9, 0.5, 0])
+            packets = [packet for packet in capture.packets if chance.random() < kept_share]
+            if chance.random() < 0.9:
+                captures[point] = dataclasses.replace(capture, packets=packets, full=capture.full or chance.random() < 0.05)
+        varied[host] = dataclasses.replace(results, captures=captures)
+    return varied
+
+
+def snapshot_trace_tests() -> dict[str, Any]:
+    recorder = TraceRecorder(_VARIANTS_OF_TEST)
+    with recorder.installed():
+        if pytest.main([_TRACE_TESTS, "-p", "no:cacheprovider", "--no-header", "--tb=line", "-qq"], plugins=[recorder]):
+            raise SystemExit(f"{_TRACE_TESTS} do not pass")
+    return recorder.results
+
+
+# Records
+
+
+class OfflineTrace(path_action.ActionModule):
+    """The action behind trace and locate, without Ansible around it."""
+
+    def __init__(self) -> None:
+        pass
+
+    def template(self, value: Any) -> Any:
+        return value
+
+    def say(self, *_arguments: Any) -> None:
+        pass
+
+    note = say
+
+    def result(self, record: Path, options: Mapping[str, str]) -> Any:
+        try:
+            return self.act({"record": str(record), "state": "show"}, options)
+        except UserError as error:
+            return str(error)
+
+
+def snapshot_record(source: Path) -> dict[str, Any]:
+    name = source.name.partition("@")[0]
+    with tempfile.TemporaryDirectory() as directory:
+        path = Path(shutil.copytree(source, Path(directory) / "record"))
+        record = Record.open(path)
+        facts = {host: facts_of(record, host) for host in record.hosts()}
+        results = {name: {"hosts": facts, "fleet": fleet.build(facts.values()), "diagnosis": pipeline.diagnose(record)}}
+        if name in _REAL_RECORDS:
+            results |= _traces_in(path, name, facts)
+        return json.loads(json.dumps(results, default=plain).replace(directory, ""))  # type: ignore[no-any-return]
+
+
+def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, Any]:
+    """The trace that a real record was made for, with variants; else some traces that the simulation alone must answer."""
+    options = _REAL_RECORDS[name].vars
+    if "midonet_to" in options or "midonet_vm" in options:
+        recorder = TraceRecorder(_VARIANTS_OF_RECORD, name)
+        with recorder.installed():
+            result = OfflineTrace().result(record, options)
+        return {f"{name} trace": result, **recorder.results}
+    topologies = [host["topology"] for host in facts.values() if host["topology"]]
+    ports = sorted(vm["port"] for topology in topologies[:1] for vm in paths.all_vms(topology) if vm["kind"] == "vm")[:_TRACED_VMS]
+    pairs = permutations([*ports, "external"], 2)
+    with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):
+        return {f"{name} {a} to {b}": OfflineTrace().result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}
+
+
+def main(directory: str, *subjects: str) -> None:
+    for subject in subjects:
+        target = Path(directory) / f"{Path(subject).name}.json.gz"
+        if not target.exists():
+            results = snapshot_trace_tests() if subject == "traces" else snapshot_record(Path(subject))
+            target.write_bytes(gzip.compress(json.dumps(results).encode(), compresslevel=1))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
