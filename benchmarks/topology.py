@@ -25,8 +25,8 @@ import versus
 sys.path[:0] = [str(versus.ROOT / ".build"), str(versus.ROOT / "tests" / "recorded")]
 
 import recorded_cloud  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import audit  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.speed import garbage  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit  # noqa: E402
 
 UUID_END = re.compile(r"(?<=-)[0-9a-f]{4}(?=[0-9a-f]{8}(?![0-9a-f]))")
 

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.simulation import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
 
 RECORDED = Path(__file__).resolve().parent / "neutron-topology-5.6.0"
 ORACLE = Path(os.environ.get("ORACLE_DIR") or RECORDED)

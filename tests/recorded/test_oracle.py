@@ -11,17 +11,16 @@ from typing import Any
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.simulation import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Fate,
     Outcome,
-    Packet,
     Reason,
     State,
     StepKind,
     World,
     simulate,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.simulation.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP
 
 RECORDING = json.loads((recorded_cloud.ORACLE / "packets.json").read_text())
 CASES = {case["id"]: case for case in RECORDING["packets"]}

@@ -22,7 +22,7 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, paths, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline, trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
@@ -32,7 +32,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import real_records
 
 _REAL_RECORDS = real_records.real_records()
-_TRACE_TESTS = "tests/unit/controller/paths"
+_TRACE_TESTS = "tests/unit/controller/trace"
 _VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
 _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
@@ -58,7 +58,7 @@ class TraceRecorder:
         self._variants = variants
         self._name = name
         self._calls = 0
-        self._diagnose = paths.follow
+        self._diagnose = trace.follow
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         self._name, self._calls = item.name, 0
@@ -66,7 +66,7 @@ class TraceRecorder:
     def __call__(
         self, topology: Any, facts: Any, start: Any, goal: Any, service: Any = None, tools: Any = None, link_rule: Any = None
     ) -> Any:
-        service = service or paths.Service()
+        service = service or trace.Service()
         self._calls += 1
         for variant in range(self._variants + 1):
             name = f"{self._name} call {self._calls} variant {variant}"
@@ -77,12 +77,12 @@ class TraceRecorder:
 
     def _worded(self, *arguments: Any) -> Any:
         try:
-            return paths.worded(self._diagnose(*arguments))
+            return trace.worded(self._diagnose(*arguments))
         except Exception as error:  # a variant can be one that no host produces
             return type(error).__name__
 
     def installed(self) -> Any:
-        return mock.patch.object(paths, "follow", self)
+        return mock.patch.object(trace, "follow", self)
 
 
 def _varied_facts(facts: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
@@ -185,7 +185,7 @@ def _traces_in(record: Path, name: str, facts: Mapping[str, Any]) -> dict[str, A
             result = OfflineTrace().result(record, options)
         return {f"{name} trace": result, **recorder.results}
     topologies = [host["topology"] for host in facts.values() if host["topology"]]
-    ports = sorted(vm["port"] for topology in topologies[:1] for vm in paths.all_vms(topology) if vm["kind"] == "vm")[:_TRACED_VMS]
+    ports = sorted(vm["port"] for topology in topologies[:1] for vm in trace.all_vms(topology) if vm["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
     with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):
         return {f"{name} {a} to {b}": OfflineTrace().result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}

@@ -8,8 +8,9 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Question, Service, Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Verdict
 from formats import rest
 from lab.fleet import load
 from recorded_cloud import listings, rules, topology_of, uuid

@@ -16,15 +16,15 @@ from typing import Any
 
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.facts.topology import Topology
-from .. import paths, pipeline
+from .. import pipeline, trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..host_facts import facts_of
 from ..record.record import Record, RecordError
 from ..report.html import path_html
 from ..report.path_screen import machine_screen, path_screen
 from ..report.plain import plain
-from ..simulation import VirtualTopology
 from ..texts import t
+from ..topology.index import VirtualTopology
 from . import common, display
 from . import options as public
 from .base import FleetAction
@@ -59,21 +59,21 @@ class ActionModule(FleetAction):
         ends = _find_ends(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if state == "way":
-            way = paths.way_params(VirtualTopology(topology), ends, _service(options))
+            way = trace.way_params(VirtualTopology(topology), ends, _service(options))
             return _pass_on(record, way=way, way_hosts=[api_host] if way else [])
         if state == "find":
-            way = paths.further_params(VirtualTopology(topology), ends, _service(options), _requests_for_way(record, api_host))
+            way = trace.further_params(VirtualTopology(topology), ends, _service(options), _requests_for_way(record, api_host))
             # Traffic is only followed between taps and uplinks.
-            followed = list(filter(paths.has_site, ends))
+            followed = list(filter(trace.has_site, ends))
             sites = [_sites_in_inventory(topology, end, addresses) for end in followed]
             return _pass_on(record, way=way, way_hosts=[api_host] if way else [], **self._plan(record, followed, sites, options))
-        hosts = [paths.inventory_name(end, topology, addresses) for end in ends]
+        hosts = [trace.inventory_name(end, topology, addresses) for end in ends]
         if kind == "locate":
             return self._locate(record, topology, ends[0], hosts[0], options)
         return self._trace(record, topology, list(zip(ends, hosts, strict=True)), options)
 
     def _plan(
-        self, record: Record, ends: Sequence[paths.End], sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]
+        self, record: Record, ends: Sequence[trace.End], sites: Sequence[Sequence[trace.Site]], options: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Choose the hosts to query next and the opt-in tools to run on them. `sites` has a list for each end."""
         hosts = _narrow_run(record, ends, list(chain.from_iterable(sites)))
@@ -89,19 +89,19 @@ class ActionModule(FleetAction):
         except UserError:
             others = [host for host in _api_hosts(record) if not _was_asked(record, host)]
             return _pass_on(record, hosts=others, commands=[*_LIST_COMMANDS, *_ADDRESS_COMMANDS])
-        is_done = not paths.needs_search(topology, names) or self._reuse(record, api_host, names)
+        is_done = not trace.needs_search(topology, names) or self._reuse(record, api_host, names)
         return _pass_on(record, hosts=[] if is_done else [api_host], commands=list(_ADDRESS_COMMANDS))
 
     def _reuse(self, record: Record, api_host: str, names: Sequence[str]) -> bool:
         """Copy VM addresses from a recent record that has these VMs. Returns whether there was one."""
         newest_first = sorted(record.path.parent.iterdir(), reverse=True)
         for path in newest_first[:_RECORDS_SEARCHED]:
-            with contextlib.suppress(OSError, RecordError, UserError, paths.NotFound):
+            with contextlib.suppress(OSError, RecordError, UserError, trace.NotFound):
                 earlier = _open_if_reusable(path, record, api_host)
                 if earlier is None:
                     continue
                 _host, topology = _topology(earlier)
-                ends = [paths.find(topology, name) for name in names]
+                ends = [trace.find(topology, name) for name in names]
                 if any(_needs_fresh_lookup(end) for end in ends):
                     return False
                 outputs = [output for output in earlier.outputs(api_host).values() if output.item in _ADDRESS_COMMANDS]
@@ -111,10 +111,10 @@ class ActionModule(FleetAction):
                 return True
         return False
 
-    def _plan_tools(self, sites: Sequence[Sequence[paths.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
+    def _plan_tools(self, sites: Sequence[Sequence[trace.Site]], options: Mapping[str, Any]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         try:
-            steps = paths.tools.plan(sites, _service(options), options)
+            steps = trace.tools.plan(sites, _service(options), options)
         except ValueError as error:
             raise UserError(str(error)) from None
         by_host: dict[str, Any] = {}
@@ -128,16 +128,16 @@ class ActionModule(FleetAction):
     def _announce(self, host: str, action: str) -> None:
         self.say(plain(t("tool.would" if self._task.check_mode else "tool.will", host=host, action=action)))
 
-    def _locate(self, record: Record, topology: Topology, end: paths.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
+    def _locate(self, record: Record, topology: Topology, end: trace.End, host: str | None, options: Mapping[str, Any]) -> dict[str, Any]:
         """Show where a VM is, with all findings about its port."""
         host_answered = host in record.hosts() and record.host(str(host)).state in _ANSWERED
         diagnosis = common.as_user_error(lambda: pipeline.diagnose(record))
         findings = _findings_about_vm(diagnosis, end, host)
         tool_results = {}
         if host_answered:
-            tool_results[str(host)] = paths.tools.read(record.outputs(str(host)), [end], {})
+            tool_results[str(host)] = trace.tools.read(record.outputs(str(host)), [end], {})
         notes = _notes(tool_results, diagnosis)
-        simulations = list(map(paths.worded_simulation, paths.basic_answers(VirtualTopology(topology), end)))
+        simulations = list(map(trace.worded_simulation, trace.basic_answers(VirtualTopology(topology), end)))
         screen = machine_screen(end, simulations, findings, host_answered, notes, display.width(), display.coloured(options["color"]))
         self.say("\n" + screen)
 
@@ -154,7 +154,7 @@ class ActionModule(FleetAction):
         return _result(record, diagnosis, outcome, summary, options, machine=end, simulations=simulations)
 
     def _trace(
-        self, record: Record, topology: Topology, ends_with_hosts: Sequence[tuple[paths.End, str | None]], options: Mapping[str, Any]
+        self, record: Record, topology: Topology, ends_with_hosts: Sequence[tuple[trace.End, str | None]], options: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if record.host(host).state in _ANSWERED}
@@ -163,19 +163,19 @@ class ActionModule(FleetAction):
         ends = [end for end, _host in ends_with_hosts]
         source, destination = ends
         service = _service(options)
-        names = paths.names_by_id(topology)
-        tool_results = {host: paths.tools.read(record.outputs(host), ends, names) for host in facts}
+        names = trace.names_by_id(topology)
+        tool_results = {host: trace.tools.read(record.outputs(host), ends, names) for host in facts}
 
-        verdict = paths.follow(topology, facts, start, goal, service, tool_results, link_rule)
-        if record.manifest.get("probe") and not paths.tools.can_probe(source, destination, service):
-            verdict = paths.without_probes(verdict)
-        verdict, causes = paths.explained(verdict, ends, diagnosis["causes"])
+        verdict = trace.follow(topology, facts, start, goal, service, tool_results, link_rule)
+        if record.manifest.get("probe") and not trace.tools.can_probe(source, destination, service):
+            verdict = trace.without_probes(verdict)
+        verdict, causes = trace.explained(verdict, ends, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
-            sites = [paths.sites(topology, facts, end, host) for end, host in ends_with_hosts]
+            sites = [trace.sites(topology, facts, end, host) for end, host in ends_with_hosts]
             firewall_findings = pipeline.evaluate(record, "underlay").not_quiet(_FIREWALL_CHECK)
-            verdict = paths.with_tunnel_rule(verdict, sites, firewall_findings, host_rule)
-        path = paths.worded(verdict)
+            verdict = trace.with_tunnel_rule(verdict, sites, firewall_findings, host_rule)
+        path = trace.worded(verdict)
         notes = _notes(tool_results, diagnosis)
 
         self.say("\n" + path_screen(ends, path, causes, notes, display.width(), display.coloured(options["color"])))
@@ -206,16 +206,16 @@ def refuse_unused_tools(kind: str, options: Mapping[str, Any], extra_vars: Colle
             raise UserError(f"{public.PREFIX}{name} works only with {' or '.join(kinds)}, and not on a record")
 
 
-def _service(options: Mapping[str, Any]) -> paths.Service:
+def _service(options: Mapping[str, Any]) -> trace.Service:
     """The protocol and port to follow; all traffic if midonet_service is not set."""
-    return paths.Service(*(options["service"] or ()))
+    return trace.Service(*(options["service"] or ()))
 
 
-def _find_ends(topology: Topology, names: Sequence[str]) -> list[paths.End]:
+def _find_ends(topology: Topology, names: Sequence[str]) -> list[trace.End]:
     """Look up the VMs. Raises UserError if one is unknown, or if both ends of a trace are the same."""
     try:
-        ends = [paths.find(topology, name) for name in names]
-    except paths.NotFound as error:
+        ends = [trace.find(topology, name) for name in names]
+    except trace.NotFound as error:
         raise UserError(str(error)) from None
     source, destination = ends[0], ends[-1]
     if source["kind"] in ("dhcp", "metadata"):
@@ -236,10 +236,10 @@ def _messages(findings: Iterable[Mapping[str, Any]], status: str) -> list[str]:
     return [finding["message"] for finding in findings if finding["status"] == status]
 
 
-def _sites_in_inventory(topology: Topology, end: paths.End, addresses: Mapping[str, str | None]) -> list[paths.Site]:
+def _sites_in_inventory(topology: Topology, end: trace.End, addresses: Mapping[str, str | None]) -> list[trace.Site]:
     """The sites of an end, each with its host's name in the inventory."""
-    sites = paths.sites(topology, {}, end, None)
-    return [replace(site, host=paths.inventory_name(site.end, topology, addresses) or "") for site in sites]
+    sites = trace.sites(topology, {}, end, None)
+    return [replace(site, host=trace.inventory_name(site.end, topology, addresses) or "") for site in sites]
 
 
 def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | None:
@@ -257,7 +257,7 @@ def _open_if_reusable(path: Path, current: Record, api_host: str) -> Record | No
     return earlier if ("topology.machines", 1) in earlier.outputs(api_host) else None
 
 
-def _needs_fresh_lookup(end: paths.End) -> bool:
+def _needs_fresh_lookup(end: trace.End) -> bool:
     """Whether an earlier record shows a problem with this VM, or lacks its MAC address."""
     return bool(end["troubles"]) or (end["kind"] == "vm" and not end["mac"])
 
@@ -267,7 +267,7 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), **facts}}}
 
 
-def _notes(tool_results: Mapping[str, paths.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _notes(tool_results: Mapping[str, trace.tools.Results], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
     notes = []
     for host, results in tool_results.items():
@@ -306,7 +306,7 @@ def _topology(record: Record) -> tuple[str, Topology]:
     raise UserError(f"the API returned no virtual ports ({why})")
 
 
-def _narrow_run(record: Record, ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> list[str]:
+def _narrow_run(record: Record, ends: Sequence[trace.End], sites: Sequence[trace.Site]) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
     hosts_to_ask = {site.host for site in sites if site.host}
     if any(end["outside"] for end in ends):
@@ -324,7 +324,7 @@ def _narrow_run(record: Record, ends: Sequence[paths.End], sites: Sequence[paths
     return sorted(hosts_to_ask)
 
 
-def _flow_search_params(ends: Sequence[paths.End], sites: Sequence[paths.Site]) -> dict[str, list[str]]:
+def _flow_search_params(ends: Sequence[trace.End], sites: Sequence[trace.Site]) -> dict[str, list[str]]:
     """The addresses that hosts search their flows for. Only a trace has any."""
     if len(ends) != 2:
         return {}
@@ -339,7 +339,7 @@ def _flow_search_params(ends: Sequence[paths.End], sites: Sequence[paths.Site]) 
     }
 
 
-def _search_terms(end: paths.End) -> list[str]:
+def _search_terms(end: trace.End) -> list[str]:
     addresses = (*end["addresses"], *end["floating"], end["mac"])
     return [address for address in addresses if address and is_word(address)]
 
@@ -349,7 +349,7 @@ def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     return [finding for group in groups for finding in group["findings"]]
 
 
-def _findings_about_vm(diagnosis: Mapping[str, Any], end: paths.End, host: str | None) -> list[dict[str, Any]]:
+def _findings_about_vm(diagnosis: Mapping[str, Any], end: trace.End, host: str | None) -> list[dict[str, Any]]:
     """Findings about a VM's port, tap, floating addresses and security groups, and its host's agent, worst first."""
     causes = diagnosis["causes"]
     symptoms = chain.from_iterable(cause["symptoms"] for cause in causes)
@@ -361,10 +361,10 @@ def _findings_about_vm(diagnosis: Mapping[str, Any], end: paths.End, host: str |
 
 def _is_about_agent(finding: Mapping[str, Any], host: str | None) -> bool:
     """Whether a finding is about the agent of this host as a whole."""
-    return finding["subject"]["host"] == host and finding["check"].startswith(paths.AGENT_CHECKS) and not _is_about_one_port(finding)
+    return finding["subject"]["host"] == host and finding["check"].startswith(trace.AGENT_CHECKS) and not _is_about_one_port(finding)
 
 
-def _is_problem_of_vm(finding: Mapping[str, Any], end: paths.End) -> bool:
+def _is_problem_of_vm(finding: Mapping[str, Any], end: trace.End) -> bool:
     """Whether a finding is a failure or warning about the VM's port or tap, or about its objects in Neutron."""
     if finding["status"] not in ("fail", "warn"):
         return False

@@ -9,12 +9,13 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from ....module_utils._host.facts.topology import Topology
-from .. import paths, reachability
-from ..paths.expected import Traffic, question
-from ..reachability import Decider, Question, Verdict
-from ..reachability.audit.cloud import Cloud
-from ..reachability.way import REQUESTS_PER_QUESTION, Params
-from ..simulation import VirtualTopology
+from .. import trace
+from ..topology import reachability
+from ..topology.audit.cloud import Cloud
+from ..topology.index import VirtualTopology
+from ..topology.reachability import Decider, Question, Verdict
+from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
+from ..trace.expected import Traffic, question
 from . import options as public
 from .base import BaseAction, InfoAction
 from .collect import HostAnswer
@@ -77,7 +78,7 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
         return internal_error_result(first.reason)
     api = _Api(run, first)
     names = [given[end] for given in arguments["questions"] for end in ("from", "to")]
-    if is_live and paths.needs_search(api.topology.facts, names):
+    if is_live and trace.needs_search(api.topology.facts, names):
         api.search_for_vms()
     asked = [_Asked(given, _questions(api.topology, given)) for given in arguments["questions"]]
     if is_live:
@@ -120,22 +121,22 @@ class _Api:
 
 
 def _questions(topology: VirtualTopology, given: Mapping[str, str]) -> list[Question]:
-    traffic = Traffic(paths.Service(*public.service(given["service"])))
+    traffic = Traffic(trace.Service(*public.service(given["service"])))
     if traffic.is_assumed:
         raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
     destination = _find(topology.facts, given["to"])
     if given["from"] == _ALL:
         running = {port["id"] for port in Cloud(topology).running} - {destination["port"]}
-        sources = [end for end in paths.all_vms(topology.facts) if end["port"] in running]
+        sources = [end for end in trace.all_vms(topology.facts) if end["port"] in running]
     else:
         sources = [_find(topology.facts, given["from"])]
     return [question(topology, source, destination, traffic) for source in sources]
 
 
-def _find(facts: Topology, name: str) -> paths.End:
+def _find(facts: Topology, name: str) -> trace.End:
     try:
-        return paths.find(facts, name)
-    except paths.NotFound as error:
+        return trace.find(facts, name)
+    except trace.NotFound as error:
         raise UserError(str(error)) from None
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Annotated, TypedDict
 
 from ....module_utils._host.facts.topology import Host as NsdbHost
-from .addresses import short_name
+from ..network.addresses import short_name
 from .entry import HostEntry, Lists, about
 from .index import Fleet
 

@@ -36,10 +36,10 @@ from ....module_utils._host.facts.tunnels import Peer, Tunnels
 from ....module_utils._host.facts.zookeeper import Config as ZookeeperConfig
 from ....module_utils._host.facts.zookeeper import Zookeeper
 from ....module_utils._host.parsers._parsed import blank
+from ..network import ip
+from ..network.addresses import host_of, is_everywhere
 from ..speed.packed import Packer
 from ..speed.sharing import shared, shared_by_key
-from . import ip
-from .addresses import host_of, is_everywhere
 
 # Subsystems that are kept whole.
 _KEPT_SUBSYSTEMS = frozenset(

@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from ....module_utils._host.facts.topology import Host as NsdbHost
 from ....module_utils._host.facts.topology import Topology
 from ....module_utils._host.parsers._parsed import blank
+from ..network import ip
+from ..network.addresses import is_address, is_everywhere, is_local, short_name
 from ..speed.packed import PackedList
-from . import ip
-from .addresses import is_address, is_everywhere, is_local, short_name
 from .entry import Entry
 from .hosts import Host
 

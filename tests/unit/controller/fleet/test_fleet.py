@@ -15,9 +15,10 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_save
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import addresses, values
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import addresses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import problem, types_of
 from simulator import healthy
 

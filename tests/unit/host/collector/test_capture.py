@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.commands import load_commands
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.paths import packets
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import capture
 
 from .support import Run, available_shells
 
@@ -28,11 +28,11 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
     (directory / "tunnel:172.16.2.44").write_text("tcpdump: data link type LINUX_SLL2\n" + (RECORDED / "tunnel.txt").read_text())
     text = UNDO.commands["any"].replace("/var/run", str(tmp_path)).replace("sleep 1", ":")
     output = Run([replace(UNDO, commands={"any": text})], shell, params={"tool_run": "r1"}).outputs["vm.undo"]
-    captures, errors = packets.read(output.stdout.partition("### left")[0])
+    captures, errors = capture.parse_captures(output.stdout.partition("### left")[0])
     tap, tunnel = captures["from:tap0"], captures["tunnel:172.16.2.44"]
     assert (errors, output.stderr, tap.full, tunnel.full, directory.exists()) == ({}, "", False, True, False)
 
-    sent = [one for one in tap.packets if one.source == "10.0.0.41" and one.protocol != packets.ARP]
+    sent = [one for one in tap.packets if one.source == "10.0.0.41" and one.protocol != capture.ARP]
     assert [(one.protocol, one.size, one.ports[1]) for one in sent] == [
         (1, 84, 126),
         (17, 30, 53),
@@ -41,10 +41,10 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
         (6, 60, 81),
     ]
     assert {(one.from_mac, one.to_mac) for one in sent} == {("fa:16:3e:00:00:29", "fa:16:3e:00:00:2c")}
-    assert [(one.words[0], one.destination) for one in tap.packets if one.protocol == packets.ARP] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
+    assert [(one.words[0], one.destination) for one in tap.packets if one.protocol == capture.ARP] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
 
     window = (sent[0].time, sent[-1].time)
     assert [one and (one.size, one.tunnel_to) for one in tunnel.copies(sent, window)] == [(one.size, "172.16.2.44") for one in sent]
     ping, error, large, reset = tap.answers([one for one in sent if one.asks], window)
     assert ping and error and large and reset
-    assert (ping.icmp_type, error.words[0], large.size, reset.flags) == (packets.ECHO_REPLY, 0x303, 1444, packets.RST | packets.ACK)
+    assert (ping.icmp_type, error.words[0], large.size, reset.flags) == (capture.ECHO_REPLY, 0x303, 1444, capture.RST | capture.ACK)

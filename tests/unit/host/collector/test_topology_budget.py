@@ -13,8 +13,9 @@ import pytest
 import recorded_api
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.reachability import Question, Service, audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question
 from recorded_cloud import uuid
 from support import Run, available_shells
 

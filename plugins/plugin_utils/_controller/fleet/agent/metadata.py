@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 from .....module_utils._host.facts.metadata import Metadata
 from .....module_utils._host.parsers._parsed import blank
-from .. import ip
+from ...network import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

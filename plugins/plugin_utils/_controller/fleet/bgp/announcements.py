@@ -7,7 +7,8 @@ from __future__ import annotations
 from typing import Literal, NamedTuple
 
 from .....module_utils._host.facts.bgp import Router as Daemon
-from .. import ip, listed
+from ...network import ip
+from .. import listed
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import daemons_of, midonet_gateways, without_prefix_length

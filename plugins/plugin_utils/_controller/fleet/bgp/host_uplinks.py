@@ -9,7 +9,8 @@ from typing import Annotated, TypedDict
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.topology import RouterPort
-from .. import ip, listed
+from ...network import ip
+from .. import listed
 from ..agent.bindings import Binding
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host

@@ -11,8 +11,9 @@ from .....module_utils._host.facts.bgp import ConfiguredNeighbour, Peer, RouterL
 from .....module_utils._host.facts.bgp import Router as Daemon
 from .....module_utils._host.parsers._parsed import blank
 from .....module_utils._host.parsers.rest_bgp import Peer as PeerInNsdb
-from .. import ip, listed
-from ..addresses import TERMINAL_LINKS, TERMINALS
+from ...network import ip
+from ...network.addresses import TERMINAL_LINKS, TERMINALS
+from .. import listed
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding

@@ -9,8 +9,8 @@ from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.cassandra import RingMember
 from .....module_utils._host.parsers._parsed import blank
-from .. import ip
-from ..addresses import is_address
+from ...network import ip
+from ...network.addresses import is_address
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

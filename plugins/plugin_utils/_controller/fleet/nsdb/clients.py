@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal, TypedDict, cast
 
-from ..addresses import host_of
+from ...network.addresses import host_of
 from ..entry import Lists, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet

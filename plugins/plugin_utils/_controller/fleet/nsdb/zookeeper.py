@@ -7,8 +7,8 @@ from __future__ import annotations
 from typing import Annotated, Literal, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
-from .. import ip
-from ..addresses import host_of
+from ...network import ip
+from ...network.addresses import host_of
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

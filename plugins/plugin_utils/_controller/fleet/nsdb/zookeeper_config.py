@@ -8,7 +8,7 @@ from collections import Counter
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.zookeeper import Server
-from .. import ip
+from ...network import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

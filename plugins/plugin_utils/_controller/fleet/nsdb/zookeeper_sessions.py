@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts._log import Signature
-from .. import ip
+from ...network import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

@@ -19,8 +19,9 @@ from .....module_utils._host.facts.links import Growth as LinkGrowth
 from .....module_utils._host.facts.probes import PING_HEADERS, FullSizePing, Path, Ping
 from .....module_utils._host.facts.topology import ZoneMember
 from .....module_utils._host.parsers._parsed import blank
-from .. import ip, listed
-from ..addresses import host_of, is_ipv4
+from ...network import ip
+from ...network.addresses import host_of, is_ipv4
+from .. import listed
 from ..entry import UNMEASURED, HostEntry, Lists, Measured, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet

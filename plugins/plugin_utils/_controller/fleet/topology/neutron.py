@@ -9,7 +9,7 @@ from itertools import chain
 from typing import Annotated, Any, Literal, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.topology import Neutron, NeutronObjects, NeutronPort
-from ...reachability import api_repairs
+from ...topology.explain import api_repairs
 from .. import listed
 from ..agent.bindings import tap_name
 from ..entry import Lists, about

@@ -8,10 +8,10 @@ from collections.abc import Callable, Mapping
 from typing import Any, cast
 
 from .....module_utils._host.facts.topology import NeutronObjects
-from ...reachability import api_repairs, security_groups
-from ...reachability.api_repairs import Request, Resource, rebuild, repair
-from ...reachability.remedies import associate_again, remedy, resend
-from ...simulation.topology import GroupRule, VirtualTopology
+from ...topology.explain import api_repairs, security_groups
+from ...topology.explain.api_repairs import Request, Resource, rebuild, repair
+from ...topology.explain.remedies import associate_again, remedy, resend
+from ...topology.index import GroupRule, VirtualTopology
 from .. import listed
 from ..agent.bindings import tap_name
 from ..index import Fleet

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal, TypedDict
 
-from ...reachability import audit, names
-from ...simulation import VirtualTopology
+from ...topology import audit
+from ...topology.explain import names
+from ...topology.index import VirtualTopology
 from ..entry import Lists, about
 from ..index import Fleet
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from .....module_utils._host.facts.topology import NeutronCopy
 from .....module_utils._host.parsers._parsed import blank
 from ...model import Vm
-from ...simulation.topology import NeutronPort, group_by, is_neutrons_own
+from ...topology.index import NeutronPort, group_by, is_neutrons_own
 from ..hosts import Host
 from ..index import index_hosts
 

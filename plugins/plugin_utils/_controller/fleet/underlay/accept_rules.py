@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
-from .. import ip
+from ...network import ip
 from ..index import Fleet
 from .packet_matches import Packet
 

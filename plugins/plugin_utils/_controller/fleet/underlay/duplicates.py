@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from sys import intern
 from typing import Annotated, NamedTuple, TypedDict
 
-from .. import ip
+from ...network import ip
 from ..entry import HostEntry, Lists, PairEntry, about
 from ..hosts import Host, OwnAddress
 from ..index import Fleet

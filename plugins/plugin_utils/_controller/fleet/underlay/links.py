@@ -11,7 +11,7 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.links import Growth as LinkGrowth
 from .....module_utils._host.facts.links import Link
 from .....module_utils._host.parsers._parsed import blank
-from ..addresses import host_of
+from ...network.addresses import host_of
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

@@ -11,7 +11,7 @@ from typing import Annotated, NamedTuple, TypedDict
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.parsers._parsed import blank
-from .. import ip
+from ...network import ip
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet

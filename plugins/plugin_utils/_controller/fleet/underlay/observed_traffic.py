@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping
 from sys import intern
 
 from .....module_utils._host.facts.links import Growth as LinkGrowth
-from ..addresses import host_of
+from ...network.addresses import host_of
 from ..agent import agents
 from ..entry import UNMEASURED, Measured
 from ..hosts import Host

@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from .....module_utils._host.parsers._packet_filter import Match, Rule
-from .. import ip
+from ...network import ip
 from .three_valued import all_of, any_of, negate
 
 CONCATENATION = " . "  # joins the fields and the values of an nftables match on several fields at once

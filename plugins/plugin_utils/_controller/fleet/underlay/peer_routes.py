@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated, NamedTuple
 
 from .....module_utils._host.facts.routes import Route
-from .. import ip
+from ...network import ip
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..overlay.tunnels import Endpoint

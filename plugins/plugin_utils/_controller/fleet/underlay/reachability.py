@@ -11,8 +11,8 @@ from typing import Annotated, TypedDict
 from .....module_utils._host.facts.probes import PING_HEADERS
 from .....module_utils._host.facts.server_pings import ServerPing
 from .....module_utils._host.parsers._parsed import blank
-from .. import ip
-from ..addresses import host_of
+from ...network import ip
+from ...network.addresses import host_of
 from ..entry import Lists, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from .....module_utils._host.facts.routes import Route
 from .....module_utils._host.facts.routing_rules import RoutingRule
-from .. import ip
+from ...network import ip
 from ..hosts import Host
 from .three_valued import all_of, negate
 

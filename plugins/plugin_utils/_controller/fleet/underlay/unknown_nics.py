@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from .....module_utils._host.facts.neighbours import Neighbour
-from ..addresses import is_everywhere
+from ...network.addresses import is_everywhere
 from ..hosts import is_shared
 from ..index import Fleet
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Annotated, TypedDict
 
-from ..addresses import TERMINAL_LINKS
+from ...network.addresses import TERMINAL_LINKS
 from ..agent.bound_interfaces import Purposes, leads_off_host
 from ..entry import HostEntry, Lists, about
 from ..hosts import Host

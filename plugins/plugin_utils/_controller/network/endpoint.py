@@ -1,0 +1,46 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One end of a connection: a VM, the outside, another address, or a service of MidoNet itself."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from .packet import METADATA_ADDRESS
+
+# Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
+_ANY_OUTSIDE = "192.0.2.200"
+
+EndpointKind = Literal["vm", "outside", "address", "dhcp", "metadata"]
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """One end of a connection.
+
+    kind     vm; outside; address: whatever has it, such as a VIP or a router; dhcp; metadata
+    address  a VM's fixed address
+    dialled  the address by which the VM was named, which others then send to; None: the one that suits the sender
+    """
+
+    kind: EndpointKind
+    label: str
+    address: str | None = None
+    port: str | None = None
+    mac: str | None = None
+    dialled: str | None = None
+
+
+DHCP = Endpoint("dhcp", "DHCP")
+METADATA = Endpoint("metadata", "the metadata service", METADATA_ADDRESS)
+
+
+def outside(ip: str | None = None) -> Endpoint:
+    """A host beyond the uplinks."""
+    return Endpoint("outside", ip or "the outside", ip or _ANY_OUTSIDE)
+
+
+def address(ip: str) -> Endpoint:
+    """A destination that is no VM and may be inside the cloud: a VIP, a router, an address behind an extra route."""
+    return Endpoint("address", ip, ip)

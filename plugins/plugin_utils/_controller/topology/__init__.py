@@ -1,0 +1,13 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The virtual topology, and what it does with packets. PRIVATE to the collection: may change without notice.
+
+Each part imports only those above it:
+
+index         the API's listings, by ID
+links         which devices, uplinks, subnets and floating IPs belong together
+simulation    what MidoNet does with one packet
+explain       names for its objects, explanations of drops, and the commands that fix them
+audit         Neutron's intent compared with MidoNet's objects, for the whole cloud
+reachability  round trips between two endpoints, and the object that decides them
+"""

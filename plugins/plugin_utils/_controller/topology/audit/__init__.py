@@ -1,0 +1,54 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What Neutron asked for against what MidoNet made of it, and what leads nowhere. Whatever was not read is passed over.
+
+problems(topology) covers the whole cloud. A tenant's own choice is at most a note.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import Any
+
+from ...network.prefixes import MalformedAddress
+from ..index import NotSimulated, VirtualTopology
+from . import groups, networks, routers
+from .cloud import Cloud, Kind, Problem
+
+__all__ = ["Kind", "Problem", "problems"]
+
+
+def problems(topology: VirtualTopology) -> list[Problem]:
+    """All problems, in a stable order."""
+    cloud = Cloud(topology)
+    neutron = topology.neutron
+    devices = [*topology.bridges, *topology.routers]
+    associated = [floating for floating in neutron["floating_ips"] or () if floating["port"]]
+    inspections: list[tuple[Callable[[Cloud, Any], Iterable[Problem]], Iterable[Any] | None]] = [
+        (groups.missing_chains, [devices]),
+        (groups.missing_rules, topology.group_ports),
+        (groups.foreign_rules, topology.group_ports),
+        (groups.missing_members, groups.remote_groups(topology)),
+        (groups.port_filters, cloud.running),
+        (groups.fixed_port_rules, cloud.running),
+        (networks.disabled, topology.bridges.values()),
+        (networks.dhcp, neutron["subnets"]),
+        (networks.dhcp_dead_ends, topology.bridges),
+        (networks.address_entries, cloud.running),
+        (routers.disabled, topology.routers.values()),
+        (routers.disabled_firewall, topology.routers.values()),
+        (routers.interfaces, topology.neutron_ports.values()),
+        (routers.gateway, neutron["routers"]),
+        (routers.extra_routes, neutron["routers"]),
+        (routers.floating_ip, associated),
+        (routers.dead_ends, topology.routers),
+        (routers.empty_pools, topology.routers.values()),
+    ]
+    found: list[Problem] = []
+    for inspect, subjects in inspections:
+        for subject in subjects or ():
+            with suppress(NotSimulated, MalformedAddress):
+                for problem in inspect(cloud, subject):
+                    found.append(problem)  # noqa: PERF402  # one by one, to keep those before an unread list
+    return found

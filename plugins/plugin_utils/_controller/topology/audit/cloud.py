@@ -1,0 +1,149 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A problem, and the VMs behind each object."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from functools import cached_property
+
+from ...network.prefixes import contains
+from ..explain.drops import Decision
+from ..explain.names import Named
+from ..index import NeutronPort, Port, VirtualTopology, group_by, is_active, is_neutrons_own, may_use
+from ..links import subnet_of
+
+
+class Kind(Enum):
+    MISSING_CHAIN = "missing_chain"
+    NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
+    TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
+    DISABLED = "disabled"
+    DEAD_END = "dead_end"
+    CHOICE = "choice"  # a tenant's
+
+
+@dataclass(frozen=True)
+class Problem:
+    """Something that is wrong with one object.
+
+    text       a clause that names the object
+    fix        whole sentences, with commands in backticks
+    vms        UUIDs of the ports of the running VMs that it hurts
+    place      UUID of the device at which packets meet it; empty: any
+    prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
+    cli_query  the words with which midonet-cli shows it; empty if it cannot
+    """
+
+    kind: Kind
+    subject: Named
+    text: str
+    fix: str
+    vms: Sequence[str]
+    place: str = ""
+    prefixes: Sequence[str | None] = ()
+    cli_query: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
+        """From the explanation of a drop. otherwise: its kind unless it is a fault."""
+        kind = Kind.NOT_MADE if decision.is_fault else otherwise
+        return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query)
+
+
+class Cloud:
+    """The topology, with the running VMs on it."""
+
+    def __init__(self, topology: VirtualTopology) -> None:
+        self.topology = topology
+        self.running = [port for port in topology.ports.values() if self._has_running_vm(port)]
+        self._running_ids = {port["id"] for port in self.running}
+        self._on_bridge = group_by(self.running, lambda port: port["device"])
+        self.gateway_ports = {router["id"]: router["gateway_port"] for router in topology.neutron["routers"] or ()}
+        self.static_nat: dict[str, set[tuple[str, str | None, str]]] = {}  # by router; a cache
+
+    def _has_running_vm(self, port: Port) -> bool:
+        return port["kind"] == "bridge" and is_active(port) and not is_neutrons_own(self.topology.neutron_ports.get(port["id"]))
+
+    def among(self, port_ids: Iterable[str | None]) -> list[str]:
+        """Those of these ports that have a running VM."""
+        return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
+
+    def on(self, bridge: str | None) -> list[str]:
+        return [port["id"] for port in self._on_bridge.get(bridge or "", ())]
+
+    def behind(self, device: str) -> list[str]:
+        """The VMs whose way out leads through a bridge or router. Behind an external network lie the routers that have a gateway on it."""
+        reached = {device: None}
+        pending = [device]
+        while pending:
+            inner = [further for further in self._inner_devices(pending.pop()) if further not in reached]
+            reached.update(dict.fromkeys(inner))
+            pending += inner
+        return [vm for bridge in reached for vm in self.on(bridge)]
+
+    def _inner_devices(self, device: str) -> list[str]:
+        """The linked devices that lie further from the outside."""
+        inner = []
+        for port in self.topology.ports_of(device):
+            peer = self.topology.peer(port)
+            if peer is None:
+                continue
+            is_their_gateway = port["id"] == self.gateway_ports.get(str(peer["device"]))
+            is_own_network = peer["kind"] == "bridge" and peer["id"] != self.gateway_ports.get(device)
+            if is_their_gateway or is_own_network:
+                inner.append(str(peer["device"]))
+        return inner
+
+    def upstream_address(self, gateway: Port) -> str | None:
+        """The next hop of a router's default route: the gateway of the external subnet that its port is in."""
+        peer = self.topology.peer(gateway)
+        subnet = subnet_of(self.topology, peer["device"], gateway["address"]) if peer else None
+        return subnet["gateway"] if subnet else None
+
+    def using_snat(self, router: str) -> list[str]:
+        """The VMs behind a router that have no floating IP."""
+        return [vm for vm in self.behind(router) if vm not in self._with_floating_ip]
+
+    @cached_property
+    def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
+        """By network and prefix, of Neutron's subnets with DHCP."""
+        subnets = self.topology.neutron["subnets"] or ()
+        return {(subnet["network"], subnet["prefix"]): subnet["gateway"] for subnet in subnets if subnet["dhcp"] is not False}
+
+    @cached_property
+    def _with_floating_ip(self) -> set[str | None]:
+        return {floating["port"] for floating in self.topology.neutron["floating_ips"] or ()}
+
+    def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
+        """Neutron's ports of the running VMs in a subnet."""
+        ports = filter(None, map(self.topology.neutron_ports.get, self.on(bridge)))
+        return [port for port in ports if any(contains(str(prefix), address) for address in port["addresses"] or ())]
+
+    @cached_property
+    def _neutron_ports_on(self) -> dict[str, list[NeutronPort]]:
+        return group_by(self.topology.neutron_ports.values(), lambda port: port["network"])
+
+    def neutron_ports_on(self, bridge: str | None) -> list[NeutronPort]:
+        return self._neutron_ports_on.get(bridge or "", [])
+
+    def why_nobody_answers(self, bridge: str, address: str) -> str:
+        """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it."""
+        if any(port["address"] == address for port in self.topology.router_ports_on(bridge)):
+            return ""
+        bound = {port["id"] for port in self.topology.ports_of(bridge) if is_active(port)}
+        # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
+        if not bound or not bound <= self.topology.neutron_ports.keys():
+            return ""
+        holders = [port for port in self.neutron_ports_on(bridge) if may_use(port, address)]
+        if not holders:
+            return "which no port has"
+        if any(port["id"] in bound or self._is_linked(port["id"]) for port in holders):
+            return ""
+        return f"whose port {holders[0]['name'] or holders[0]['id']} is not active"
+
+    def _is_linked(self, port_id: str) -> bool:
+        port = self.topology.ports.get(port_id)
+        return bool(port and port["peer"])

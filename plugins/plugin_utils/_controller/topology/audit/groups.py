@@ -1,0 +1,210 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Security groups and the filters of ports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Literal
+
+from ..explain import api_repairs, drops, names, security_groups
+from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
+from ..explain.names import Named
+from ..explain.remedies import midonet_cli, remedy, resend, rules_query
+from ..index import Port, VirtualTopology
+from ..links import floating_ips
+from .cloud import Cloud, Kind, Problem
+
+_DIRECTIONS = ("ingress", "egress")
+_FILTERS: Sequence[tuple[str, Literal["in_filter", "out_filter"]]] = (("ingress", "out_filter"), ("egress", "in_filter"))
+
+
+def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
+    """One problem for each chain that is gone, with all devices that it keeps agents from loading."""
+    topology = cloud.topology
+    devices_by_chain: dict[str, list[str]] = {}
+    for device in devices:
+        for chain in topology.missing_chains(device):
+            devices_by_chain.setdefault(chain, []).append(device)
+    for chain, needing in devices_by_chain.items():
+        subject, fix = lost_chain(topology, chain, needing[0])
+        listed = names.listing(names.device(topology, device) for device in needing)
+        text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
+        vms = [vm for device in needing for vm in cloud.behind(device)]
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms, cli_query=_jumps_query(topology, chain))
+
+
+def _jumps_query(topology: VirtualTopology, missing: str) -> Sequence[str]:
+    """Lists the rules of a chain that jumps to the missing one."""
+    return next(map(rules_query, _chains_that_jump_to(topology, missing)), ())
+
+
+def _chains_that_jump_to(topology: VirtualTopology, chain: str) -> list[str | None]:
+    return [rule["chain"] for rule in topology.facts["rules"] or () if rule["jump_chain"] == chain]
+
+
+def lost_chain(topology: VirtualTopology, chain: str, device: str) -> tuple[Named, str]:
+    """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one."""
+    in_use = [group for port in topology.ports_of(device) for group in security_groups.groups_of(topology, port["id"])]
+    for group in dict.fromkeys(in_use):
+        lacking = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
+        if lacking:
+            return names.group(topology, group), f"Do not restart any agent yet. {_restore_chain(topology, chain, group, lacking)}"
+    fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
+    return names.device(topology, device), fix
+
+
+def _restore_chain(topology: VirtualTopology, chain: str, group: str, lacking: Sequence[str]) -> str:
+    """Only the jumps to a missing chain tell whose it was: those of a port of the group, in the same direction."""
+    ports = filter(None, (topology.ports.get(port["id"]) for port in topology.group_ports[group]))
+    filters = [(direction, str(port[key])) for port in ports for direction, key in _FILTERS if direction in lacking]
+    jumping = _chains_that_jump_to(topology, chain)
+    direction = next((direction for direction, port_filter in filters if port_filter in jumping), None)
+    if direction is None or not _is_only_group_without(topology, group, direction):
+        return "Move the group's ports to a new group with the same rules, which interrupts their connections."
+    requests = [api_repairs.create_chain(chain, f"OS_SG_{group}_{direction.upper()}")]
+    for rule in security_groups.rules_of(topology, group):
+        if rule["direction"] == direction:
+            requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule["id"])
+    return rebuild(topology, "Create the chain again, delete what MidoNet has left of its rules, and copy them from Neutron.", requests)
+
+
+def _is_only_group_without(topology: VirtualTopology, group: str, direction: str) -> bool:
+    return all(_chain_of(topology, other, direction) for other in topology.group_ports if other != group)
+
+
+def _chain_of(topology: VirtualTopology, group: str, direction: str | None) -> str | None:
+    return topology.chain_for(f"OS_SG_{str(direction).upper()}", group)
+
+
+def _members(cloud: Cloud, group: str) -> list[str]:
+    return cloud.among(port["id"] for port in cloud.topology.group_ports[group])
+
+
+def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
+    """MidoNet's rule has the ID of Neutron's."""
+    topology = cloud.topology
+    for rule in security_groups.rules_of(topology, group):
+        chain = _chain_of(topology, group, rule["direction"])
+        if not topology.has_rules_of(chain) or any(made["id"] == rule["id"] for made in topology.rules(str(chain))):
+            continue
+        wanted = security_groups.describe(topology, rule)
+        text = f"MidoNet lacks Neutron's rule {rule['id']} of {names.group(topology, group)} ({wanted})"
+        subject = Named("security group rule", rule["id"], rule["id"])
+        fix = restore_rule(topology, rule["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
+
+
+def restore_rule(topology: VirtualTopology, rule: str) -> str:
+    """Recreating it in Neutron instead would change its ID, and make it the administrator's."""
+    requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
+    return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
+
+
+def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
+    """A rule with ports has a twin for later fragments, under another ID."""
+    topology = cloud.topology
+    # Groups without a single rule among them are more likely a bad listing than a reason to delete every rule.
+    if not topology.neutron["security_group_rules"]:
+        return
+    wanted = {rule["id"] for rule in security_groups.rules_of(topology, group)}
+    for chain in filter(topology.has_rules_of, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
+        for rule in topology.rules(str(chain)):
+            if rule["id"] in wanted or rule["fragments"] == "nonheader":
+                continue
+            kind = Kind.TOO_OPEN if rule["type"] == "accept" else Kind.NOT_MADE
+            subject = names.group(topology, group)
+            text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule['type']} {names.conditions(topology, rule)}"
+            command = midonet_cli(("chain", chain, "delete", "rule", rule["id"]))
+            fix = remedy("Unless it was added on purpose, delete it: `{}` on an API host.", command)
+            yield Problem(kind, subject, text, fix, _members(cloud, group), cli_query=rules_query(chain))
+
+
+def remote_groups(topology: VirtualTopology) -> list[str]:
+    """The groups whose members some rule admits."""
+    referred = (rule["remote_group"] for rule in topology.neutron["security_group_rules"] or ())
+    return [group for group in dict.fromkeys(referred) if group and group in topology.group_ports]
+
+
+def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
+    topology = cloud.topology
+    addresses = topology.addresses_in(group)
+    absent = {
+        address: port["id"]
+        for port in topology.group_ports[group]
+        for address in port["addresses"] or ()
+        if "." in address and address not in addresses and cloud.among([port["id"]])
+    }
+    if not absent:
+        return
+    subject = names.group(topology, group)
+    text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
+    additions = [("ip-address-group", group, "add", "ip", "address", address) for address in absent]
+    fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
+    vms = list(dict.fromkeys(absent.values()))
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=("ip-address-group", group, "list", "ip"))
+
+
+def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Both filters of a VM's port must jump to each of its groups."""
+    topology = cloud.topology
+    if not _has_groups(topology, port["id"]):
+        return
+    subject = names.port(topology, port["id"])
+    for direction, key in _FILTERS:
+        chain = port[key]
+        if chain is None:
+            text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
+            yield Problem(Kind.TOO_OPEN, subject, text, _restore_filter(topology, port, direction), [port["id"]])
+            continue
+        targets = {rule["jump_chain"] for rule in topology.rules(chain)}
+        for group in security_groups.groups_of(topology, port["id"]):
+            group_chain = _chain_of(topology, group, direction)
+            if group_chain and group_chain not in targets:
+                text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
+                yield Problem(Kind.NOT_MADE, subject, text, resend("port", [port["id"]]), [port["id"]], cli_query=rules_query(chain))
+
+
+def _restore_filter(topology: VirtualTopology, port: Port, direction: str) -> str:
+    """MidoNet refuses updates of a Neutron port without its filters."""
+    role, option = ("OS_PORT_OUTBOUND", "outfilter") if direction == "ingress" else ("OS_PORT_INBOUND", "infilter")
+    chain = topology.chain_for(role, port["id"])
+    if chain:
+        command = midonet_cli(("port", port["id"], "set", option, chain))
+        return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
+    requests = api_repairs.recreate_port(port["id"], [floating["id"] for floating in floating_ips(topology, port["id"])])
+    requests.append(api_repairs.bind(port["id"], str(port["host_id"]), str(port["interface"])))
+    return rebuild(topology, "Delete the port in MidoNet and copy it from Neutron again, which briefly interrupts its traffic.", requests)
+
+
+def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last."""
+    topology = cloud.topology
+    if not _has_groups(topology, port["id"]):
+        return
+    for chain in filter(None, (port["out_filter"], port["in_filter"])):
+        if topology.chain_owner(chain)[1] != port["id"]:
+            continue
+        lost = lost_reply_rule(topology, port["id"], chain)
+        if lost:
+            yield lost
+        if not any(drops.is_default_deny(topology, rule) for rule in topology.rules(chain)):
+            yield _lost_port_rule(topology, port["id"], chain, Kind.TOO_OPEN, "drops what no security group allows")
+
+
+def _has_groups(topology: VirtualTopology, port_id: str) -> bool:
+    return bool(security_groups.groups_of(topology, port_id)) and topology.neutron_ports[port_id]["port_security"] is not False
+
+
+def lost_reply_rule(topology: VirtualTopology, port_id: str, chain: str) -> Problem | None:
+    """The problem of a Neutron port's filter that does not accept replies. Raises NotSimulated if the chain was not read."""
+    if any(rule["type"] == "accept" and rule["return_flow"] for rule in topology.rules(chain)):
+        return None
+    return _lost_port_rule(topology, port_id, chain, Kind.NOT_MADE, "accepts replies")
+
+
+def _lost_port_rule(topology: VirtualTopology, port_id: str, chain: str, kind: Kind, purpose: str) -> Problem:
+    subject = names.port(topology, port_id)
+    direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
+    text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
+    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain))

@@ -1,0 +1,228 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Networks: their state, DHCP and tables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, METADATA_ADDRESS, Packet
+from ...network.prefixes import contains, is_ipv4, network
+from ..explain import api_repairs, drops, names
+from ..explain.api_repairs import Request, rebuild, repair
+from ..explain.names import Named
+from ..explain.remedies import midonet_cli, remedy, resend, route_addition
+from ..index import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, VirtualTopology, is_neutrons_own
+from ..links import subnet_of
+from ..simulation import Fate, Reason, simulate
+from ..simulation.dhcp import settings_for
+from .cloud import Cloud, Kind, Problem
+
+_DHCP_CLIENTS = ("0.0.0.0/32",)  # the source of a request
+
+
+def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
+    if bridge["admin_up"] is False:
+        yield Problem.of(drops.disabled_device(cloud.topology, bridge["id"]), cloud.behind(bridge["id"]), Kind.DISABLED)
+
+
+def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
+    """Each running VM of a subnet with DHCP must get its own address from the agent."""
+    bridge = str(wanted["network"])
+    if not is_ipv4(wanted["prefix"]) or bridge not in cloud.topology.bridges:
+        return
+    subject = Named("subnet", wanted["id"], wanted["name"] or str(wanted["prefix"]))
+    vms = cloud.in_subnet(bridge, wanted["prefix"])
+    if wanted["dhcp"] is False:
+        yield _dhcp_off(cloud, subject, wanted, vms)
+        return
+    if cloud.topology.ipv6_subnets(bridge):
+        yield Problem.of(drops.dhcp_beside_ipv6(cloud.topology, bridge), _ids(vms))
+        return
+    made = [subnet for subnet in cloud.topology.subnets(bridge) if network(str(subnet["network"])) == network(str(wanted["prefix"]))]
+    if not made or made[0]["enabled"] is False:
+        text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
+        fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)
+        fix += after_subnet_update(cloud.topology, bridge, is_damaged=True)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+        return
+    if wanted["gateway"] and made[0]["gateway"] != wanted["gateway"]:
+        text = f"DHCP of {subject} announces the gateway {made[0]['gateway'] or 'none'} instead of {wanted['gateway']}"
+        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
+        prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0]["gateway"]]))  # VMs ask for it by ARP
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"))
+    yield from _missing_leases(cloud, subject, made[0], vms)
+
+
+def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
+    """MidoNet refuses updates of a subnet without DHCP settings. Its entries come with the ports, its metadata route with an update."""
+    ports = [port for port in cloud.neutron_ports_on(wanted["network"]) if not is_neutrons_own(port)]
+    in_subnet = [port for port in ports if any(contains(str(wanted["prefix"]), address) for address in port["addresses"] or ())]
+    requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted["id"]), api_repairs.update(api_repairs.SUBNETS, wanted["id"])]
+    requests += [api_repairs.update(api_repairs.PORTS, port["id"]) for port in in_subnet]
+    return rebuild(cloud.topology, "Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
+
+
+def after_subnet_update(topology: VirtualTopology, bridge: str, is_damaged: bool = False) -> str:
+    """The end of a fix that updates a subnet, at which MidoNet deletes routes of the network's load balancers; empty without any.
+
+    is_damaged  its DHCP settings were changed in MidoNet, which exposes the default routes too
+    """
+    additions = []
+    for port in topology.router_ports_on(bridge):
+        balancer = str(port["device"])
+        if names.device(topology, balancer).kind != "load balancer":
+            continue
+        additions.append(route_addition(balancer, str(port["network"]), port["id"]))
+        subnet = subnet_of(topology, bridge, port["address"])
+        if is_damaged and subnet and subnet["gateway"]:
+            additions.append(route_addition(balancer, "0.0.0.0/0", port["id"], subnet["gateway"]))
+    if not additions:
+        return ""
+    return remedy(" This deletes routes of the network's load balancers, so add them again: `{}` on an API host.", midonet_cli(*additions))
+
+
+def restore_leases(topology: VirtualTopology, port_ids: Sequence[str]) -> str:
+    """The fix for ports whose DHCP entries are missing or wrong. Sending a port again adds its entries, and leaves wrong ones in place."""
+    ports = list(filter(None, map(topology.neutron_ports.get, port_ids)))
+    if not ports:
+        return "Correct the DHCP entry of its MAC address."
+    deletions = [request for port in ports for request in _wrong_lease_deletions(topology, port)]
+    if not deletions:
+        return resend("port", _ids(ports))
+    updates = [api_repairs.update(api_repairs.PORTS, port["id"]) for port in ports]
+    return repair("Delete the wrong DHCP entry, and copy the port from Neutron again.", [*deletions, *updates])
+
+
+def _wrong_lease_deletions(topology: VirtualTopology, port: NeutronPort) -> Iterator[Request]:
+    for lease in topology.facts["leases"] or ():
+        is_for_port = (lease["bridge"], lease["mac"]) == (port["network"], port["mac"])
+        if is_for_port and lease["address"] not in (port["addresses"] or ()):
+            yield Request("DELETE", f"bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts/{lease['mac']}")
+
+
+def _ids(ports: list[NeutronPort]) -> list[str]:
+    return [port["id"] for port in ports]
+
+
+def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[NeutronPort]) -> Problem:
+    """Many subnets never have DHCP. One whose VMs still have a DHCP port beside them had it until lately."""
+    bridge = str(wanted["network"])
+    neighbours = cloud.neutron_ports_on(bridge)
+    dhcp_addresses = [address for port in neighbours if port["kind"] == "network:dhcp" for address in port["addresses"] or ()]
+    had_dhcp = any(contains(str(wanted["prefix"]), address) for address in dhcp_addresses)
+    text = f"DHCP is disabled on {subject}, so its VMs get no address"
+    fix = remedy("Unless they are configured by other means, run `openstack subnet set --dhcp {}`.", subject.id)
+    fix += after_subnet_update(cloud.topology, bridge)
+    return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
+
+
+def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[NeutronPort]) -> Iterator[Problem]:
+    leases = cloud.topology.leases(subnet)
+    offered = {mac: lease["address"] for mac, lease in leases.items()}
+    lacking = [port for port in vms if offered.get(str(port["mac"])) not in (port["addresses"] or ())]
+    if lacking:
+        listed = names.listing(names.port(cloud.topology, port["id"]) for port in lacking)
+        text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
+        fix = restore_leases(cloud.topology, _ids(lacking))
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(lacking), str(subnet["bridge"]), _DHCP_CLIENTS)
+
+
+def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
+    """The next hops that DHCP gives running VMs must exist. A subnet without a router is a tenant's choice."""
+    for subnet in cloud.topology.subnets(bridge):
+        if subnet["enabled"] is False:
+            continue
+        for (destination, next_hop), vms in _announced_routes(cloud, subnet).items():
+            if next_hop == "0.0.0.0" or _is_wrong_gateway(cloud, subnet, next_hop):
+                continue
+            why = cloud.why_nobody_answers(bridge, next_hop)
+            if why:
+                yield _dead_route(cloud, subnet, destination, f"{next_hop}, {why}", vms)
+
+
+def _is_wrong_gateway(cloud: Cloud, subnet: Subnet, next_hop: str) -> bool:
+    """Whether this is a subnet's gateway that differs from Neutron's, which dhcp() reports."""
+    wanted = cloud.wanted_gateways.get((subnet["bridge"], subnet["network"]))
+    return next_hop == subnet["gateway"] and wanted not in (None, next_hop)
+
+
+def _announced_routes(cloud: Cloud, subnet: Subnet) -> dict[tuple[str, str], list[str]]:
+    """(destination, next hop) → the VMs that get this route."""
+    leases = cloud.topology.leases(subnet)
+    routes: dict[tuple[str, str], list[str]] = {}
+    for port in cloud.in_subnet(subnet["bridge"], subnet["network"]):
+        if port["mac"] not in leases:
+            continue
+        settings = settings_for(subnet, leases[str(port["mac"])])
+        default = [("0.0.0.0/0", settings.router)] if settings.router else []
+        for route in settings.routes or default:
+            routes.setdefault(route, []).append(port["id"])
+    return routes
+
+
+def _dead_route(cloud: Cloud, subnet: Subnet, destination: str, next_hop: str, vms: list[str]) -> Problem:
+    bridge = str(subnet["bridge"])
+    subject = names.device(cloud.topology, bridge)
+    if destination == f"{METADATA_ADDRESS}/32":
+        text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
+        fix = remedy("Check Neutron's DHCP agent: `openstack network agent list --network {}`.", bridge)
+        return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+    if destination == "0.0.0.0/0" and not cloud.topology.router_ports_on(bridge):
+        text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
+        wanted = subnet_of(cloud.topology, bridge, subnet["gateway"])
+        fix = remedy("If it needs one, run `openstack router add subnet ROUTER {}`.", wanted["id"] if wanted else "SUBNET")
+        return Problem(Kind.CHOICE, subject, text, fix, vms, bridge, [destination])
+    text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
+    fix = remedy(
+        "Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {}`.", bridge
+    )
+    return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+
+
+def address_entries(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """A VM must be allowed to use its own address, and the bridge's tables must lead to it."""
+    neutron_port = cloud.topology.neutron_ports.get(port["id"])
+    if neutron_port is None or port["admin_up"] is False:
+        return
+    for address in filter(is_ipv4, neutron_port["addresses"] or ()):
+        yield from _wrong_entries(cloud, port, str(neutron_port["mac"]), address)
+        yield from _cannot_send(cloud, port, str(neutron_port["mac"]), address)
+
+
+def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
+    topology = cloud.topology
+    bridge = str(port["device"])
+    subject = names.port(topology, port["id"])
+    listed_mac = topology.mac_of_address(bridge, address)
+    if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
+        text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
+        purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
+        fix = repair(purpose, [Request("DELETE", f"bridges/{bridge}/arp_table/{address}_{str(listed_mac).replace(':', '-')}")])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
+    listed_port = topology.port_of_mac(bridge, mac)
+    if listed_port not in (None, port["id"]):
+        other = names.port(topology, str(listed_port))
+        text = f"the MAC table of {names.device(topology, bridge)} sends frames for {subject} ({mac}) to {other}"
+        fix = f"Check whether the VM on {other} uses or reflects {mac}."
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port["id"]], bridge, [address])
+
+
+def _is_shared(cloud: Cloud, bridge: str, address: str) -> bool:
+    return any(contains(prefix, address) for port in cloud.neutron_ports_on(bridge) for prefix in port["address_pairs"])
+
+
+def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[Problem]:
+    """Neutron's rules never drop a VM's own ARP, and its anti-spoofing never drops the VM's own address."""
+    topology = cloud.topology
+    # Addressed to the VM itself, the probes end right behind the inbound filters.
+    arp = Packet(mac, mac, address, address, ARP_REQUEST, ether_type=ARP)
+    ping = Packet(mac, mac, address, address, ICMP, ECHO_REQUEST)
+    for probe in (arp, ping):
+        ending = simulate(topology, port["id"], probe)[-1].endings[0]
+        if ending.fate is not Fate.DROPPED or ending.reason is not Reason.RULE or ending.rule is None:
+            continue
+        role, _owner = topology.chain_owner(ending.rule["chain"])
+        if probe is arp or role == "OS_PORT_ANTI_SPOOF":
+            yield Problem.of(drops.explain(topology, ending, ()), [port["id"]])
+            return

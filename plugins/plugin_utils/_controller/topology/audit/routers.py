@@ -1,0 +1,365 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Routers: their state, interfaces, gateways, routes and floating IPs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from .....module_utils._host.facts.topology import NeutronRouter
+from ...network.endpoint import outside
+from ...network.packet import METADATA_ADDRESS, TCP, Packet
+from ...network.prefixes import contains, is_ipv4, network
+from ..explain import api_repairs, drops, names
+from ..explain.api_repairs import rebuild
+from ..explain.names import Named
+from ..explain.remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
+from ..index import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
+from ..links import is_uplink, subnet_of
+from ..simulation import Fate, Reason, balancer, simulate
+from ..simulation.nat import is_static
+from ..simulation.router import is_plugged
+from .cloud import Cloud, Kind, Problem
+
+_ANYWHERE = "0.0.0.0/0"
+# Each probe runs through the rules of all floating IPs of its router, so probing them all would take quadratic time.
+_MOST_PROBED_RULES = 200
+_PROBE_PORTS = (49152, 443)
+_PROBE_MAC = "02:00:00:00:00:01"
+_NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
+_SNAT_PORTS = "1024-65535"  # the cluster's default
+
+
+def _has_uplinks(topology: VirtualTopology, router: str) -> bool:
+    """Such a router's state and routes are checked with its gateways."""
+    return any(map(is_uplink, topology.ports_of(router)))
+
+
+def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """The router, or one of its links."""
+    topology = cloud.topology
+    if router["admin_up"] is False and not _has_uplinks(topology, router["id"]):
+        yield Problem.of(drops.disabled_device(topology, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
+    for port in topology.ports_of(router["id"]):
+        peer = topology.peer(port)
+        down = [end for end in (peer, port) if peer and end and end["admin_up"] is False]
+        if peer and down:
+            is_gateway = peer["id"] == cloud.gateway_ports.get(router["id"])
+            cut_off = router["id"] if is_gateway else str(peer["device"])
+            yield Problem.of(drops.disabled_port(topology, down[0]["id"]), cloud.behind(cut_off), Kind.DISABLED)
+
+
+def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    topology = cloud.topology
+    for chain in topology.reachable_chains(router["out_filters"]):
+        if drops.is_disabled_firewall(topology, chain):
+            yield Problem.of(drops.disabled_firewall(topology, chain, router["id"]), cloud.behind(router["id"]), Kind.DISABLED)
+
+
+def _router_side(topology: VirtualTopology, neutron_port: str | None, router: str) -> Port | None:
+    """Neutron's ID is that of the port at the other end of the link."""
+    port = topology.ports.get(neutron_port or "")
+    peer = topology.peer(port) if port else None
+    return peer if peer and peer["device"] == router else None
+
+
+def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | None = None) -> bool:
+    fitting = [route for route in routes if route["type"] == "normal" and network(str(route["destination"])) == network(str(destination))]
+    return any(gateway in (None, route["gateway"]) for route in fitting)
+
+
+def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
+    """An interface on an uplink network has no bridge, and is checked with the gateways."""
+    topology = cloud.topology
+    router = str(wanted["device"])
+    addresses = list(filter(is_ipv4, wanted["addresses"] or ()))
+    if wanted["kind"] != "network:router_interface" or wanted["network"] not in topology.bridges or not addresses:
+        return
+    bridge = str(wanted["network"])
+    subject = names.device(topology, router)
+    interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
+    port = _router_side(topology, wanted["id"], router)
+    if port is None:
+        text = f"{interface} exists in Neutron, but is not linked in MidoNet"
+        prefixes = [subnet["prefix"] for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+        fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), "", prefixes, ("router", router, "list", "port"))
+    elif not _has_route(topology.routes(router), port["network"]):
+        text = f"{interface} has lost its route to {port['network']}"
+        fix = add_route(router, str(port["network"]), port["id"])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port["network"]], routes_query(router))
+
+
+def _relink(topology: VirtualTopology, wanted: NeutronPort, router: str) -> str:
+    """The fix for a link whose two ports still exist; empty if one is gone."""
+    unplugged = [port for port in topology.ports_of(router) if not is_plugged(port)]
+    loose = [port["id"] for port in unplugged if port["address"] in (wanted["addresses"] or ())]
+    if not loose or wanted["id"] not in topology.ports:
+        return ""
+    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted["id"], loose[0])
+
+
+def _restore_interface(topology: VirtualTopology, wanted: NeutronPort, address: str) -> str:
+    """Neutron is left alone: it refuses to remove an interface that floating IPs or routes need."""
+    subnet = subnet_of(topology, wanted["network"], address)
+    if subnet is None:
+        return _NO_COMMAND
+    requests = api_repairs.recreate(api_repairs.PORTS, wanted["id"])
+    requests.append(api_repairs.add_interface(str(wanted["device"]), wanted["id"], subnet["id"]))
+    purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
+    return rebuild(topology, purpose, requests)
+
+
+def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    topology = cloud.topology
+    router = wanted["id"]
+    if not wanted["gateway_port"] or router not in topology.routers:
+        return
+    port = _router_side(topology, wanted["gateway_port"], router)
+    problem = _gateway_problem(cloud, wanted, port)
+    if problem:
+        yield problem
+    elif port:
+        yield from _probe_outbound(cloud, router, port)
+
+
+def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
+    topology = cloud.topology
+    router = wanted["id"]
+    subject = names.device(topology, router)
+    neutron_port = topology.neutron_ports.get(str(wanted["gateway_port"]))
+    external = neutron_port["network"] if neutron_port else "NETWORK"
+
+    def lacks(what: str, fix: str, vms: list[str], query: Sequence[str]) -> Problem:
+        text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query)
+
+    if port is None:
+        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
+        return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
+    if not _has_route(topology.routes(router), _ANYWHERE):
+        upstream = cloud.upstream_address(port)
+        fix = add_route(router, _ANYWHERE, port["id"], upstream) if upstream else "Add a default route via the external subnet's gateway."
+        return lacks("no default route", fix, cloud.behind(router), routes_query(router))
+    if wanted["snat"] is False:
+        text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
+        command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
+        fix = remedy("Unless these are routed outside, run `{}`.", command)
+        return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
+    lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted["snat"] else None
+    if lost is None:
+        return None
+    fix = _restore_snat(topology, topology.routers[router], port)
+    return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else ())
+
+
+def _restore_gateway(topology: VirtualTopology, router: str, port: NeutronPort) -> str:
+    """Neutron is left alone: a new gateway would have another port, which the router's NAT rules do not match."""
+    purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
+    return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port["id"]))
+
+
+def _restore_snat(topology: VirtualTopology, router: Router, port: Port) -> str:
+    """Switching SNAT off and on in Neutron fails on the rules that are left, so the missing ones are added to the router's own chains."""
+    address = port["address"]
+    translate = ("type", "snat", "action", "accept", "target", f"{address}:{_SNAT_PORTS}")
+    additions = []
+    outbound = _rules(topology, router["out_filters"])
+    if chain := topology.chain_for("OS_POST_ROUTING", router["id"]):
+        has_hairpin = any(rule["destination_rewritten"] and rule["targets"] == [address] for rule in outbound)
+        if topology.chain_for("OS_SKIP_SNAT", router["id"]) and not has_hairpin:
+            additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", *translate))
+        if not _has_snat(outbound, port):
+            additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port["id"], *translate))
+    chain = topology.chain_for("OS_PRE_ROUTING", router["id"])
+    if chain and not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
+        additions.append(_add_rule(topology, chain, "dst", f"{address}/32", "type", "rev_snat", "action", "accept"))
+    if not additions:
+        return _NO_COMMAND
+    return remedy(
+        "Add what is missing: `{}` on an API host. Neutron will not remove these rules, so do not switch this router's SNAT off and on.",
+        midonet_cli(*additions),
+    )
+
+
+def _add_rule(topology: VirtualTopology, chain: str, *fields: str) -> tuple[object, ...]:
+    """The words that add a NAT rule behind those of floating IPs, and in front of the drop of what is not translated."""
+    rules = topology.rules(chain)
+    position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
+    return ("chain", chain, "add", "rule", *fields, "pos", position)
+
+
+class _LostRule(NamedTuple):
+    words: str
+    filters: Sequence[str]  # the router's chains in which it was sought; its own comes last
+
+
+def _lost_snat_rule(topology: VirtualTopology, router: Router, port: Port) -> _LostRule | None:
+    address = port["address"]
+    if not _has_snat(_rules(topology, router["out_filters"]), port):
+        return _LostRule(f"no SNAT rule for {address}", router["out_filters"])
+    if not _has_reverse_snat(_rules(topology, router["in_filters"]), port):
+        return _LostRule(f"no rule that translates replies to {address} back", router["in_filters"])
+    return None
+
+
+def _has_snat(rules: Sequence[Rule], port: Port) -> bool:
+    return any(rule["type"] == "snat" and rule["targets"] == [port["address"]] and port["id"] in rule["out_ports"] for rule in rules)
+
+
+def _has_reverse_snat(rules: Sequence[Rule], port: Port) -> bool:
+    return any(rule["type"] == "rev_snat" and rule["destination"] == f"{port['address']}/32" for rule in rules)
+
+
+def _rules(topology: VirtualTopology, filters: Sequence[str]) -> list[Rule]:
+    return [rule for chain in topology.reachable_chains(filters) for rule in topology.rules(chain)]
+
+
+def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
+    router = wanted["id"]
+    for route in wanted["routes"]:
+        if is_ipv4(route["destination"]) and not _has_route(cloud.topology.routes(router), route["destination"], route["gateway"]):
+            subject = names.device(cloud.topology, router)
+            option = Command.of("--route", f"destination={route['destination']},gateway={route['gateway']}", router)
+            text = f"the route of {subject} to {route['destination']} via {route['gateway']} exists in Neutron, but not in MidoNet"
+            fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route["destination"]], routes_query(router))
+
+
+def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
+    topology = cloud.topology
+    router = str(floating["router"])
+    address = str(floating["address"])
+    if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating["fixed_address"]):
+        return
+    subject = Named("floating IP", floating["id"], address)
+    vms = cloud.among([floating["port"]])
+    about = f"{subject} of {names.port(topology, str(floating['port']))}"
+    lack = _floating_lack(cloud, floating)
+    if lack:
+        fix = associate_again(subject.id, floating["port"], floating["fixed_address"])
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, "", [address, floating["fixed_address"]])
+    elif not _is_attached(topology, router, str(floating["fixed_address"])):
+        text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating['fixed_address']}"
+        fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
+    else:
+        yield from _probe_inbound(cloud, floating)
+
+
+def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> str:
+    topology = cloud.topology
+    router = str(floating["router"])
+    address = str(floating["address"])
+    fixed = str(floating["fixed_address"])
+    translations = _static_nat(cloud, router)
+    if ("dnat", f"{address}/32", fixed) not in translations:
+        return f"has no DNAT rule to {fixed} on {names.device(topology, router)}, so nothing from outside arrives"
+    if ("snat", f"{fixed}/32", address) not in translations:
+        return f"has no SNAT rule on {names.device(topology, router)}, so replies leave with another address"
+    port = _floating_port(cloud, floating)
+    upstream = topology.peer(port) if port else None
+    if port and upstream and upstream["kind"] == "bridge" and topology.mac_of_address(str(upstream["device"]), address) != port["mac"]:
+        return f"has no ARP entry for its router on {names.device(topology, str(upstream['device']))}, so nothing from outside arrives"
+    return ""
+
+
+def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str]]:
+    """(type, matched network, target) of a router's static NAT rules."""
+    if router not in cloud.static_nat:
+        rules = [rule for rule in _rules(cloud.topology, cloud.topology.filters_of(router)) if is_static(rule) and rule["targets"]]
+        cloud.static_nat[router] = {(rule["type"], _translated(rule), rule["targets"][0]) for rule in rules}
+    return cloud.static_nat[router]
+
+
+def _translated(rule: Rule) -> str | None:
+    return rule["destination"] if rule["type"] == "dnat" else rule["source"]
+
+
+def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
+    """The router's port on the floating IP's network: an interface whose subnet holds the address, or else its gateway."""
+    router = str(floating["router"])
+    gateway_port = _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
+    linked = [port for port in (gateway_port, *cloud.topology.ports_of(router)) if port and port["peer"] and port["network"]]
+    return next((port for port in linked if contains(str(port["network"]), str(floating["address"]))), gateway_port)
+
+
+def _is_attached(topology: VirtualTopology, router: str, address: str) -> bool:
+    """Whether a router has a way to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
+    networks = [port["network"] for port in topology.ports_of(router)]
+    networks += [route["destination"] for route in topology.routes(router) if route["destination"] != _ANYWHERE]
+    return any(contains(str(prefix), address) for prefix in filter(None, networks))
+
+
+def _probe_inbound(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
+    router = str(floating["router"])
+    port = _floating_port(cloud, floating)
+    if port is None or len(_static_nat(cloud, router)) > _MOST_PROBED_RULES:
+        return
+    packet = Packet(_PROBE_MAC, str(port["mac"]), str(outside().address), str(floating["address"]), TCP, *_PROBE_PORTS)
+    for decision in _foreign_drops(cloud.topology, port, packet):
+        yield Problem.of(decision, cloud.among([floating["port"]]))
+
+
+def _probe_outbound(cloud: Cloud, router: str, gateway_port: Port) -> Iterator[Problem]:
+    topology = cloud.topology
+    for port in topology.ports_of(router):
+        peer = topology.peer(port)
+        vms = cloud.in_subnet(peer["device"], port["network"]) if peer and port != gateway_port else []
+        if not vms:
+            continue
+        source, *_others = (address for address in vms[0]["addresses"] or () if contains(str(port["network"]), address))
+        packet = Packet(_PROBE_MAC, str(port["mac"]), source, str(outside().address), TCP, *_PROBE_PORTS)
+        for decision in _foreign_drops(topology, port, packet):
+            yield Problem.of(decision, [vm["id"] for vm in vms])
+
+
+def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Iterator[drops.Decision]:
+    """The rule with which a router drops a probe, unless it is a firewall's. This finds what no comparison above looks for."""
+    outcome = simulate(topology, port["id"], packet)[-1]
+    ending = outcome.endings[0]
+    if ending.fate is Fate.DROPPED and ending.reason is Reason.RULE and ending.rule and ending.device == port["device"]:
+        role, _owner = topology.chain_owner(ending.rule["chain"])
+        if ending.rule["chain"] in topology.chain_names and not role.startswith("OS_FW_"):
+            yield drops.explain(topology, ending, outcome.steps)
+
+
+def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
+    """Routes whose next hop does not exist. A black hole is meant to be one."""
+    topology = cloud.topology
+    subject = names.device(topology, router)
+    if subject.kind != "router" or _has_uplinks(topology, router):
+        return
+    for route in topology.routes(router):
+        fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route["id"])
+        if route["type"] in ("blackhole", "reject"):
+            text = f"{subject} has a {route['type']} route for {names.route(route)}"
+            yield Problem(Kind.CHOICE, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+            continue
+        why = _why_dead(cloud, route)
+        if why:
+            text = f"{subject} routes {names.route(route)}, {why}"
+            fix = remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", router)
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router), router, [route["destination"]])
+
+
+def _why_dead(cloud: Cloud, route: Route) -> str:
+    """The route to the metadata service is checked with DHCP, which announces the same next hop."""
+    if route["type"] != "normal" or not route["gateway"] or route["destination"] == f"{METADATA_ADDRESS}/32":
+        return ""
+    port = cloud.topology.port(route["port"])
+    if not is_plugged(port):
+        return "through a port that is not connected"
+    peer = cloud.topology.peer(port)
+    return cloud.why_nobody_answers(str(peer["device"]), route["gateway"]) if peer and peer["kind"] == "bridge" else ""
+
+
+def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
+    """A pool that has members, and none that is up."""
+    topology = cloud.topology
+    for vip in balancer.enabled_vips(topology, router["load_balancer"]) if router["load_balancer"] else ():
+        pool = str(vip["pool"])
+        has_members = any(member["pool"] == pool for member in topology.balancers["members"])
+        if has_members and not balancer.members_up(topology, pool):
+            yield Problem.of(drops.empty_pool(pool, f"{vip['address']}:{vip['port']}"), cloud.behind(router["id"]), Kind.DEAD_END)

@@ -1,0 +1,141 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Repairs that no client has a command for, as requests to MidoNet's API.
+
+Neutron sends an object's creation or deletion only once. If MidoNet missed it, these requests repeat it, and leave Neutron as it is.
+docs/behaviour.md has the results against real servers.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from ..index import VirtualTopology
+from .remedies import Command, remedy
+
+_LOG_IN = 'auth="X-Auth-Token: $(openstack token issue -f value -c id)"'
+_DEFINE_SEND = (
+    'send() { curl -fsS -o /dev/null -H "$auth" -X "$1" -H "Content-Type: application/vnd.org.midonet.$3+json" -d "$4" '
+    "\"$(sed -n 's/^api_url *= *//p' ~/.midonetrc)/$2\"; }"
+)
+# Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare.
+_DEFINE_GET = (
+    "neutron=$(openstack endpoint list --service network --interface public -f value -c URL | head -n 1); "
+    'get() { curl -fsS -H "$auth" "$neutron/v2.0/$1" | sed -n \'s/^[^:]*:\\(.*\\)}$/\\1/p\' | grep .; }'
+)
+
+
+class Resource(NamedTuple):
+    """A kind of Neutron object."""
+
+    path: str  # below /neutron in MidoNet's API
+    media_type: str
+
+    @property
+    def neutron_path(self) -> str:
+        return self.path.replace("floating_ips", "floatingips").replace("_", "-")
+
+
+NETWORKS = Resource("networks", "Network")
+SUBNETS = Resource("subnets", "Subnet")
+PORTS = Resource("ports", "Port")
+ROUTERS = Resource("routers", "Router")
+FLOATING_IPS = Resource("floating_ips", "FloatingIp")
+SECURITY_GROUPS = Resource("security_groups", "SecurityGroup")
+SECURITY_GROUP_RULES = Resource("security_group_rules", "SecurityGroupRule")
+
+
+class Request(NamedTuple):
+    """A request to MidoNet's API. Its body is the JSON object `body`, what Neutron returns for the path `source`, or both merged."""
+
+    method: str
+    path: str
+    media_type: str = ""
+    source: str = ""
+    body: str = ""
+
+
+def create(resource: Resource, uuid: str) -> Request:
+    return Request("POST", f"neutron/{resource.path}", f"neutron.{resource.media_type}-v1", f"{resource.neutron_path}/{uuid}")
+
+
+def update(resource: Resource, uuid: str) -> Request:
+    return create(resource, uuid)._replace(method="PUT", path=f"neutron/{resource.path}/{uuid}")
+
+
+def delete(resource: Resource, uuid: str) -> Request:
+    return Request("DELETE", f"neutron/{resource.path}/{uuid}")
+
+
+def recreate(resource: Resource, uuid: str) -> list[Request]:
+    return [delete(resource, uuid), create(resource, uuid)]
+
+
+def create_subnets_of(network: str) -> Request:
+    return Request("POST", "neutron/subnets", "neutron.Subnets-v1", f"subnets?network_id={network}")
+
+
+def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
+    """Deleting a port takes the NAT rules of its floating IPs along."""
+    floating_ips = list(floating_ips)
+    deletions = [delete(FLOATING_IPS, floating) for floating in floating_ips]
+    creations = [create(FLOATING_IPS, floating) for floating in floating_ips]
+    return [*deletions, *recreate(PORTS, port), *creations]
+
+
+def recreate_gateway(router: str, port: str) -> list[Request]:
+    """MidoNet makes the router's side when an update adds gw_port_id, which Neutron sends to it but does not show to clients."""
+    without_gateway = update(ROUTERS, router)
+    return [*recreate(PORTS, port), without_gateway, without_gateway._replace(body=_json(gw_port_id=port))]
+
+
+def bind(port: str, host: str, interface: str) -> Request:
+    return Request("POST", f"hosts/{host}/ports", "HostInterfacePort-v1", body=_json(portId=port, interfaceName=interface))
+
+
+def add_interface(router: str, port: str, subnet: str) -> Request:
+    body = _json(id=router, port_id=port, subnet_id=subnet, subnet_ids=[subnet])
+    return Request("PUT", f"neutron/routers/{router}/add_router_interface", "neutron.RouterInterface-v1", body=body)
+
+
+def create_chain(chain: str, name: str) -> Request:
+    """midonet-cli cannot choose the ID, by which other chains jump to it."""
+    return Request("POST", "chains", "Chain-v1", body=_json(id=chain, name=name))
+
+
+def _json(**fields: object) -> str:
+    return json.dumps(fields, separators=(",", ":"))
+
+
+def repair(purpose: str, requests: Iterable[Request]) -> str:
+    """A remedy: `purpose`, which is a sentence, and one command that sends the requests until one fails.
+
+    All that is needed from Neutron is read first, so that nothing is deleted that cannot be created again.
+    """
+    requests = list(requests)
+    sources = dict.fromkeys(request.source for request in requests if request.source)
+    variables = {source: f"body{number}" for number, source in enumerate(sources, 1)}
+    reads = [f"{variable}=$({Command.of('get', source)})" for source, variable in variables.items()]
+    sends = [_send(request, variables.get(request.source)) for request in requests]
+    definitions = [_LOG_IN, _DEFINE_SEND, _DEFINE_GET] if reads else [_LOG_IN, _DEFINE_SEND]
+    command = Command(f"({'; '.join(definitions)}; {' && '.join([*reads, *sends])})")
+    return purpose + remedy(" On an API host, as OpenStack's administrator, run `{}`.", command)
+
+
+def rebuild(topology: VirtualTopology, purpose: str, requests: Iterable[Request]) -> str:
+    """Like repair, for a partly lost object. Up to 2015.06, whose API lists no tunnel keys, MidoNet refuses to delete a rule like that."""
+    if not any(port["tunnel_key"] for port in topology.ports.values()):
+        return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
+    return repair(purpose, requests)
+
+
+def _send(request: Request, variable: str | None) -> Command:
+    """variable: the shell variable that holds what Neutron returned."""
+    body = request.body
+    if variable and body:
+        body = Command(f'"${{{variable}%?}}"' + Command.of("," + body.removeprefix("{")))
+    elif variable:
+        body = Command(f'"${variable}"')
+    return Command.of("send", *filter(None, (request.method, request.path, request.media_type, body)))

@@ -1,0 +1,239 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Why the simulation dropped a packet, in the operator's words, with the object that decides and what would change it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ...network.prefixes import network as ip_network
+from ..index import Rule, VirtualTopology, is_bound
+from ..links import external_network, is_uplink
+from ..simulation import Ending, Reason, Step, StepKind
+from ..simulation.conditions import set_fields
+from . import names, security_groups
+from .names import Named
+from .remedies import Command, remedy, resend, rules_query
+
+
+@dataclass(frozen=True)
+class Decision:
+    """What decides a packet's fate.
+
+    text       a clause that names the subject
+    fix        whole sentences, with commands in backticks; empty if there is nothing to change
+    is_fault   MidoNet does not do what Neutron asked for; otherwise somebody configured it so
+    cli_query  the words with which midonet-cli shows it; may be empty
+    """
+
+    subject: Named
+    text: str
+    fix: str = ""
+    is_fault: bool = False
+    cli_query: Sequence[str] = ()
+
+
+# For the reasons that need nothing but the device. {device} is its name, {detail} the ending's.
+_PLAIN = {
+    Reason.TOO_MANY_DEVICES: "the packet circles at {device} until it has entered twelve devices",
+    Reason.MULTICAST_SOURCE: "{device} drops frames from a multicast address",
+    Reason.SAME_PORT: "{device} has the destination's MAC address on the sender's own port",
+    Reason.NO_OTHER_PORT: "{device} has no other bound port",
+    Reason.NOT_IPV4: "{device} routes only untagged IPv4",
+    Reason.WRONG_MAC: "the frame is not addressed to the port of {device}",
+    Reason.ARP_IGNORED: "{device} does not answer this ARP request",
+    Reason.FOR_ROUTER: "{destination} belongs to {device}, which answers only pings",
+    Reason.TTL: "the packet's TTL runs out at {device}",
+    Reason.NEXT_HOP_OFF_LINK: "{device} routes the packet to {detail}, which is outside the subnet of its port",
+    Reason.NO_ARP_ANSWER: "{device} asks for {detail} by ARP, and no active port has that address",
+    Reason.MISSING_CHAIN: "agents that have started since chain {detail} was deleted cannot load {device}",
+}
+
+
+def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:
+    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py."""
+    reason = ending.reason
+    device = names.device(topology, ending.device)
+    if reason is Reason.PORT_DOWN:
+        return disabled_port(topology, str(ending.port))
+    if leads_nowhere(topology, ending):
+        port = names.port(topology, str(ending.port))
+        text = f"packets for {ending.packet.destination} go to {port}, which is not bound to any host"
+        return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+    if ending.rule is not None:
+        return _rule(topology, ending, ending.rule)
+    if reason in (Reason.BRIDGE_DOWN, Reason.ROUTER_DOWN):
+        return disabled_device(topology, ending.device)
+    if reason is Reason.NO_POOL_MEMBER:
+        return empty_pool(ending.detail, f"{ending.packet.destination}:{ending.packet.destination_port}")
+    if reason is Reason.DHCP_BESIDE_IPV6:
+        return dhcp_beside_ipv6(topology, ending.device)
+    if reason is Reason.FOR_ROUTER and device.kind == "load balancer":
+        return Decision(device, f"{ending.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
+    if reason in _PLAIN:
+        return Decision(device, _PLAIN[reason].format(device=device, detail=ending.detail, destination=ending.packet.destination))
+    return _route(topology, ending, steps)
+
+
+def leads_nowhere(topology: VirtualTopology, ending: Ending) -> bool:
+    """Whether a packet ended on its way out of a port that is neither bound nor linked. Then the port's rules do not matter."""
+    port = topology.ports.get(ending.port or "")
+    if port is None or is_bound(port) or port["peer"]:
+        return False
+    return ending.reason is Reason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule["chain"] == port["out_filter"])
+
+
+def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:
+    router = names.device(topology, ending.device)
+    route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
+    if route is None:
+        command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router.id)
+        fix = remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
+        if any(map(is_uplink, topology.ports_of(ending.device))):
+            fix = "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
+        return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
+    subject = Named("route", str(route["id"]), names.route(route))
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route["id"])
+    return Decision(subject, f"{router} has a {route['type']} route for {subject.name} (route {route['id']})", fix)
+
+
+def disabled_device(topology: VirtualTopology, device_id: str) -> Decision:
+    device = names.device(topology, device_id)
+    kind = "router" if device_id in topology.routers else "bridge"
+    up_in_neutron = _neutron_states(topology)
+    is_fault = up_in_neutron.get(device_id) is True
+    text = f"{device} is administratively down"
+    command = Command.of("midonet-cli", "-e", kind, device_id, "set", "state", "up")
+    if is_fault:
+        text += " in MidoNet, but up in Neutron"
+    elif device_id in up_in_neutron:
+        command = Command.of("openstack", device.kind, "set", "--enable", device.id)
+    return Decision(device, text, remedy("Unless it was disabled on purpose, run `{}`.", command), is_fault, (kind, device_id, "show"))
+
+
+def _neutron_states(topology: VirtualTopology) -> dict[str, bool | None]:
+    """Whether each of Neutron's networks and routers is administratively up."""
+    networks = {network["id"]: network["admin_up"] for network in topology.neutron["networks"] or ()}
+    return networks | {router["id"]: router["admin_up"] for router in topology.neutron["routers"] or ()}
+
+
+def disabled_port(topology: VirtualTopology, port_id: str) -> Decision:
+    port = names.port(topology, port_id)
+    device = names.device(topology, str(topology.ports[port_id]["device"]))
+    command = Command.of("midonet-cli", "-e", "port", port_id, "set", "state", "up")
+    if port_id in topology.neutron_ports and topology.neutron_ports[port_id]["admin_up"] is False:
+        command = Command.of("openstack", "port", "set", "--enable", port_id)
+    return Decision(port, f"{port} of {device} is administratively down", remedy("Unless it was disabled on purpose, run `{}`.", command))
+
+
+def dhcp_beside_ipv6(topology: VirtualTopology, bridge: str) -> Decision:
+    network = names.device(topology, bridge)
+    prefixes = names.listing(str(ip_network(str(subnet["network"]))) for subnet in topology.ipv6_subnets(bridge))
+    text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
+    fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
+    return Decision(network, text, fix, is_fault=True, cli_query=("bridge", bridge, "list", "dhcp"))
+
+
+def empty_pool(pool: str, vip: str) -> Decision:
+    subject = Named("pool", pool, pool)
+    return Decision(
+        subject, f"{subject} behind {vip} is disabled or has no member that is up", remedy("See `neutron lbaas-member-list {}`.", pool)
+    )
+
+
+def is_disabled_firewall(topology: VirtualTopology, chain: str) -> bool:
+    """A firewall that is down has an unconditional drop in front of its rules."""
+    role, _owner = topology.chain_owner(chain)
+    if not role.startswith("OS_FW_"):
+        return False
+    rules = topology.rules(chain)
+    return len(rules) > 1 and rules[0]["type"] == "drop" and not set_fields(rules[0])
+
+
+def disabled_firewall(topology: VirtualTopology, chain: str, router: str) -> Decision:
+    firewall = names.chain(topology, chain)
+    text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
+    command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
+    return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command))
+
+
+def _rule(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
+    role, owner = topology.chain_owner(rule["chain"])
+    if role == "OS_PORT_ANTI_SPOOF":
+        return _anti_spoofing(topology, ending, owner)
+    if is_default_deny(topology, rule):
+        return _no_group_rule(topology, ending, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
+    if role.startswith("OS_FW_"):
+        return _firewall(topology, ending, rule)
+    if guards_snat(topology, rule):
+        return _beside_snat(topology, ending, role)
+    chain = names.chain(topology, rule["chain"])
+    place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
+    text = f"rule {rule['position']} of {chain} on {place} {rule['type']}s {names.conditions(topology, rule)} (rule {rule['id']})"
+    fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule["chain"], rule["id"])
+    return Decision(Named("rule", str(rule["id"]), str(rule["id"])), text, fix, cli_query=rules_query(rule["chain"]))
+
+
+def _beside_snat(topology: VirtualTopology, ending: Ending, role: str) -> Decision:
+    router = names.device(topology, ending.device)
+    text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
+    if role == "OS_PRE_ROUTING":
+        text = f"{ending.packet.destination} is the SNAT address of {router}, which accepts only replies and pings"
+    return Decision(router, text, "Give the VM a floating IP, and use that.")
+
+
+def guards_snat(topology: VirtualTopology, rule: Rule) -> bool:
+    """Neutron's own drops on a router: of what SNAT cannot translate, and of what comes to the SNAT address without a connection."""
+    role, _owner = topology.chain_owner(rule["chain"])
+    if role == "OS_POST_ROUTING":
+        return bool(rule["out_ports"]) and rule["inverted"] == ["source"]
+    return role == "OS_PRE_ROUTING" and rule["inverted"] == ["protocol"]
+
+
+def is_default_deny(topology: VirtualTopology, rule: Rule) -> bool:
+    """Whether this is the drop of all but ARP with which the filters of a Neutron port end."""
+    role, _owner = topology.chain_owner(rule["chain"])
+    return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule)) == rule["inverted"] == ["ether_type"]
+
+
+def _anti_spoofing(topology: VirtualTopology, ending: Ending, port_id: str) -> Decision:
+    port = names.port(topology, port_id)
+    packet = ending.packet
+    text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
+    neutron_port = topology.neutron_ports.get(port_id)
+    if neutron_port and packet.source in (neutron_port["addresses"] or ()) and packet.source_mac == neutron_port["mac"]:
+        fix = resend("port", [port_id])
+        query = rules_query(topology.chain_for("OS_PORT_ANTI_SPOOF", port_id))
+        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=query)
+    return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
+
+
+def _no_group_rule(topology: VirtualTopology, ending: Ending, port_id: str, direction: str) -> Decision:
+    port = names.port(topology, port_id)
+    packet = ending.packet
+    groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
+    traffic = f"{names.service(packet)} in from {packet.source}"
+    if direction == "egress":
+        traffic = f"{names.service(packet)} out to {packet.destination}"
+    if not groups:
+        return Decision(
+            port, f"no security group of {port} lets {traffic}", remedy("Run `openstack port set --security-group GROUP {}`.", port_id)
+        )
+    # The default group is shared by most of a tenant's VMs, so another is the better place for a new rule.
+    group = min(groups, key=lambda group: group.name == "default")
+    command = security_groups.create_command(security_groups.rule_for(group.id, direction, packet))
+    listed = names.listing(group.name for group in groups)
+    return Decision(group, f"no rule in the security groups of {port} ({listed}) lets {traffic}", remedy("To allow it, run `{}`.", command))
+
+
+def _firewall(topology: VirtualTopology, ending: Ending, rule: Rule) -> Decision:
+    chain = str(rule["chain"])
+    if is_disabled_firewall(topology, chain):
+        return disabled_firewall(topology, chain, ending.device)
+    firewall = names.chain(topology, chain)
+    where = f"{firewall} of {names.device(topology, ending.device)}"
+    fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
+    if rule == topology.rules(chain)[-1]:
+        return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix)
+    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule['id']})", fix)

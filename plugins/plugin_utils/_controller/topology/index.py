@@ -1,0 +1,299 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The API's listings, indexed. Asking for something that was not read, or not in full, raises NotSimulated."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from functools import cached_property
+from typing import TypeVar
+
+from ....module_utils._host.facts.topology import Balancers, Lease, NeutronCopy, NeutronPort, Port, Router, Topology
+from ....module_utils._host.parsers._parsed import blank
+from ....module_utils._host.parsers.neutron_list import FloatingAddress
+from ....module_utils._host.parsers.neutron_list import Rule as GroupRule
+from ....module_utils._host.parsers.neutron_list import Subnet as NeutronSubnet
+from ....module_utils._host.parsers.rest_balancers import Part as BalancerPart
+from ....module_utils._host.parsers.rest_bridges import Bridge, Subnet
+from ....module_utils._host.parsers.rest_chains import Rule
+from ....module_utils._host.parsers.rest_routers import Route
+from ..network.prefixes import contains, network
+
+__all__ = [
+    "BalancerPart",
+    "Bridge",
+    "FloatingAddress",
+    "GroupRule",
+    "Lease",
+    "NeutronPort",
+    "NeutronSubnet",
+    "NotSimulated",
+    "Port",
+    "Route",
+    "Router",
+    "Rule",
+    "Subnet",
+    "VirtualTopology",
+    "group_by",
+    "is_active",
+    "is_bound",
+    "is_neutrons_own",
+    "may_use",
+]
+
+T = TypeVar("T")
+Listed = TypeVar("Listed", Port, Bridge, Router, NeutronPort)
+
+# Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
+_CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
+
+
+class NotSimulated(Exception):
+    """The simulation cannot go on. The message is a clause that says why. unread: the API path that it would need, if that is why."""
+
+    def __init__(self, message: str, unread: str = "") -> None:
+        super().__init__(message)
+        self.unread = unread
+
+
+def group_by(objects: Iterable[T] | None, key: Callable[[T], str | None]) -> dict[str, list[T]]:
+    groups: dict[str, list[T]] = defaultdict(list)
+    for listed in objects or ():
+        groups[key(listed) or ""].append(listed)
+    return dict(groups)
+
+
+def _by_id(objects: Iterable[Listed] | None) -> dict[str, Listed]:
+    return {listed["id"]: listed for listed in objects or ()}
+
+
+def is_bound(port: Port) -> bool:
+    """Whether packets leave the virtual topology at this port."""
+    return bool(port["host_id"] and port["interface"]) or port["kind"] == "vxlan"
+
+
+def is_active(port: Port) -> bool:
+    """Whether a port is bound, and not known to be inactive. Not all releases tell."""
+    return is_bound(port) and port["active"] is not False
+
+
+def is_neutrons_own(port: NeutronPort | None) -> bool:
+    """Whether a port belongs to DHCP, a router or a load balancer rather than to a VM."""
+    return port is not None and str(port["kind"]).startswith(("network:", "neutron:"))
+
+
+def may_use(port: NeutronPort, address: str) -> bool:
+    """Whether Neutron gave a port this address, or allows it as a pair."""
+    return address in (port["addresses"] or ()) or any(contains(prefix, address) for prefix in port["address_pairs"])
+
+
+class VirtualTopology:
+    """Bridges, routers, ports and chains, as the agents see them. Read-only.
+
+    `neutron` is what Neutron sent. It gives names and tells who has an address, but it decides no packet's fate.
+    """
+
+    def __init__(self, facts: Topology) -> None:
+        self.facts = facts
+        self.neutron = facts["neutron_copy"] or blank(NeutronCopy)
+        self.ports = _by_id(facts["all_ports"])
+        self.bridges = _by_id(facts["bridges"])
+        self.routers = _by_id(facts["routers"])
+        self.chain_names = {chain["id"]: chain["name"] or chain["id"] for chain in facts["chains"] or ()}
+        self.neutron_ports = _by_id(self.neutron["ports"])
+        self._complete = frozenset(facts["complete_lists"] or ())
+        self._ports = group_by(self.ports.values(), lambda port: port["device"])
+        self._rules = group_by(sorted(facts["rules"] or (), key=lambda rule: rule["position"] or 0), lambda rule: rule["chain"])
+        self._routes = group_by(facts["routes"], lambda route: route["router"])
+        self._subnets = group_by(facts["subnets"], lambda subnet: subnet["bridge"])
+        self._missing_chains: dict[str, list[str]] = {}
+
+    def was_read(self, path: str) -> bool:
+        """Whether the list at this path of the API was read in full."""
+        return path in self._complete
+
+    @property
+    def lists_read(self) -> int:
+        return len(self._complete)
+
+    def has_rules_of(self, chain: str | None) -> bool:
+        return self.was_read(f"/chains/{chain}/rules")
+
+    def _require(self, path: str, what: str) -> None:
+        if not self.was_read(path):
+            raise NotSimulated(f"{what} could not be read in full, or lay beyond the budget of requests ({path})", path)
+
+    def port(self, port_id: str | None) -> Port:
+        if port_id not in self.ports:
+            raise NotSimulated(f"port {port_id} is not in the API's list")
+        return self.ports[port_id]
+
+    def ports_of(self, device: str) -> list[Port]:
+        self._require("/ports", "the list of ports")
+        return self._ports.get(device, [])
+
+    def peer(self, port: Port) -> Port | None:
+        return self.ports.get(port["peer"] or "")
+
+    def router_ports_on(self, bridge: str) -> list[Port]:
+        """The router ports that are linked to a bridge."""
+        self._require("/ports", "the list of ports")
+        return self._router_ports_by_bridge.get(bridge, [])
+
+    @cached_property
+    def _router_ports_by_bridge(self) -> dict[str, list[Port]]:
+        linked = [port for port in self.ports.values() if port["kind"] == "router" and self.peer(port)]
+        return group_by(linked, lambda port: self.port(port["peer"])["device"])
+
+    def rules(self, chain: str) -> list[Rule]:
+        """In the order in which they run."""
+        self._require(f"/chains/{chain}/rules", f"chain {self.chain_names.get(chain, chain)}")
+        return self._rules.get(chain, [])
+
+    def routes(self, router: str) -> list[Route]:
+        self._require(f"/routers/{router}/routes", "a router's routes")
+        return self._routes.get(router, [])
+
+    def addresses_in(self, group: str) -> frozenset[str]:
+        self._require(f"/ip_addr_groups/{group}/ip_addrs", "an address group")
+        return self._members.get(group, frozenset())
+
+    def ports_in(self, group: str) -> frozenset[str]:
+        self._require(f"/port_groups/{group}/ports", "a port group")
+        return self._members.get(group, frozenset())
+
+    @cached_property
+    def _members(self) -> dict[str, frozenset[str]]:
+        groups = group_by(self.facts["group_members"], lambda member: member["group"])
+        return {group: frozenset(member["member"] for member in members) for group, members in groups.items()}
+
+    def subnets(self, bridge: str) -> list[Subnet]:
+        self._require(f"/bridges/{bridge}/dhcp", "a network's DHCP settings")
+        return self._subnets.get(bridge, [])
+
+    def ipv6_subnets(self, bridge: str) -> list[Subnet]:
+        """Those that 5.x keeps among a bridge's DHCP subnets. Raises MalformedAddress."""
+        return [subnet for subnet in self.subnets(bridge) if network(str(subnet["network"])).version == 6]
+
+    def leases(self, subnet: Subnet) -> Mapping[str, Lease]:
+        """By MAC address. A port with several addresses in the subnet has several entries, and the agent uses the first."""
+        path = f"/bridges/{subnet['bridge']}/dhcp/{str(subnet['network']).replace('/', '_')}/hosts"
+        self._require(path, "a subnet's DHCP entries")
+        return self._leases.get(path, {})
+
+    @cached_property
+    def _leases(self) -> dict[str, dict[str, Lease]]:
+        by_path = group_by(self.facts["leases"], lambda lease: f"/bridges/{lease['bridge']}/dhcp/{lease['subnet']}/hosts")
+        return {path: {lease["mac"]: lease for lease in reversed(leases)} for path, leases in by_path.items()}
+
+    def port_of_mac(self, bridge: str, mac: str) -> str | None:
+        """From the bridge's MAC table."""
+        self._require(f"/bridges/{bridge}/mac_table", "a network's MAC table")
+        return self._tables.get((bridge, mac))
+
+    def mac_of_address(self, bridge: str, address: str) -> str | None:
+        """From the bridge's ARP table."""
+        self._require(f"/bridges/{bridge}/arp_table", "a network's ARP table")
+        return self._tables.get((bridge, address))
+
+    @cached_property
+    def _tables(self) -> dict[tuple[str | None, str | None], str | None]:
+        """Both kinds of table: (bridge, IP address) → MAC address, and (bridge, MAC address) → port."""
+        tables: dict[tuple[str | None, str | None], str | None] = {}
+        for entry in self.facts["table_entries"] or ():
+            if entry["address"]:
+                tables[entry["bridge"], entry["address"]] = entry["mac"]
+            elif not entry["vlan"]:
+                tables[entry["bridge"], entry["mac"]] = entry["port"]
+        return tables
+
+    @property
+    def balancers(self) -> Balancers:
+        if self.facts["load_balancers"] is None:
+            raise NotSimulated("the lists of load balancers could not be read in full", "/load_balancers")
+        return self.facts["load_balancers"]
+
+    @cached_property
+    def group_rules(self) -> dict[str, list[GroupRule]]:
+        """Neutron's rules by security group."""
+        return group_by(self.neutron["security_group_rules"], lambda rule: rule["group"])
+
+    @cached_property
+    def group_ports(self) -> dict[str, list[NeutronPort]]:
+        """Neutron's ports by security group."""
+        members: dict[str, list[NeutronPort]] = {}
+        for port in self.neutron_ports.values():
+            for group in port["security_groups"] or ():
+                members.setdefault(group, []).append(port)
+        return members
+
+    def chain_owner(self, chain: str | None) -> tuple[str, str]:
+        """A chain's role, such as OS_SG_INGRESS, and the UUID of the object that it was made for. Both are empty for other chains."""
+        match = _CHAIN_NAME.fullmatch(self.chain_names.get(chain or "", ""))
+        if match is None:
+            return "", ""
+        return match["prefix"] + (match["suffix"] or ""), match["owner"]
+
+    def chain_for(self, role: str, owner: str) -> str | None:
+        """The inverse of chain_owner()."""
+        return self._chains_by_owner.get((role, owner))
+
+    @cached_property
+    def _chains_by_owner(self) -> dict[tuple[str, str], str]:
+        return {self.chain_owner(chain): chain for chain in self.chain_names}
+
+    def is_missing(self, chain: str) -> bool:
+        """Whether a chain is known not to exist. One that was made after the list was read has rules, and is not."""
+        return self.was_read("/chains") and chain not in self.chain_names and not self.has_rules_of(chain)
+
+    def filters_of(self, device: str) -> list[str]:
+        """The chains of a bridge or router itself."""
+        if device in self.routers:
+            return [*self.routers[device]["in_filters"], *self.routers[device]["out_filters"]]
+        return _filters(self.bridges[device]) if device in self.bridges else []
+
+    def reachable_chains(self, chains: Iterable[str]) -> list[str]:
+        """These chains and all that they jump to, as far as their rules were read."""
+        reached = dict.fromkeys(chains)
+        pending = list(reached)
+        while pending:
+            targets = [rule["jump_chain"] for rule in self._rules.get(pending.pop(), ()) if rule["jump_chain"]]
+            pending += [chain for chain in targets if chain not in reached]
+            reached.update(dict.fromkeys(targets))
+        return list(reached)
+
+    def missing_chains(self, device: str) -> list[str]:
+        """The chains that an agent needs to load a device with all its ports, and that do not exist."""
+        if device not in self._missing_chains:
+            self._missing_chains[device] = self._find_missing_chains(device)
+        return self._missing_chains[device]
+
+    def _find_missing_chains(self, device: str) -> list[str]:
+        filters = self.filters_of(device)
+        presumed = []
+        for port in self._ports.get(device, ()):
+            # A port that is being deleted loses its binding first. Its chains may be gone by the time that they are listed.
+            is_in_use = port["peer"] or is_active(port)
+            filters += [chain for chain in _filters(port) if is_in_use or chain in self.chain_names]
+            presumed += self._missing_group_chains(port)
+        missing = [chain for chain in self.reachable_chains(filters) if self.is_missing(chain)]
+        return missing or list(dict.fromkeys(presumed))
+
+    def _missing_group_chains(self, port: Port) -> list[str]:
+        """Names of the chains that a port's unread filters must jump to, and that are gone. Deleting a chain leaves the jumps to it."""
+        neutron_port = self.neutron_ports.get(port["id"])
+        if neutron_port is None or not self.was_read("/chains") or not is_bound(port):
+            return []
+        names = []
+        for chain, direction in ((port["in_filter"], "EGRESS"), (port["out_filter"], "INGRESS")):
+            if not chain or self.has_rules_of(chain):
+                continue
+            groups = neutron_port["security_groups"] or ()
+            names += [f"OS_SG_{group}_{direction}" for group in groups if not self.chain_for(f"OS_SG_{direction}", group)]
+        return names
+
+
+def _filters(owner: Port | Bridge) -> list[str]:
+    return list(filter(None, (owner["in_filter"], owner["out_filter"])))

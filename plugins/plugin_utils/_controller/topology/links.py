@@ -1,0 +1,68 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which devices, uplinks, subnets and floating IPs belong together."""
+
+from __future__ import annotations
+
+from collections import deque
+from contextlib import suppress
+
+from ..network.endpoint import Endpoint
+from ..network.prefixes import MalformedAddress, contains
+from .index import FloatingAddress, NeutronSubnet, Port, VirtualTopology, is_bound
+
+
+def floating_ips(topology: VirtualTopology, port_id: str | None) -> list[FloatingAddress]:
+    return [floating for floating in topology.neutron["floating_ips"] or () if floating["port"] == port_id]
+
+
+def subnet_of(topology: VirtualTopology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
+    """Neutron's subnet of a network that holds an address."""
+    subnets = [subnet for subnet in topology.neutron["subnets"] or () if subnet["network"] == bridge]
+    with suppress(MalformedAddress):
+        return next((subnet for subnet in subnets if contains(str(subnet["prefix"]), str(address))), None)
+    return None
+
+
+def external_network(topology: VirtualTopology) -> str:
+    """For commands: the network on which all Neutron routers have their gateways, or a placeholder if there is a choice."""
+    networks = {port["network"] for port in topology.neutron_ports.values() if port["kind"] == "network:router_gateway"}
+    return str(networks.pop()) if len(networks) == 1 else "NETWORK"
+
+
+def device_of(topology: VirtualTopology, end: Endpoint) -> str | None:
+    port = topology.ports.get(end.port or "")
+    return port["device"] if port else None
+
+
+def neighbours(topology: VirtualTopology, device: str) -> list[str]:
+    """The devices that are linked to one."""
+    peers = [topology.peer(port) for port in topology.ports_of(device)]
+    return [str(peer["device"]) for peer in peers if peer]
+
+
+def shortest_paths(topology: VirtualTopology, start: str) -> dict[str, list[str]]:
+    """For each device that links lead to from `start`, nearest first: the devices on the way, both ends included."""
+    paths = {start: [start]}
+    pending = deque([start])
+    while pending:
+        device = pending.popleft()
+        for neighbour in neighbours(topology, device):
+            if neighbour not in paths:
+                paths[neighbour] = [*paths[device], neighbour]
+                pending.append(neighbour)
+    return paths
+
+
+def is_uplink(port: Port) -> bool:
+    """The port of a service container is bound too, but leads nowhere."""
+    return port["kind"] == "router" and is_bound(port) and not port["container"]
+
+
+def nearest_uplinks(topology: VirtualTopology, device: str | None) -> list[Port]:
+    """The uplinks of the nearest router that has any; all uplinks if no link leads to one."""
+    for reached in shortest_paths(topology, device or ""):
+        uplinks = list(filter(is_uplink, topology.ports_of(reached)))
+        if uplinks:
+            return uplinks
+    return list(filter(is_uplink, topology.ports.values()))

@@ -1,0 +1,51 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The simulation in the operator's terms. PRIVATE to the collection: may change without notice.
+
+    topology = VirtualTopology(facts["topology"])
+    question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
+    answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
+    narrate(topology, answer.journey)       # the steps of the request and of its reply, as sentences
+
+ends       who asks whom: vm(), address(), outside(), DHCP, METADATA
+way        way_params(): what the command topology.way must read for some questions, given only the lists of topology.rest and
+           topology.neutron_copy. Without it, or topology.rules, the verdict is "unknown" and says what was not read.
+           further_params(): for one more call, if the packet took an unexpected way; rounds 1 and 2 can each hold one.
+journey    does what the two ends would do (ARP, request, reply), and judges each outcome
+decision   names the deciding object; drops and security_groups explain a drop, and names has the words
+narration  the steps as sentences
+audit      what Neutron asked for against what MidoNet made of it, for the whole cloud
+"""
+
+from __future__ import annotations
+
+from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
+from ...network.service import PING, Service
+from .decision import Decider, Decision
+from .journey import Answer, Journey, Verdict, ask
+from .narration import Line, Narration, narrate
+from .question import Question, vm
+from .way import further_params, way_params
+
+__all__ = [
+    "DHCP",
+    "METADATA",
+    "PING",
+    "Answer",
+    "Decider",
+    "Decision",
+    "Endpoint",
+    "Journey",
+    "Line",
+    "Narration",
+    "Question",
+    "Service",
+    "Verdict",
+    "address",
+    "ask",
+    "further_params",
+    "narrate",
+    "outside",
+    "vm",
+    "way_params",
+]

@@ -1,0 +1,165 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The object that decides a failed journey. Where MidoNet lacks what Neutron asked for, that is the reason, not the rule that drops."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cached_property
+
+from ...network.endpoint import Endpoint
+from ...network.prefixes import MalformedAddress, contains
+from .. import audit
+from ..audit import Kind, Problem
+from ..audit.groups import lost_chain, lost_reply_rule, restore_rule
+from ..explain import drops, names, security_groups
+from ..explain.drops import Decision
+from ..explain.remedies import Command, add_route, remedy
+from ..index import GroupRule, VirtualTopology
+from ..links import device_of, external_network, floating_ips, is_uplink, neighbours, subnet_of
+from ..simulation import Ending, Outcome, Reason, Step, StepKind
+
+__all__ = ["Decider", "Decision"]
+
+# These are often the effect of a missing route, NAT rule or table entry.
+_INDIRECT = (
+    Reason.NO_ROUTE,
+    Reason.TOO_MANY_DEVICES,
+    Reason.TTL,
+    Reason.NO_ARP_ANSWER,
+    Reason.FOR_ROUTER,
+    Reason.SAME_PORT,
+    Reason.WRONG_MAC,
+    Reason.NO_OTHER_PORT,
+)
+_FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN)
+
+
+class Decider:
+    """Decides the journeys in one topology. It audits the topology when the first of them needs that."""
+
+    def __init__(self, topology: VirtualTopology) -> None:
+        self._topology = topology
+
+    @cached_property
+    def _problems(self) -> list[Problem]:
+        return audit.problems(self._topology)
+
+    def dropped(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+        """Why a packet was dropped. outcomes: the journey so far, ending with that packet's. goal: where it was meant to arrive."""
+        topology = self._topology
+        plain = drops.explain(topology, ending, outcomes[-1].steps)
+        if ending.reason is Reason.MISSING_CHAIN:
+            subject, fix = lost_chain(topology, ending.detail, ending.device)
+            return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
+        if drops.leads_nowhere(topology, ending):
+            return self.on_the_way(outcomes) or plain
+        if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
+            return self._denied(ending, outcomes, goal) or plain
+        if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
+            return self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal) or plain
+        return plain
+
+    def astray(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
+        """Why a packet arrives elsewhere than at its goal, or with other addresses than expected."""
+        explained = self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal)
+        return explained or self._detached(outcomes[-1], goal, what_happens) or what_happens
+
+    def on_the_way(self, outcomes: Sequence[Outcome]) -> Decision | None:
+        """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""
+        steps = [step for outcome in outcomes for step in outcome.steps]
+        places = {"", *(step.device for step in steps), *(step.port for step in steps)}
+        addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
+        met = [problem for problem in self._problems if problem.prefixes and problem.place in places and _concerns(problem, addresses)]
+        met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
+        return _as_decision(met[0]) if met else None
+
+    def wrong_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
+        """The fault by which a VM is given this next hop."""
+        faults = (problem for problem in self._problems if problem.kind in _FAULTS and port_id in problem.vms)
+        return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
+
+    def _denied(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """The fault by which a packet falls through to the last drop of a port's filter."""
+        is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
+        if not is_at_end:
+            return self.on_the_way(outcomes)
+        is_reply = len(outcomes) > 1  # which needs no rule of a security group
+        lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule["chain"])) if is_reply and ending.rule else None
+        return _as_decision(lost) if lost else self._unenforced_rule(ending)
+
+    def _unenforced_rule(self, ending: Ending) -> Decision | None:
+        """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
+        topology = self._topology
+        role, port_id = topology.chain_owner(ending.rule["chain"] if ending.rule else None)
+        direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"
+        for group in security_groups.groups_of(topology, port_id):
+            for rule in security_groups.rules_of(topology, group):
+                if rule["direction"] != direction or not _admits(topology, rule, ending):
+                    continue
+                suspects = (rule["id"], rule["remote_group"], port_id)
+                found = [problem for problem in self._problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
+                if found:
+                    return _as_decision(found[0])
+                subject = names.group(topology, group)
+                text = f"rule {rule['id']} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
+                return Decision(subject, text, restore_rule(topology, rule["id"]), is_fault=True)
+        return None
+
+    def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+        """A request from outside is addressed to a VM's private address."""
+        topology = self._topology
+        first = outcomes[0].steps[0]
+        if len(outcomes) > 1 or not is_uplink(topology.port(first.port)) or goal.port is None or first.packet.destination != goal.address:
+            return None
+        if device_of(topology, goal) in neighbours(topology, first.device):
+            return None
+        port = names.port(topology, goal.port)
+        floating = floating_ips(topology, goal.port)
+        if floating:
+            return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0]['address']}")
+        text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
+        options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
+        return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
+
+    def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
+        """The first router has no interface on the goal's network, or no route through it, so it uses its default route."""
+        topology = self._topology
+        bridge = device_of(topology, goal)
+        routed = next((step for step in outcome.steps if step.kind is StepKind.ROUTE), None)
+        if bridge is None or routed is None or routed.packet.destination != goal.address:
+            return None
+        router = names.device(topology, routed.device)
+        if bridge in neighbours(topology, routed.device):
+            return self._unrouted(routed, bridge, what_happens)
+        text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
+        subnet = subnet_of(topology, bridge, goal.address)
+        fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet["id"]) if subnet else ""
+        return Decision(router, text, fix)
+
+    def _unrouted(self, routed: Step, bridge: str, what_happens: Decision) -> Decision | None:
+        """A router has a port on the goal's network, and no route to the goal through that port."""
+        topology, destination = self._topology, routed.packet.destination
+        ports = [port["id"] for port in topology.router_ports_on(bridge) if port["device"] == routed.device]
+        if any(route["port"] in ports and contains(str(route["destination"]), destination) for route in topology.routes(routed.device)):
+            return None
+        router = names.device(topology, routed.device)
+        text = f"{router} has no route to {destination} on {names.device(topology, bridge)}, so {what_happens.text}"
+        return Decision(router, text, add_route(routed.device, str(topology.port(ports[0])["network"] or "SUBNET"), ports[0]))
+
+
+def _admits(topology: VirtualTopology, rule: GroupRule, ending: Ending) -> bool:
+    with suppress(MalformedAddress):
+        return security_groups.admits(topology, rule, ending.packet)
+    return False
+
+
+def _concerns(problem: Problem, addresses: set[str]) -> bool:
+    with suppress(MalformedAddress):
+        return any(contains(str(prefix), address) for prefix in problem.prefixes for address in addresses)
+    return False
+
+
+def _as_decision(problem: Problem) -> Decision:
+    return Decision(problem.subject, problem.text, problem.fix, is_fault=problem.kind in _FAULTS)

@@ -1,0 +1,127 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A journey as sentences: one for each step that an operator would look for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ...network.packet import DhcpAnswer
+from ..explain import names
+from ..explain.names import Named
+from ..index import Rule, VirtualTopology
+from ..simulation import Ending, Fate, Outcome, Step, StepKind
+from ..simulation.nat import TYPES as NAT_TYPES
+from ..simulation.nat import is_static
+from .journey import Journey
+
+
+@dataclass(frozen=True)
+class Line:
+    """device: the network, router or load balancer. headers: after a rewrite, else empty. stops: the packet goes no further."""
+
+    device: Named
+    text: str
+    headers: str = ""
+    stops: bool = False
+
+
+@dataclass(frozen=True)
+class Narration:
+    request: list[Line]
+    reply: list[Line]
+
+
+def narrate(topology: VirtualTopology, journey: Journey) -> Narration:
+    """If the journey is blocked or unknown, its last line stops and gives the decision."""
+    request = _lines(topology, journey.request, journey.arrival)
+    reply = _lines(topology, journey.reply, None)
+    if journey.decision:
+        last = reply if journey.reply else request
+        device = last[-1].device if last else journey.decision.subject
+        last.append(Line(device, journey.decision.text, stops=True))
+    return Narration(request, reply)
+
+
+def _lines(topology: VirtualTopology, outcome: Outcome | None, arrival: Ending | None) -> list[Line]:
+    if outcome is None:
+        return []
+    ending = arrival or outcome.endings[0]
+    lines = [*_step_lines(topology, outcome, ending), *_ending_lines(topology, ending)]
+    return list(dict.fromkeys(lines))  # a packet that circles repeats them
+
+
+def _step_lines(topology: VirtualTopology, outcome: Outcome, ending: Ending) -> Iterator[Line]:
+    was_flooded = False
+    for position, step in enumerate(outcome.steps):
+        device = names.device(topology, step.device)
+        if position == 0 and step.kind is StepKind.INTO_PORT:
+            yield Line(device, f"enters at {names.port(topology, str(step.port))}", names.headers(step.packet))
+        elif not was_flooded or step.port == ending.port:
+            yield from _step_line(topology, step, device)
+        was_flooded |= step.kind is StepKind.FLOOD
+
+
+def _step_line(topology: VirtualTopology, step: Step, device: Named) -> Iterator[Line]:
+    if step.kind is StepKind.FLOOD:
+        yield Line(device, "floods it to all bound ports")
+    elif step.kind is StepKind.BALANCE:
+        yield Line(device, "translates between its VIP and a pool member", names.headers(step.packet))
+    elif step.kind is StepKind.INTO_PORT and device.kind == "network":
+        yield Line(device, "carries it")
+    elif step.route is not None:
+        yield Line(device, f"takes the route to {names.route(step.route)}")
+    elif step.rule is not None and step.rule["type"] in NAT_TYPES:
+        yield Line(device, _nat(topology, step, step.rule), names.headers(step.packet))
+    elif step.rule is not None:
+        text = _permission(topology, step.rule)
+        if text:
+            yield Line(device, text)
+
+
+def _nat(topology: VirtualTopology, step: Step, rule: Rule) -> str:
+    packet = step.packet
+    floating = {ip["address"] for ip in topology.neutron["floating_ips"] or ()}
+    dialled = str(rule["destination"]).removesuffix("/32")
+    if rule["type"] == "dnat":
+        kind = "floating IP" if dialled in floating else "DNAT of"
+        return f"{kind} {dialled} becomes {packet.destination}"
+    if rule["type"] == "snat" and is_static(rule) and packet.source in floating:
+        return f"the source becomes floating IP {packet.source}"
+    if rule["type"] == "snat":
+        return f"SNAT makes the source {packet.source}"
+    return "undoes the NAT of the request"
+
+
+def _permission(topology: VirtualTopology, rule: Rule) -> str:
+    """Empty for the rules that only connect Neutron's chains, and for those that drop: the decision tells these."""
+    role, _owner = topology.chain_owner(rule["chain"])
+    if rule["type"] not in ("accept", "return"):
+        return ""
+    owner = names.chain(topology, rule["chain"])
+    if rule["return_flow"]:
+        return "passes as the reply of a known connection"
+    if owner.kind == "chain" and role:
+        return ""
+    direction = {"OS_SG_INGRESS": "in", "OS_SG_EGRESS": "out"}.get(role, "pass")
+    return f"{owner} lets it {direction}: {names.conditions(topology, rule)} (rule {rule['id']})"
+
+
+def _ending_lines(topology: VirtualTopology, ending: Ending) -> Iterator[Line]:
+    device = names.device(topology, ending.device)
+    if ending.packet.dhcp_answer:
+        yield Line(device, _offer(ending.packet.dhcp_answer))
+    if ending.fate is Fate.DELIVERED:
+        port = names.port(topology, str(ending.port))
+        host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id]['host_id'])}"
+        yield Line(device, f"is delivered to {port}{host}", names.headers(ending.packet))
+    elif ending.fate is Fate.ANSWERED:
+        yield Line(device, "the agent hands it to its metadata proxy" if ending.detail else "MidoNet answers it itself")
+
+
+def _offer(settings: DhcpAnswer) -> str:
+    parts = [f"offers {settings.address}/{settings.prefix_length}", f"gateway {settings.router or 'none'}"]
+    parts += [f"DNS {server}" for server in settings.dns_servers]
+    parts += [f"route {destination} via {hop}" for destination, hop in settings.routes if destination != "0.0.0.0/0"]
+    return ", ".join(parts)

@@ -1,0 +1,67 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The routing table that a VM is presumed to have: what its subnet tells it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+
+from ...network.endpoint import Endpoint
+from ...network.prefixes import contains, network
+from ..index import NotSimulated, VirtualTopology
+from ..links import device_of
+from ..simulation.dhcp import settings_for
+
+_ON_LINK = "0.0.0.0"
+_Routes = list[tuple[str | None, str | None]]  # destination and next hop
+
+
+def next_hop(topology: VirtualTopology, vm: Endpoint, destination: str) -> str | None:
+    """The address that a VM asks for by ARP to reach a destination; None if it has no route."""
+    bridge = str(device_of(topology, vm))
+    tables = (source(topology, bridge, vm) for source in (_from_lease, _from_dhcp_subnet, _from_neutron, _from_routers))
+    routes = next(filter(None, tables), None)
+    fitting = [(str(prefix), hop) for prefix, hop in routes or [("0.0.0.0/0", _ON_LINK)] if hop and contains(str(prefix), destination)]
+    if not fitting:
+        return None
+    _prefix, hop = max(fitting, key=lambda route: network(route[0]).prefixlen)
+    return destination if hop == _ON_LINK else hop
+
+
+def _table(prefix: str | None, gateway: str | None, others: Iterable[tuple[str | None, str | None]] = ()) -> _Routes:
+    return [(prefix, _ON_LINK), *others, ("0.0.0.0/0", gateway)]
+
+
+def _from_lease(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+    with suppress(NotSimulated):
+        for subnet in topology.subnets(bridge):
+            lease = topology.leases(subnet).get(vm.mac or "")
+            if lease and subnet["enabled"] is not False:
+                settings = settings_for(subnet, lease)
+                return _table(subnet["network"], settings.router, settings.routes)
+    return []
+
+
+def _from_dhcp_subnet(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+    """A trace reads the subnets of its VMs, but not all their entries."""
+    with suppress(NotSimulated):
+        for subnet in topology.subnets(bridge):
+            if subnet["enabled"] is not False and subnet["gateway"] and contains(str(subnet["network"]), str(vm.address)):
+                routes = [(route["destination"], route["gateway"]) for route in subnet["routes"]]
+                return _table(subnet["network"], subnet["gateway"], routes)
+    return []
+
+
+def _from_neutron(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+    for subnet in topology.neutron["subnets"] or ():
+        if subnet["network"] == bridge and contains(str(subnet["prefix"]), str(vm.address)):
+            return _table(subnet["prefix"], subnet["gateway"], [(route["destination"], route["gateway"]) for route in subnet["routes"]])
+    return []
+
+
+def _from_routers(topology: VirtualTopology, bridge: str, vm: Endpoint) -> _Routes:
+    for port in topology.router_ports_on(bridge):
+        if port["network"] and contains(port["network"], str(vm.address)):
+            return _table(port["network"], port["address"])
+    return []

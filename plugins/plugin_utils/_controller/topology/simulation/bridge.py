@@ -1,0 +1,105 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A virtual bridge: it answers ARP from its table, and forwards or floods by MAC address."""
+
+from __future__ import annotations
+
+from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, is_multicast_mac
+from ..index import Bridge, NotSimulated, Port, is_bound
+from .chains import dropping_rule
+from .outcome import Reason, StepKind
+from .walk import Walk
+
+
+def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
+    """The ports by which the packet leaves. Raises Stop if it is dropped or answered."""
+    if is_multicast_mac(walk.packet.source_mac):
+        walk.drop(Reason.MULTICAST_SOURCE)
+    if bridge["admin_up"] is False:
+        walk.drop(Reason.BRIDGE_DOWN)
+    walk.remember(macs={**walk.state.macs, (bridge["id"], walk.packet.source_mac): in_port["id"]})
+    _filter(walk, bridge["in_filter"])
+    walk.out_port = _port_for_destination(walk, in_port)
+    if walk.out_port == in_port:
+        walk.drop(Reason.SAME_PORT)
+    _filter(walk, bridge["out_filter"])
+    return [walk.out_port] if walk.out_port else _flood(walk, in_port)
+
+
+def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
+    """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table."""
+    router_port = _router_port(walk, bridge, "address", address)
+    if router_port:
+        return router_port["mac"]
+    return walk.state.addresses.get((bridge, address)) or walk.topology.mac_of_address(bridge, address)
+
+
+def _filter(walk: Walk, chain: str | None) -> None:
+    """Tagged frames skip a bridge's chains. A bridge has no address to reject from, so it only drops."""
+    rule = dropping_rule(walk, [chain]) if walk.packet.vlan is None else None
+    if rule is not None:
+        walk.drop(Reason.RULE, rule)
+
+
+def _router_port(walk: Walk, bridge: str, field: str, value: str) -> Port | None:
+    return next((port for port in walk.topology.router_ports_on(bridge) if port.get(field) == value), None)
+
+
+def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
+    """None: flood."""
+    packet = walk.packet
+    if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
+        return _port_for_arp(walk, in_port)
+    if is_multicast_mac(packet.destination_mac):
+        return None
+    router_port = _router_port(walk, walk.device, "mac", packet.destination_mac)
+    if router_port:
+        return walk.topology.peer(router_port)
+    learned = walk.state.macs.get((walk.device, packet.destination_mac))
+    port_id = learned or _listed_port(walk, packet.destination_mac)
+    return walk.topology.port(port_id) if port_id else None
+
+
+def _listed_port(walk: Walk, mac: str) -> str | None:
+    """From the MAC table. If that was not read, Neutron's port with this address is named as a condition."""
+    topology = walk.topology
+    try:
+        return topology.port_of_mac(walk.device, mac)
+    except NotSimulated:
+        for port in topology.ports_of(walk.device):
+            if port["id"] in topology.neutron_ports and topology.neutron_ports[port["id"]]["mac"] == mac:
+                walk.assume(f"the network's MAC table has {mac} on its own port")
+                return port["id"]
+        raise
+
+
+def _port_for_arp(walk: Walk, in_port: Port) -> Port | None:
+    packet = walk.packet
+    if packet.protocol == ARP_REQUEST:
+        mac = known_mac(walk, walk.device, packet.destination)
+        if mac:
+            walk.answer_with(packet.arp_reply(mac), in_port["id"])
+    router_port = _router_port(walk, walk.device, "address", packet.destination)
+    if router_port:
+        return walk.topology.peer(router_port)
+    is_gratuitous = packet.source == packet.destination
+    if is_gratuitous:
+        walk.remember(addresses={**walk.state.addresses, (walk.device, packet.source): packet.source_mac})
+    return None
+
+
+def _flood(walk: Walk, in_port: Port) -> list[Port]:
+    """To all other bound ports, and never to routers."""
+    ports = walk.topology.ports_of(walk.device)
+    if any(_links_bridges(walk, port) for port in ports):
+        raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")
+    others = [port for port in ports if is_bound(port) and port != in_port]
+    if not others:
+        walk.drop(Reason.NO_OTHER_PORT)
+    walk.note(StepKind.FLOOD)
+    return others
+
+
+def _links_bridges(walk: Walk, port: Port) -> bool:
+    peer = walk.topology.peer(port)
+    return peer is not None and peer["kind"] == "bridge"

@@ -1,0 +1,71 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Filters: chains of rules, and the chains that they jump to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ..index import NotSimulated, Rule
+from . import nat
+from .conditions import matches
+from .outcome import StepKind
+from .walk import Walk
+
+_VERDICTS = ("accept", "drop", "reject")
+_PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")
+_DEEPEST_JUMP = 100  # far beyond any real topology, and well within Python's stack
+
+
+def dropping_rule(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
+    """Run the filters of one place. Returns the rule that drops or rejects the packet; None if each filter accepts it."""
+    for chain in filter(None, chains):
+        deciding = _run(walk, chain, entered=set(), depth=0)
+        if deciding is not None and deciding["type"] in ("drop", "reject"):
+            return deciding
+    return None
+
+
+def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
+    """The rule that ends the filter; None if the chain returns or runs out."""
+    if walk.topology.is_missing(chain):
+        raise NotSimulated(f"chain {chain} was deleted, and the API cannot show the copy that running agents keep")
+    if depth > _DEEPEST_JUMP:
+        raise NotSimulated(f"jumps are nested more than {_DEEPEST_JUMP} deep")
+    entered.add(chain)
+    for rule in walk.topology.rules(chain):
+        action = _apply(walk, rule)
+        if action in _VERDICTS:
+            return rule
+        if action == "return":
+            return None
+        if action == "jump":
+            deciding = _jump(walk, rule, entered, depth)
+            if deciding is not None:
+                return deciding
+    return None
+
+
+def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
+    """A filter enters each chain once, so a loop of jumps ends by itself."""
+    target = rule["jump_chain"]
+    if target is None:
+        raise NotSimulated(f"rule {rule['id']} jumps to no chain")
+    if target in entered:
+        return None
+    return _run(walk, target, entered, depth + 1)
+
+
+def _apply(walk: Walk, rule: Rule) -> str:
+    """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied."""
+    if rule["type"] == "trace" or not matches(rule, walk):
+        return "continue"
+    if rule["type"] in _PLAIN_TYPES:
+        walk.note(StepKind.RULE, rule)
+        return rule["type"]
+    if rule["type"] not in nat.TYPES or rule["action"] not in ("accept", "continue", "return"):
+        raise NotSimulated(f"rule {rule['id']} of type {rule['type']} is not modelled")
+    if not nat.apply(walk, rule):
+        return "continue"
+    walk.note(StepKind.RULE, rule)
+    return rule["action"]

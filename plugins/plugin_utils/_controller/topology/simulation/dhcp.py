@@ -1,0 +1,97 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the agent answers before any filter: DHCP, and metadata if it is told to."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
+from ...network.prefixes import network
+from ..index import Lease, Port, Subnet, is_bound
+from .outcome import Fate, Reason
+from .walk import Stop, Walk
+
+CLIENT_PORT = 68
+SERVER_PORT = 67
+METADATA_PORT = 80
+METADATA_SETTINGS = ("the agent serves metadata itself", "the agent does not serve metadata itself")
+_SERVER_MAC = "02:a8:9c:de:39:27"
+
+
+def answer_metadata(walk: Walk, port: Port) -> None:
+    """Raises Stop if the agent takes the packet for its own metadata proxy."""
+    packet = walk.packet
+    is_http = packet.ether_type == IPV4 and (packet.protocol, packet.destination_port) == (TCP, METADATA_PORT)
+    if port["kind"] != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
+        return
+    serves_metadata = walk.world.agent_metadata
+    if serves_metadata is None:
+        serves_metadata = walk.either(*METADATA_SETTINGS)
+    if serves_metadata:
+        raise Stop(walk.ending(Fate.ANSWERED, detail="metadata"))
+
+
+def answer_dhcp(walk: Walk, port: Port) -> None:
+    """Raises Stop if the agent answers or fails. Otherwise the request is an ordinary broadcast."""
+    request = walk.packet
+    is_udp = request.ether_type == IPV4 and request.protocol == UDP
+    is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
+    if not is_request or port["kind"] != "bridge" or not is_bound(port):
+        return
+    walk.load(walk.device)
+    # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
+    if walk.topology.ipv6_subnets(walk.device):
+        walk.drop(Reason.DHCP_BESIDE_IPV6)
+    for subnet in walk.topology.subnets(walk.device):
+        lease = walk.topology.leases(subnet).get(request.source_mac)
+        if lease is None or not lease["address"]:
+            continue
+        if subnet["enabled"] is False:
+            return
+        walk.answer_with(_reply(request, settings_for(subnet, lease)), port["id"])
+
+
+def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
+    """The subnet's settings, overridden by the port's extra options."""
+    routes = [(str(route["destination"]), str(route["gateway"])) for route in subnet["routes"]]
+    # A client that gets option 121 ignores the router option, so the agent repeats it there.
+    if routes and subnet["gateway"]:
+        routes.append(("0.0.0.0/0", subnet["gateway"]))
+    answer = DhcpAnswer(
+        address=str(lease["address"]),
+        prefix_length=network(str(subnet["network"])).prefixlen,
+        server=subnet["server"] or "0.0.0.0",
+        router=subnet["gateway"],
+        dns_servers=tuple(subnet["dns_servers"]),
+        mtu=subnet["mtu"],
+        routes=tuple(routes),
+    )
+    for option in lease["options"]:
+        answer = _with_option(answer, str(option["name"]), str(option["value"]))
+    return answer
+
+
+def _with_option(answer: DhcpAnswer, name: str, value: str) -> DhcpAnswer:
+    option = name.strip().lower().replace("_", "-")
+    values = value.replace(" ", "").split(",")
+    if option in ("3", "router"):
+        return replace(answer, router=values[0])
+    if option in ("6", "dns"):
+        return replace(answer, dns_servers=tuple(values))
+    if option in ("26", "interface-mtu") and values[0].isdecimal():
+        return replace(answer, mtu=int(values[0]))
+    if option in ("121", "classless-static-routes") and len(values) % 2 == 0:
+        return replace(answer, routes=tuple(zip(values[::2], values[1::2], strict=True)))
+    return answer
+
+
+def _reply(request: Packet, answer: DhcpAnswer) -> Packet:
+    if request.dhcp != "request":
+        message = "offer"
+    elif request.dhcp_requested in (None, answer.address):
+        message = "ack"
+    else:
+        message = "nak"
+    reply = Packet(_SERVER_MAC, request.source_mac, answer.server, BROADCAST_ADDRESS, UDP, SERVER_PORT, CLIENT_PORT)
+    return replace(reply, dhcp=message, dhcp_answer=answer)

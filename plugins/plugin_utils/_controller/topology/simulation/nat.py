@@ -1,0 +1,135 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Static NAT swaps one address for another. Dynamic NAT leaves a binding on its device, which a reverse rule there undoes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
+from ...network.prefixes import contains
+from ..index import NotSimulated, Rule
+from .outcome import Binding, NatKey
+from .walk import Walk
+
+TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
+
+
+def is_static(rule: Rule) -> bool:
+    return rule["type"] in ("dnat", "snat") and not any(map(any, rule["target_ports"]))
+
+
+def apply(walk: Walk, rule: Rule) -> bool:
+    """Rewrite the packet as a matching NAT rule says. False if the rule cannot be applied to it."""
+    if rule["type"] == "rev_snat":
+        return reverse_snat(walk)
+    if rule["type"] == "rev_dnat":
+        return reverse_dnat(walk, walk.device)
+    if not rule["targets"]:
+        raise NotSimulated(f"NAT rule {rule['id']} has no target")
+    if is_static(rule):
+        rewrite = _static_dnat if rule["type"] == "dnat" else _static_snat
+        rewrite(walk, rule, _first_address(rule["targets"][0]))
+        return True
+    if not _supports_dynamic_nat(walk.packet):
+        return False
+    address, ports = _choose_target(walk, rule)
+    if rule["type"] == "dnat":
+        dynamic_dnat(walk, walk.device, address, walk.choose(ports, "DNAT picks port {}".format))
+    else:
+        _dynamic_snat(walk, address, ports)
+    return True
+
+
+def _first_address(target: str) -> str:
+    return target.partition("-")[0]
+
+
+def _choose_target(walk: Walk, rule: Rule) -> tuple[str, range]:
+    targets = list(zip(rule["targets"], rule["target_ports"], strict=True))
+    addresses, (first_port, last_port) = walk.choose(targets, lambda target: f"NAT picks {target[0]}")
+    if "-" in addresses:
+        walk.assume(f"NAT picks the first address of {addresses}")
+    return _first_address(addresses), range(first_port, max(first_port, last_port) + 1)
+
+
+def _supports_dynamic_nat(packet: Packet) -> bool:
+    if packet.is_icmp:
+        return packet.source_port in (ECHO_REQUEST, ECHO_REPLY) or packet.quoted is not None
+    return packet.is_trackable
+
+
+def _static_dnat(walk: Walk, rule: Rule, address: str) -> None:
+    """A rule that matches on the quoted packet rewrites only that."""
+    if not rule["quoted_source"] and not rule["quoted_destination"]:
+        walk.rewrite(destination=address)
+        walk.destination_rewritten = True
+    if rule["quoted_destination"]:
+        _rewrite_quoted(walk, "destination", rule["quoted_destination"], address)
+    else:
+        _rewrite_quoted(walk, "source", rule["destination"], address)
+
+
+def _static_snat(walk: Walk, rule: Rule, address: str) -> None:
+    walk.rewrite(source=address)
+    _rewrite_quoted(walk, "destination", rule["source"], address)
+
+
+def _rewrite_quoted(walk: Walk, field: str, old: str | None, new: str) -> None:
+    quoted = walk.packet.quoted
+    if quoted is not None and old and contains(old.partition("/")[0], getattr(quoted, field)):
+        walk.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
+
+
+def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
+    """A packet with another source or destination. ICMP has no ports, and pings keep their identifier."""
+    if field == "source":
+        return replace(packet, source=end.address, source_port=packet.source_port if packet.is_icmp else end.port)
+    return replace(packet, destination=end.address, destination_port=packet.destination_port if packet.is_icmp else end.port)
+
+
+def dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
+    """device: the owner of the binding, which is a load balancer or the current device."""
+    original = Binding(walk.packet.destination, walk.packet.destination_port)
+    walk.packet = _with_end(walk.packet, "destination", Binding(address, port))
+    walk.destination_rewritten = True
+    _bind(walk, NatKey("rev_dnat", device, walk.packet.flow.reversed()), original)
+
+
+def _dynamic_snat(walk: Walk, address: str, ports: range) -> None:
+    original = Binding(walk.packet.source, walk.packet.source_port)
+    walk.packet = _with_end(walk.packet, "source", Binding(address, walk.world.snat_port or ports[0]))
+    if walk.world.snat_port is None and not walk.packet.is_icmp:
+        walk.any_ports = ports
+    _bind(walk, NatKey("rev_snat", walk.device, walk.packet.flow.reversed()), original)
+
+
+def _bind(walk: Walk, key: NatKey, original: Binding) -> None:
+    walk.remember(bindings={**walk.state.bindings, key: original})
+
+
+def reverse_snat(walk: Walk) -> bool:
+    was_reversed = _reverse(walk, "rev_snat", walk.device, "destination", "source")
+    walk.destination_rewritten |= was_reversed
+    return was_reversed
+
+
+def reverse_dnat(walk: Walk, device: str) -> bool:
+    return _reverse(walk, "rev_dnat", device, "source", "destination")
+
+
+def _reverse(walk: Walk, kind: str, device: str, field: str, quoted_field: str) -> bool:
+    """Give a reply its original `field`. An ICMP error belongs to the connection of the packet that it quotes."""
+    packet = walk.packet
+    if not _supports_dynamic_nat(packet):
+        return False
+    flow = packet.quoted.flow.reversed() if packet.quoted else packet.flow
+    original = walk.state.bindings.get(NatKey(kind, device, flow))
+    if original is None:
+        return False
+    # An error can come from a router on the way, whose address was never translated.
+    if getattr(packet, field) == getattr(flow, field):
+        walk.packet = _with_end(packet, field, original)
+    if packet.quoted:
+        walk.rewrite(quoted=_with_end(packet.quoted, quoted_field, original))
+    return True

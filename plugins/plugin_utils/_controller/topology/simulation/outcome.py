@@ -1,0 +1,148 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a simulation returns."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum
+from typing import NamedTuple
+
+from ...network.packet import Flow, Packet
+from ..index import Route, Rule
+
+
+class StepKind(Enum):
+    INTO_PORT = "into port"
+    OUT_OF_PORT = "out of port"
+    RULE = "rule"  # it matched and was applied
+    ROUTE = "route"
+    FLOOD = "flood"
+    BALANCE = "balance"  # a load balancer picked a member, or undid that for a reply
+
+
+@dataclass(frozen=True)
+class Step:
+    """One decision on a packet's way.
+
+    device  UUID of the bridge or router
+    packet  the headers after the step
+    port    UUID of the port that the packet is passing; None inside the device
+    """
+
+    kind: StepKind
+    device: str
+    packet: Packet
+    port: str | None = None
+    rule: Rule | None = None
+    route: Route | None = None
+
+
+class Fate(Enum):
+    DELIVERED = "delivered"  # to the host of a bound port
+    ANSWERED = "answered"  # by MidoNet itself
+    DROPPED = "dropped"
+    NOT_SIMULATED = "not simulated"
+
+
+class Reason(Enum):
+    """Why a packet is dropped."""
+
+    RULE = "rule"
+    PORT_DOWN = "port down"
+    PORT_UNPLUGGED = "port unplugged"
+    BRIDGE_DOWN = "bridge down"
+    ROUTER_DOWN = "router down"
+    MISSING_CHAIN = "missing chain"
+    TOO_MANY_DEVICES = "too many devices"
+    MULTICAST_SOURCE = "multicast source"
+    SAME_PORT = "same port"
+    NO_OTHER_PORT = "no other port"
+    NOT_IPV4 = "not ipv4"
+    WRONG_MAC = "wrong mac"
+    ARP_IGNORED = "arp ignored"
+    NO_ROUTE = "no route"
+    BLACKHOLE_ROUTE = "blackhole route"
+    REJECT_ROUTE = "reject route"
+    FOR_ROUTER = "for router"
+    TTL = "ttl"
+    NEXT_HOP_OFF_LINK = "next hop off link"
+    NO_ARP_ANSWER = "no arp answer"
+    NO_POOL_MEMBER = "no pool member"
+    DHCP_BESIDE_IPV6 = "dhcp beside ipv6"
+
+
+@dataclass(frozen=True)
+class Ending:
+    """Where a packet, or one copy of a flooded packet, ends.
+
+    port    UUID of the port that it was passing; None inside a device
+    rule    the rule that dropped it
+    detail  what the reason is about (the missing chain, the next hop), or why it was not simulated
+    unread  the API path without which it could not be simulated
+    """
+
+    fate: Fate
+    packet: Packet
+    device: str
+    port: str | None = None
+    reason: Reason | None = None
+    rule: Rule | None = None
+    detail: str = ""
+    unread: str = ""
+
+
+class Binding(NamedTuple):
+    """The address and port that a reply gets back."""
+
+    address: str
+    port: int
+
+
+class NatKey(NamedTuple):
+    kind: str  # the rule type that undoes it: rev_snat or rev_dnat
+    device: str
+    reply: Flow
+
+
+@dataclass(frozen=True)
+class State:
+    """What agents remember of earlier packets.
+
+    connections  (device at which the reply enters, the reply)
+    macs         (bridge, MAC address) → port
+    addresses    (bridge, IP address) → MAC address, from gratuitous ARP
+    """
+
+    connections: frozenset[tuple[str, Flow]] = frozenset()
+    bindings: Mapping[NatKey, Binding] = field(default_factory=dict)
+    macs: Mapping[tuple[str, str], str] = field(default_factory=dict)
+    addresses: Mapping[tuple[str, str], str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """One way that a packet can take.
+
+    endings     one, or one for each copy of a flooded packet
+    answer      what became of the ARP, ping or DHCP reply or the ICMP error that MidoNet made
+    conditions  what must be so for this outcome, each a clause such as "10.0.0.2 answers ARP"
+    state       to simulate the reply with
+    """
+
+    steps: tuple[Step, ...]
+    endings: tuple[Ending, ...]
+    answer: Outcome | None
+    conditions: tuple[str, ...]
+    state: State
+
+    @property
+    def deliveries(self) -> list[Ending]:
+        return [ending for ending in self.endings if ending.fate is Fate.DELIVERED]
+
+    @property
+    def fate(self) -> Fate:
+        """Of a flooded packet: delivered if any copy is, and dropped only if all are."""
+        fates = {ending.fate for ending in self.endings}
+        return next(fate for fate in (Fate.DELIVERED, Fate.ANSWERED, Fate.NOT_SIMULATED, Fate.DROPPED) if fate in fates)

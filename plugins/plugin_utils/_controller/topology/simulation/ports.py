@@ -1,0 +1,112 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Into and out of ports. "Inbound" is towards the device, so a VM's egress rules hang on the inbound chain of its port."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from ...network.packet import IPV6, PROHIBITED
+from ...network.prefixes import MalformedAddress
+from ..index import NotSimulated, Port, is_bound
+from . import bridge, router
+from .chains import dropping_rule
+from .outcome import Ending, Fate, Reason, StepKind
+from .walk import Stop, Walk
+
+_MOST_DEVICES = 12
+
+
+def endings_of(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
+    """Run a part of the walk, and turn whatever stops it into an ending."""
+    try:
+        return go()
+    except Stop as stop:
+        return [stop.ending]
+    except NotSimulated as error:
+        return [replace(walk.ending(Fate.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
+    except MalformedAddress as error:
+        return [walk.ending(Fate.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
+
+
+def enter(walk: Walk, port: Port) -> list[Ending]:
+    """Into a port, through its device, and out of the ports that the device picks."""
+    _arrive(walk, port, StepKind.INTO_PORT)
+    walk.devices_entered += 1
+    walk.in_port = port
+    walk.out_port = None
+    walk.destination_rewritten = False
+    if port["kind"] == "router" and walk.packet.ether_type == IPV6:
+        walk.drop(Reason.NOT_IPV4)
+    walk.load(walk.device)
+    _filter(walk, port, port["in_filter"])
+    walk.passing = None
+    walk.passed.add(walk.device)
+    endings = []
+    out_ports = _forward(walk, port)
+    packet = walk.packet
+    for out_port in out_ports:
+        walk.packet = packet
+        endings += endings_of(walk, partial(leave, walk, out_port))
+    return endings
+
+
+def leave(walk: Walk, port: Port) -> list[Ending]:
+    """Out of a port: to its host, or into its peer."""
+    _arrive(walk, port, StepKind.OUT_OF_PORT)
+    is_for_own_port = port["kind"] == "router" and walk.packet.source_mac == walk.packet.destination_mac
+    if is_for_own_port:
+        return enter(walk, port)
+    walk.out_port = port
+    _filter(walk, port, port["out_filter"])
+    if is_bound(port):
+        _track_connection(walk)
+        return [walk.ending(Fate.DELIVERED)]
+    if not port["peer"]:
+        walk.drop(Reason.PORT_UNPLUGGED)
+    return enter(walk, walk.topology.port(port["peer"]))
+
+
+def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
+    walk.device = str(port["device"])
+    walk.passing = port["id"]
+    walk.passed.add(port["id"])
+    walk.note(kind)
+    if walk.devices_entered >= _MOST_DEVICES:
+        walk.drop(Reason.TOO_MANY_DEVICES)
+    if port["redirects"] or (port["vlan"] and port["peer"]):
+        raise NotSimulated(f"port {port['id']} has a VLAN, a service insertion or a peered router, which are not modelled")
+
+
+def _filter(walk: Walk, port: Port, chain: str | None) -> None:
+    if port["admin_up"] is False:
+        _reject(walk, port)
+        walk.drop(Reason.PORT_DOWN)
+    rule = dropping_rule(walk, [chain])
+    if rule is None:
+        return
+    if rule["type"] == "reject":
+        _reject(walk, port)
+    walk.drop(Reason.RULE, rule)
+
+
+def _reject(walk: Walk, port: Port) -> None:
+    if port["kind"] == "router":
+        walk.send_error(PROHIBITED, walk.packet)
+
+
+def _forward(walk: Walk, port: Port) -> list[Port]:
+    topology = walk.topology
+    if walk.device in topology.routers:
+        return [router.forward(walk, topology.routers[walk.device], port)]
+    if walk.device in topology.bridges:
+        return bridge.forward(walk, topology.bridges[walk.device], port)
+    raise NotSimulated(f"device {walk.device} is not in the API's lists")
+
+
+def _track_connection(walk: Walk) -> None:
+    """Expect the reply to the final headers, if any rule on the way asked for the direction."""
+    if walk.direction_was_asked and walk.packet.is_trackable and not walk.is_return:
+        walk.remember(connections=walk.state.connections | {(walk.device, walk.packet.flow.reversed())})

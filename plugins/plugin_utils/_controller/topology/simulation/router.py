@@ -1,0 +1,242 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A virtual router: inbound chains, route, TTL, outbound chains, next hop."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...network.packet import (
+    ARP,
+    ARP_REQUEST,
+    BROADCAST_MAC,
+    FRAGMENTATION_NEEDED,
+    HOST_UNREACHABLE,
+    IPV4,
+    NETWORK_UNREACHABLE,
+    PROHIBITED,
+    TCP,
+    TIME_EXCEEDED,
+)
+from ...network.prefixes import contains, network
+from ..index import NotSimulated, Port, Route, Router, Rule, VirtualTopology, is_active, is_bound, may_use
+from . import balancer, bridge
+from .chains import dropping_rule
+from .outcome import Reason, StepKind
+from .walk import Walk
+
+# Stands for the MAC address of a neighbour outside the cloud, which no listing has.
+UNKNOWN_MAC = "00:00:00:00:00:00"
+_BGP_PORT = 179
+
+
+def forward(walk: Walk, router: Router, in_port: Port) -> Port:
+    """The port by which the packet leaves. Raises Stop if it is dropped or answered."""
+    walk.before_router = walk.packet
+    _admit(walk, router, in_port)
+    if not balancer.balance(walk, router["load_balancer"]):
+        _filter_inbound(walk, router)
+    route = _look_up(walk)
+    out_port = _port_of_route(walk, route, in_port)
+    _count_down_ttl(walk, in_port, out_port)
+    if walk.packet.destination in own_addresses(walk.topology, out_port):
+        walk.drop(Reason.FOR_ROUTER)
+    walk.out_port = out_port
+    if not balancer.restore_vip(walk, router["load_balancer"]):
+        _drop_if(walk, dropping_rule(walk, router["out_filters"]))
+    _address_to_next_hop(walk, route, out_port)
+    return out_port
+
+
+def send(walk: Walk, router: Router) -> Port:
+    """The port by which a ping reply of the router itself leaves. It passes the outbound chains only, and keeps its TTL."""
+    route = _look_up(walk)
+    if route["type"] != "normal":
+        walk.drop(Reason.NO_ROUTE)
+    walk.out_port = walk.topology.port(route["port"])
+    _address_to_next_hop(walk, route, walk.out_port)
+    _drop_if(walk, dropping_rule(walk, router["out_filters"]))
+    return walk.out_port
+
+
+def own_addresses(topology: VirtualTopology, port: Port) -> list[str | None]:
+    """Of a router port. The API shows a load balancer's port with its subnet's address; only the linked Neutron port has the real one."""
+    linked = topology.neutron_ports.get(port["peer"] or "")
+    is_balancer = linked is not None and str(linked["kind"]).startswith("neutron:LOADBALANCER")
+    return [port["address"], *(linked["addresses"] or ())] if linked and is_balancer else [port["address"]]
+
+
+def _admit(walk: Walk, router: Router, in_port: Port) -> None:
+    """Only IPv4 that is addressed to the port's MAC address is routed."""
+    packet = walk.packet
+    if packet.vlan is not None or packet.ether_type not in (IPV4, ARP):
+        walk.drop(Reason.NOT_IPV4)
+    if router["admin_up"] is False:
+        walk.send_error(PROHIBITED, packet)
+        walk.drop(Reason.ROUTER_DOWN)
+    if packet.ether_type == ARP and packet.destination_mac in (in_port["mac"], BROADCAST_MAC):
+        _answer_arp(walk, in_port)
+    if packet.destination_mac != in_port["mac"]:
+        walk.drop(Reason.WRONG_MAC)
+
+
+def _answer_arp(walk: Walk, port: Port) -> None:
+    packet = walk.packet
+    asks_for_port = packet.protocol == ARP_REQUEST and packet.destination == port["address"]
+    if asks_for_port and contains(str(port["network"]), packet.source):
+        walk.answer_with(packet.arp_reply(str(port["mac"])), port["id"])
+    walk.drop(Reason.ARP_IGNORED)
+
+
+def _filter_inbound(walk: Walk, router: Router) -> None:
+    rule = dropping_rule(walk, router["in_filters"])
+    if rule is not None and rule["type"] == "drop" and walk.packet.fragment == "first":
+        walk.send_error(FRAGMENTATION_NEEDED, walk.before_router)
+    _drop_if(walk, rule)
+
+
+def _drop_if(walk: Walk, rule: Rule | None) -> None:
+    if rule is None:
+        return
+    if rule["type"] == "reject":
+        walk.send_error(PROHIBITED, walk.before_router)
+    walk.drop(Reason.RULE, rule)
+
+
+def _look_up(walk: Walk) -> Route:
+    """The longest destination wins, then the lowest weight. A longer source gives no precedence. Equals share the flows."""
+    packet = walk.packet
+    fitting = [
+        route
+        for route in walk.topology.routes(walk.device)
+        if contains(str(route["destination"]), packet.destination) and contains(route["source"] or "0.0.0.0/0", packet.source)
+    ]
+    usable = [route for route in fitting if _is_in_table(walk, route)]
+    if not usable:
+        walk.send_error(NETWORK_UNREACHABLE, walk.before_router)
+        walk.drop(Reason.NO_ROUTE)
+    best_rank = min(map(_rank, usable))
+    best = [route for route in usable if _rank(route) == best_rank]
+    route = walk.choose(best, lambda route: f"the flow's hash picks the route via {route['gateway'] or route['port']}")
+    walk.note(StepKind.ROUTE, route=route)
+    return route
+
+
+def _rank(route: Route) -> tuple[int, int]:
+    return -network(str(route["destination"])).prefixlen, route["weight"] or 0
+
+
+def is_plugged(port: Port) -> bool:
+    """Whether a router port is linked, or bound and not known to be inactive. The API lists the routes of other ports all the same."""
+    return bool(port["peer"]) or is_active(port)
+
+
+def _is_in_table(walk: Walk, route: Route) -> bool:
+    if route["type"] not in ("normal", "local"):
+        return True
+    port = walk.topology.port(route["port"])
+    if not is_plugged(port):
+        return False
+    if port["admin_up"] is False:
+        return walk.either("the agent has run since before the port was disabled", "the agent started after the port was disabled")
+    return True
+
+
+def _port_of_route(walk: Walk, route: Route, in_port: Port) -> Port:
+    """Raises Stop unless the route forwards."""
+    if _is_local(walk.topology, route):
+        _receive(walk, in_port)
+    if route["type"] == "blackhole":
+        walk.drop(Reason.BLACKHOLE_ROUTE)
+    if route["type"] == "reject":
+        walk.send_error(PROHIBITED, walk.before_router)
+        walk.drop(Reason.REJECT_ROUTE)
+    if route["type"] != "normal":
+        raise NotSimulated(f"route {route['id']} of type {route['type']} is not modelled")
+    return walk.topology.port(route["port"])
+
+
+def _is_local(topology: VirtualTopology, route: Route) -> bool:
+    """The API of 2015.06 shows the route to a port's own address as a normal one."""
+    if route["type"] != "normal":
+        return route["type"] == "local"
+    return route["destination"] == f"{topology.port(route['port'])['address']}/32" and not route["gateway"]
+
+
+def _receive(walk: Walk, in_port: Port) -> None:
+    packet = walk.packet
+    if packet.is_echo_request:
+        walk.answer_with(packet.reply(), None)
+    if is_bound(in_port) and packet.protocol == TCP and _BGP_PORT in (packet.source_port, packet.destination_port):
+        raise NotSimulated("an uplink hands BGP to its daemon, which is not modelled")
+    walk.drop(Reason.FOR_ROUTER)
+
+
+def _count_down_ttl(walk: Walk, in_port: Port, out_port: Port) -> None:
+    if in_port["container"] or out_port["container"]:
+        return
+    if walk.packet.ttl <= 1:
+        walk.send_error(TIME_EXCEEDED, walk.before_router)
+        walk.drop(Reason.TTL)
+    walk.rewrite(ttl=walk.packet.ttl - 1)
+
+
+def _address_to_next_hop(walk: Walk, route: Route, port: Port) -> None:
+    next_hop = route["gateway"] if route["gateway"] not in (None, "0.0.0.0") else walk.packet.destination
+    mac = _mac_of(walk, str(next_hop), port, is_gateway=next_hop == route["gateway"])
+    walk.packet = replace(walk.packet, source_mac=str(port["mac"]), destination_mac=mac)
+
+
+def _mac_of(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
+    """Without an answer to ARP, the packet is dropped silently."""
+    if port["peer"]:
+        mac = _mac_behind_link(walk, next_hop, walk.topology.port(port["peer"]))
+    elif contains(str(port["network"]), next_hop):
+        mac = _mac_outside(walk, next_hop, port)
+    else:
+        walk.send_error(NETWORK_UNREACHABLE if is_gateway else HOST_UNREACHABLE, walk.before_router)
+        walk.drop(Reason.NEXT_HOP_OFF_LINK, detail=next_hop)
+    if mac is None:
+        walk.drop(Reason.NO_ARP_ANSWER, detail=next_hop)
+    return mac
+
+
+def _mac_behind_link(walk: Walk, next_hop: str, peer: Port) -> str | None:
+    if peer["kind"] == "router":
+        return peer["mac"]
+    bridge_id = str(peer["device"])
+    walk.load(bridge_id)
+    return bridge.known_mac(walk, bridge_id, next_hop) or _ask_on_bridge(walk, next_hop, bridge_id)
+
+
+def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
+    if walk.world.arp_answers is not None:
+        return walk.world.arp_answers.get(port["id"], {}).get(next_hop)
+    walk.assume(f"{next_hop} answers ARP")
+    return UNKNOWN_MAC
+
+
+def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
+    """The request is flooded, so only somebody behind an active port can answer. The bridge learns from the answer where that is."""
+    listeners = [port for port in walk.topology.ports_of(bridge_id) if is_active(port) and port["admin_up"] is not False]
+    for port in listeners:
+        mac = _answer_from(walk, port, next_hop)
+        if mac:
+            walk.remember(macs={**walk.state.macs, (bridge_id, mac): port["id"]})
+            return mac
+    if walk.world.arp_answers is not None:
+        return None
+    if any(port["id"] not in walk.topology.neutron_ports for port in listeners):
+        raise NotSimulated(f"the router asks for {next_hop} by ARP, and the API does not tell who has that address")
+    walk.assume(f"nobody uses {next_hop} without Neutron's knowledge")
+    return None
+
+
+def _answer_from(walk: Walk, port: Port, address: str) -> str | None:
+    if walk.world.arp_answers is not None:
+        return walk.world.arp_answers.get(port["id"], {}).get(address)
+    neutron_port = walk.topology.neutron_ports.get(port["id"])
+    if neutron_port is None or not may_use(neutron_port, address):
+        return None
+    walk.assume(f"{address} answers ARP")
+    return neutron_port["mac"]

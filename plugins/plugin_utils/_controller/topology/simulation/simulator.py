@@ -1,0 +1,78 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""All outcomes of a packet."""
+
+from __future__ import annotations
+
+from collections import deque
+
+from ...network.packet import Packet
+from ..index import VirtualTopology
+from . import dhcp, ports, router
+from .outcome import Ending, Fate, Outcome, Reason, State
+from .walk import Answer, Choices, Walk, World
+
+MOST_OUTCOMES = 64
+# After these drops the agent discards the NAT bindings that the packet made, so an ICMP error does not find its way back.
+_FORGETTING = (Reason.TTL, Reason.NEXT_HOP_OFF_LINK, Reason.BLACKHOLE_ROUTE, Reason.TOO_MANY_DEVICES, Reason.NO_ARP_ANSWER)
+
+
+def simulate(
+    topology: VirtualTopology, port_id: str, packet: Packet, state: State | None = None, world: World | None = None
+) -> list[Outcome]:
+    """Everything that can become of a packet that enters at a port. Never empty, and never raises for a broken topology.
+
+    state  from the outcome of an earlier packet, such as the request that this one replies to
+    world  what is known beyond the API
+
+    If there are more than MOST_OUTCOMES, the rest stand as one that is not simulated.
+    """
+    state = state or State()
+    outcomes: list[Outcome] = []
+    pending: deque[list[int]] = deque([[]])
+    while pending and len(outcomes) < MOST_OUTCOMES:
+        walk = Walk(topology, world or World(), Choices(pending.popleft()), state, packet)
+        outcomes.append(_from_host(walk, port_id))
+        pending += walk.choices.alternatives()
+    if pending:
+        rest = Ending(Fate.NOT_SIMULATED, packet, "", detail=f"there are more than {MOST_OUTCOMES} possible outcomes")
+        outcomes.append(Outcome((), (rest,), None, (), state))
+    return outcomes
+
+
+def _from_host(walk: Walk, port_id: str) -> Outcome:
+    """The direction is decided once for the whole walk, by the headers and the device with which it begins."""
+
+    def go() -> list[Ending]:
+        port = walk.topology.port(port_id)
+        walk.first_port = port
+        walk.device = str(port["device"])
+        walk.is_return = walk.packet.is_trackable and (walk.device, walk.packet.flow) in walk.state.connections
+        dhcp.answer_metadata(walk, port)
+        dhcp.answer_dhcp(walk, port)
+        return ports.enter(walk, port)
+
+    before = walk.state
+    endings = ports.endings_of(walk, go)
+    if all(ending.reason in _FORGETTING for ending in endings):
+        walk.remember(bindings=before.bindings)
+    return _outcome(walk, endings)
+
+
+def _from_midonet(origin: Walk, answer: Answer) -> Outcome:
+    """MidoNet's own packets pass the filters from their first port on. They always count as return traffic."""
+    topology = origin.topology
+    walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
+    walk.is_return = answer.packet.is_trackable
+
+    def go() -> list[Ending]:
+        port = topology.port(answer.port) if answer.port else router.send(walk, topology.routers[origin.device])
+        return ports.leave(walk, port)
+
+    return _outcome(walk, ports.endings_of(walk, go))
+
+
+def _outcome(walk: Walk, endings: list[Ending]) -> Outcome:
+    # This ends, because only a request is answered and an error gets no error.
+    answer = _from_midonet(walk, walk.answer) if walk.answer else None
+    return Outcome(tuple(walk.steps), tuple(endings), answer, tuple(walk.conditions), walk.state)

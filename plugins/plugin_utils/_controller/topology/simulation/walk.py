@@ -1,0 +1,159 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""One packet on its way: its headers, where it is, and what has happened to it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, NamedTuple, NoReturn, TypeVar
+
+from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
+from ...network.prefixes import network
+from ..index import Port, Route, Rule, VirtualTopology
+from .outcome import Ending, Fate, Reason, State, Step, StepKind
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class World:
+    """What decides a packet's fate and is not in the API.
+
+    arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
+                    the neighbours of uplinks are assumed to answer, and the outcome names that as a condition.
+    agent_metadata  the agent serves metadata itself (agent.openstack.metadata.enabled); None: unknown
+    snat_port       the port that dynamic SNAT picks; None: any
+    """
+
+    arp_answers: Mapping[str, Mapping[str, str]] | None = None
+    agent_metadata: bool | None = None
+    snat_port: int | None = None
+
+
+class Stop(Exception):
+    """The packet goes no further."""
+
+    def __init__(self, ending: Ending) -> None:
+        super().__init__(ending.fate.value)
+        self.ending = ending
+
+
+class Choices:
+    """Decides what MidoNet leaves to chance. Walking again with each of alternatives() gives every outcome once."""
+
+    def __init__(self, given: Sequence[int]) -> None:
+        self._given = given
+        self._counts: list[int] = []
+
+    def pick(self, count: int) -> int:
+        """One of `count` options: the given one, or the first when all that were given are used up."""
+        depth = len(self._counts)
+        self._counts.append(count)
+        return self._given[depth] if depth < len(self._given) else 0
+
+    def alternatives(self) -> list[list[int]]:
+        """The choices that differ from this walk's at a point where none was given."""
+        taken = [*self._given, *[0] * len(self._counts)]
+        open_depths = range(len(self._given), len(self._counts))
+        return [[*taken[:depth], option] for depth in open_depths for option in range(1, self._counts[depth])]
+
+
+class Answer(NamedTuple):
+    """A packet that MidoNet makes itself. It leaves by `port`; without one, the router that made it routes it."""
+
+    packet: Packet
+    port: str | None
+
+
+@dataclass
+class Walk:
+    """The only thing that changes during a simulation.
+
+    first_port     where the packet came from a host; None for one that MidoNet made
+    passing        the port whose filter it is in; None inside a device
+    passed         the ports and devices so far
+    before_router  its headers when it entered the current router
+    any_ports      the range from which SNAT picked its source port
+    """
+
+    topology: VirtualTopology
+    world: World
+    choices: Choices
+    state: State
+    packet: Packet
+    first_port: Port | None = None
+    device: str = ""
+    in_port: Port | None = None
+    out_port: Port | None = None
+    passing: str | None = None
+    devices_entered: int = 0
+    destination_rewritten: bool = False
+    is_return: bool = False
+    direction_was_asked: bool = False
+    before_router: Packet | None = None
+    any_ports: range | None = None
+    answer: Answer | None = None
+    passed: set[str] = field(default_factory=set)
+    steps: list[Step] = field(default_factory=list)
+    conditions: list[str] = field(default_factory=list)
+
+    def rewrite(self, **headers: Any) -> None:
+        self.packet = replace(self.packet, **headers)
+
+    def remember(self, **state: Any) -> None:
+        self.state = replace(self.state, **state)
+
+    def note(self, kind: StepKind, rule: Rule | None = None, route: Route | None = None) -> None:
+        self.steps.append(Step(kind, self.device, self.packet, self.passing, rule, route))
+
+    def assume(self, condition: str) -> None:
+        if condition not in self.conditions:
+            self.conditions.append(condition)
+
+    def choose(self, options: Sequence[T], condition: Callable[[T], str]) -> T:
+        """One of the options. Other walks take the others."""
+        if len(options) == 1:
+            return options[0]
+        chosen = options[self.choices.pick(len(options))]
+        self.assume(condition(chosen))
+        return chosen
+
+    def either(self, this: str, otherwise: str) -> bool:
+        """Whether the first of two conditions holds. The decision stands for the rest of the walk."""
+        if this in self.conditions or otherwise in self.conditions:
+            return this in self.conditions
+        return self.choose((this, otherwise), str) == this
+
+    def ending(self, fate: Fate, reason: Reason | None = None, rule: Rule | None = None, detail: str = "") -> Ending:
+        return Ending(fate, self.packet, self.device, self.passing, reason, rule, detail)
+
+    def drop(self, reason: Reason, rule: Rule | None = None, detail: str = "") -> NoReturn:
+        raise Stop(self.ending(Fate.DROPPED, reason, rule, detail))
+
+    def answer_with(self, packet: Packet, port: str | None) -> NoReturn:
+        self.answer = Answer(packet, port)
+        raise Stop(self.ending(Fate.ANSWERED))
+
+    def send_error(self, error: IcmpError, about: Packet | None) -> None:
+        """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one."""
+        port = self.in_port
+        if about is None or port is None or not port["address"] or not _may_get_error(about, port):
+            return
+        packet = Packet(str(port["mac"]), about.source_mac, port["address"], about.source, ICMP, *error, quoted=about)
+        self.answer = Answer(packet, port["id"])
+
+    def load(self, device: str) -> None:
+        """An agent loads a device with all its ports and chains, or not at all. One that has loaded it misses a deletion."""
+        missing = self.topology.missing_chains(device)
+        if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
+            raise Stop(Ending(Fate.DROPPED, self.packet, device, reason=Reason.MISSING_CHAIN, detail=missing[0]))
+
+
+def _may_get_error(packet: Packet, port: Port) -> bool:
+    if packet.ether_type != IPV4 or packet.is_icmp_error or packet.fragment == "later":
+        return False
+    if is_multicast_mac(packet.destination_mac) or network(packet.destination).is_multicast:
+        return False
+    subnet_broadcast = str(network(port["network"] or BROADCAST_ADDRESS).broadcast_address)
+    return packet.source != BROADCAST_ADDRESS and packet.destination not in (BROADCAST_ADDRESS, subnet_broadcast)

@@ -1,0 +1,9 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The two directions of a trace."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+Way = Literal["there", "back"]

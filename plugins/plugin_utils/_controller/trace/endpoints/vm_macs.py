@@ -1,0 +1,86 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The MAC address of the VM behind each bridge port. PRIVATE to the collection: may change without notice.
+
+A bridge's MAC table forgets a VM about half a minute after its last packet, which is just when somebody looks for it. Its DHCP entry
+stays, and libvirt gives its tap the same MAC address apart from the first byte.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping
+
+from .....module_utils._host.facts.topology import Port, Topology
+
+_TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives its tap
+
+
+def by_port(topology: Topology) -> dict[str, str]:
+    """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
+    learned = {entry["port"]: entry["mac"] for entry in topology["table_entries"] or () if entry["port"] and entry["mac"]}
+    candidates = set(_candidates(topology, learned))
+    macs_of_port = Counter(port for port, _mac in candidates)
+    ports_of_mac = Counter(mac for _port, mac in candidates)
+    certain = {port: mac for port, mac in candidates if macs_of_port[port] == ports_of_mac[mac] == 1}
+    return {**certain, **learned}
+
+
+def _candidates(topology: Topology, learned: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Each port that the MAC tables lack, with each MAC address from DHCP that fits its tap."""
+    silent_macs = _silent_macs(topology, set(learned.values()))
+    taps = _Taps(topology)
+    for port in topology["all_ports"] or ():
+        if port["kind"] != "bridge" or port["peer"] or port["id"] in learned:
+            continue
+        for tail in taps.tails_for(port):
+            for mac in silent_macs[port["device"], tail]:
+                yield port["id"], mac
+
+
+def _silent_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
+    """The MAC addresses that only DHCP knows, by bridge and tail."""
+    macs: defaultdict[tuple[str | None, str], set[str]] = defaultdict(set)
+    for lease in topology["leases"] or ():
+        if lease["mac"] not in learned:
+            macs[lease["bridge"], _tail(lease["mac"])].add(lease["mac"])
+    return macs
+
+
+class _Taps:
+    """What the agents have told NSDB about their taps."""
+
+    def __init__(self, topology: Topology) -> None:
+        self._tails: dict[str, dict[str | None, str]] = defaultdict(dict)  # by name, then by host
+        for interface in topology["interfaces"] or ():
+            if interface["mac"]:
+                self._tails[interface["name"]][interface["host"]] = _tail(interface["mac"])
+        self._tails_by_host = {host["id"]: set(filter(None, map(_tail_in_address, host["addresses"]))) for host in topology["hosts"] or ()}
+
+    def tails_for(self, port: Port) -> set[str]:
+        """The tail of the MAC address of the port's tap. If the interfaces were not listed, those of all on its host."""
+        name = port["interface"] or f"tap{port['id'][:_TAP_NAME_LENGTH]}"
+        listed = self._tails.get(name, {})
+        if not port["host_id"]:
+            return set(listed.values())
+        if port["host_id"] in listed:
+            return {listed[port["host_id"]]}
+        return self._tails_by_host.get(port["host_id"], set())
+
+
+def _tail(mac: str) -> str:
+    """The last five bytes, in hexadecimal."""
+    return mac.replace(":", "")[2:]
+
+
+def _tail_in_address(text: str) -> str | None:
+    """The same of the MAC address from which a link-local IPv6 address was made (RFC 4291, appendix A); None for other addresses."""
+    try:
+        address = ipaddress.IPv6Address(text)
+    except ValueError:
+        return None
+    identifier = address.packed[8:]
+    if not address.is_link_local or identifier[3:5] != b"\xff\xfe":
+        return None
+    return (identifier[1:3] + identifier[5:]).hex()

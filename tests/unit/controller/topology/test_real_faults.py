@@ -1,0 +1,85 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Faults that were made under real agents (tests/recorded/neutron-faults-5.6.0)."""
+
+from __future__ import annotations
+
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Verdict
+
+FOLDER = recorded_cloud.RECORDED.with_name("neutron-faults-5.6.0")
+BACK = ["batch1", "store1"]
+EVERY_VM = ["batch1", "idle1", "shop1", "shop2", "store1"]
+WITHOUT_FLOATING_IP = ["batch1", "idle1", "shop2", "store1"]
+
+
+def hurting(topology: VirtualTopology) -> list[audit.Problem]:
+    return [problem for problem in audit.problems(topology) if problem.vms and problem.kind is not Kind.CHOICE]
+
+
+def vm_names(topology: VirtualTopology, problem: audit.Problem) -> list[str]:
+    return sorted(names.port(topology, vm).name for vm in problem.vms)
+
+
+def ask(topology: VirtualTopology, source: str, destination: str, port: int) -> reachability.Answer:
+    ends = {listed["name"]: reachability.vm(topology, listed["id"]) for listed in topology.neutron_ports.values()}
+    ends["outside"] = reachability.outside()
+    return reachability.ask(topology, Question(ends[source], ends[destination], Service(6, port)))
+
+
+def test_the_healthy_cloud_has_no_problem():
+    assert hurting(recorded_cloud.topology("healthy", FOLDER)) == []
+
+
+@pytest.mark.parametrize(
+    ("variant", "question", "words", "vms", "fix", "query"),
+    [
+        ("reply-rule-lost", ("batch1", "shop2", 80), "lost the rule that accepts replies", ["batch1"], "port set --name", "list rule"),
+        ("edge-route-lost", ("outside", "shop1", 80), "lost its route", EVERY_VM, "dst 203.0.113.0/24 port 82310bb1", "list route"),
+        ("network-down-in-midonet", ("shop1", "store1", 5432), "but up in Neutron", BACK, "set state up", "show"),
+        ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
+        ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
+        ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "12_fa-16-3e-00-00-99", ""),
+        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "type rev_snat", "list rule"),
+        ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318", "list port"),
+    ],
+)
+def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, vms, fix, query):
+    assert ask(recorded_cloud.topology("healthy", FOLDER), *question).verdict is Verdict.REACHES
+    topology = recorded_cloud.topology(variant, FOLDER)
+    [problem] = hurting(topology)
+    assert (problem.kind, vm_names(topology, problem)) == (Kind.NOT_MADE, vms)
+    assert words in problem.text
+    assert fix in problem.fix
+    assert " ".join(problem.cli_query[2:]) == query
+    decision = ask(topology, *question).journey.decision
+    assert (decision.text, decision.is_fault) == (problem.text, True)
+
+
+def test_a_wrong_gateway_is_found_without_the_dhcp_entries():
+    """A trace between two VMs reads their subnets, but not the entries."""
+    bodies = recorded_cloud.listings("dhcp-gateway-wrong", FOLDER)
+    topology = recorded_cloud.topology_of({path: body for path, body in bodies.items() if not path.endswith("_24/hosts")})
+    assert "announces the gateway 10.20.2.254" in ask(topology, "batch1", "shop1", 80).summary
+
+
+def test_a_disabled_external_network_hurts_the_vms_behind_its_routers():
+    bodies = recorded_cloud.listings("healthy", FOLDER)
+    next(bridge for bridge in bodies["/bridges"] if bridge["name"] == "public")["adminStateUp"] = False
+    topology = recorded_cloud.topology_of(bodies)
+    assert [vm_names(topology, problem) for problem in hurting(topology)] == [EVERY_VM]
+
+
+def test_a_filter_without_its_last_drop_is_too_open():
+    bodies = recorded_cloud.listings("healthy", FOLDER)
+    recorded_cloud.rules(bodies, "OS_PORT_4022b702-85e4-48ff-98d0-1073c52038b8_OUTBOUND").pop()
+    topology = recorded_cloud.topology_of(bodies)
+    [problem] = hurting(topology)
+    assert (problem.kind, vm_names(topology, problem)) == (Kind.TOO_OPEN, ["store1"])
+    assert ask(topology, "batch1", "store1", 23).verdict is Verdict.REACHES

@@ -1,0 +1,56 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The commands that are printed for a fault are the ones that cured it on real servers (tests/recorded/neutron-fixes)."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+import real_fixes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
+
+TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
+BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
+
+
+def test_the_healthy_cloud_gets_no_advice(tmp_path):
+    assert real_fixes.advice(real_fixes.cloud("healthy"), None, tmp_path) == []
+
+
+@pytest.mark.parametrize("fault", TRIALS)
+def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
+    [(_finding, fix), *_others] = real_fixes.advice(real_fixes.cloud(fault), TRIALS[fault]["question"], tmp_path)
+    commands = real_fixes.commands(fix)
+    assert commands == TRIALS[fault]["commands"]
+    is_destructive = any(word in command for command in commands for word in (" delete ", " unset ", "send DELETE"))
+    prose = " ".join(fix.split("`")[::2]).lower()
+    assert not is_destructive or "delete" in prose or "interrupts" in prose
+
+
+def test_a_partly_lost_object_gets_no_command_before_5_0(tmp_path):
+    cloud = real_fixes.cloud("cli-rule-deleted")
+    ports = [{field: value for field, value in port.items() if field != "tunnelKey"} for port in cloud.midonet["/ports"]]
+    [(_finding, fix)] = real_fixes.advice(cloud._replace(midonet={**cloud.midonet, "/ports": ports}), None, tmp_path)
+    assert fix.startswith("No safe command is known")
+
+
+def test_the_document_has_the_result_of_each_trial():
+    rows = [line.strip("| ").split(" | ") for line in BEHAVIOUR.read_text().splitlines() if line.startswith("| ")]
+    assert {(trial["fault"], trial["result"]) for trial in TRIALS.values()} <= {(row[0], row[-1]) for row in rows}
+
+
+@pytest.mark.parametrize(("answer", "methods"), [('{"port": {"id": "a"}}', ["DELETE", "POST"]), ("", [])])
+def test_a_repair_deletes_nothing_that_neutron_does_not_return(answer, methods, tmp_path):
+    """curl and openstack are stand-ins here."""
+    stand_ins = {"openstack": "echo x", "curl": 'case $* in */v2.0/*) printf %s "$ANSWER" ;; *) echo "$7" ;; esac'}
+    for name, text in stand_ins.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    [command] = real_fixes.commands(api_repairs.repair("", api_repairs.recreate(api_repairs.PORTS, "a'; echo injected; '")))
+    environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "ANSWER": answer}
+    result = subprocess.run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False)
+    assert result.stdout.split() == methods

@@ -1,0 +1,120 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cloud that a real Neutron made (tests/recorded/neutron-real): nothing false is said, and connections end as with the real agent."""
+
+from __future__ import annotations
+
+import json
+from functools import cache
+from pathlib import Path
+
+import pytest
+import real_neutron
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, pipeline, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, question
+
+PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
+NOT_COMPARED = {"route-added": "routers are not compared", "pair-added": "address pairs are not compared"}
+
+
+@cache
+def healthy() -> VirtualTopology:
+    return recorded_cloud.topology_of(real_neutron.cloud().midonet)
+
+
+def ask(source: str, destination: str, service: str) -> reachability.Answer:
+    protocol, _slash, port = service.partition("/")
+    traffic = Traffic(trace.Service(PROTOCOLS[protocol], int(port) if port else None))
+    ends = (trace.find(healthy().facts, name) for name in (source, destination))
+    return reachability.ask(healthy(), question(healthy(), *ends, traffic))
+
+
+def problems(cloud: real_neutron.Cloud, path: Path) -> list[str]:
+    """The messages of all findings that fail or warn."""
+    results = pipeline.every_finding(real_neutron.write_record(cloud, path)).values()
+    return [finding.message for findings in results for finding in findings if finding.status in ("fail", "warn")]
+
+
+def fleet_facts(cloud: real_neutron.Cloud, path: Path) -> dict:
+    record = real_neutron.write_record(cloud, path)
+    return fleet.build([facts_of(record, host) for host in record.hosts()])
+
+
+def test_without_drift_only_what_is_really_wrong_is_named(tmp_path):
+    found = problems(real_neutron.cloud(), tmp_path)
+    named = [[words for words in real_neutron.TRUTH["healthy"]["may_be_named"] if words in message] for message in found]
+    assert sorted(named) == [["93fa2fd1-da0f-4e45-8c18-006b3e2e9dab"], ["IPv6 subnet"]], found
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        pytest.param(case, marks=pytest.mark.xfail(case in NOT_COMPARED, reason=NOT_COMPARED.get(case, ""), strict=True))
+        for case in real_neutron.TRUTH
+        if case != "healthy"
+    ],
+)
+def test_a_drift_is_named(case, tmp_path):
+    found = problems(real_neutron.cloud(case), tmp_path)
+    assert any(words in message for words in real_neutron.TRUTH[case]["words"] for message in found), found
+
+
+def test_connections_end_as_with_the_real_agent():
+    answers = [(asked, ask(asked["from"], asked["to"], asked["service"])) for asked in real_neutron.CONNECTIONS]
+    assert [answer.summary for asked, answer in answers if answer.verdict.value != asked["real"]] == []
+
+
+@pytest.mark.parametrize(
+    ("source", "destination", "service", "verdict", "words"),
+    [
+        ("dual1", "dhcp", "icmp", Verdict.BLOCKED, "has an IPv6 subnet (2001:db8:4::/64)"),
+        ("10.0.1.16", "dhcp", "icmp", Verdict.REACHES, "twoip"),
+        ("dflt1", "10.0.1.50", "tcp/80", Verdict.REACHES, ""),
+        ("dflt1", "10.0.1.50", "icmp", Verdict.BLOCKED, "and no pings"),
+        ("pub1", "10.0.1.50", "tcp/80", Verdict.BLOCKED, "goes to uplink"),
+        ("external", "203.0.113.11", "udp/500", Verdict.UNKNOWN, "is not modelled"),  # the VPN's own traffic
+    ],
+)
+def test_odd_ends(source, destination, service, verdict, words):
+    answer = ask(source, destination, service)
+    assert (answer.verdict, words in answer.summary) == (verdict, True), answer.summary
+
+
+def test_a_side_that_lists_none_of_a_kind_is_distrusted(tmp_path):
+    cloud = real_neutron.cloud()
+    for group in cloud.neutron["/v2.0/security-groups"]["security_groups"]:
+        group["security_group_rules"] = []
+    [entry] = [entry for entry in fleet_facts(cloud, tmp_path)["neutron_differences"] if entry["difference"] != ""]
+    assert entry["difference"] is None
+    assert entry["reason"].startswith("Neutron lists no security group rules although MidoNet has")
+
+
+def test_no_rule_is_foreign_when_the_copy_lists_none():
+    cloud = real_neutron.cloud()
+    for group in cloud.midonet["/neutron/security_groups"]:
+        group["security_group_rules"] = []
+    found = audit.problems(recorded_cloud.topology_of(cloud.midonet))
+    assert [problem.text for problem in found if "Neutron does not know" in problem.text] == []
+
+
+def test_a_container_makes_no_edge_router(tmp_path):
+    routers = fleet_facts(real_neutron.cloud(), tmp_path)["virtual_routers"]
+    assert [router["name"] for router in routers if router["is_edge"]] == ["edge"]
+
+
+@pytest.mark.parametrize("has_arp_entry", [True, False])
+def test_a_floating_ip_from_a_network_on_an_interface(has_arp_entry):
+    bodies = recorded_cloud.listings()
+    for change in json.loads(Path(__file__).with_name("floating_ip_on_an_interface.json").read_text()):
+        listed = bodies.setdefault(change["path"], change.get("body"))
+        if "add" in change:
+            listed.insert(change.get("at", len(listed)), change["add"])
+    if not has_arp_entry:
+        bodies["/bridges/4bdf79d8-46ea-4322-8540-29edba9d6466/arp_table"] = []
+    found = [problem.text for problem in audit.problems(recorded_cloud.topology_of(bodies)) if problem.subject.kind == "floating IP"]
+    assert ["no ARP entry for its router on network partner" in text for text in found] == ([] if has_arp_entry else [True])

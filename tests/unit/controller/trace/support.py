@@ -1,0 +1,131 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A cloud of two VMs on two hosts, for the tests of trace."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts.topology import Port, Topology
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import blank
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+
+# Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
+MACHINES = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
+TUNNEL = 3  # number of the tunnel's port everywhere; the tap has 7
+TAP = 7
+
+
+def port_of(address: str) -> str:
+    return f"0000000{address[-1]}-0000-0000-0000-000000000000"
+
+
+def topology() -> Topology:
+    told: Any = blank(Topology)
+    told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
+    told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
+    port = {**blank(Port), "kind": "bridge", "device": "net", "admin_up": True, "active": True}
+    told["all_ports"] = [
+        {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
+    ]
+    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
+    told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
+    told["leases"] = [
+        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
+        for address, host in MACHINES.items()
+    ]
+    told["table_entries"] = [
+        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in MACHINES
+    ]
+    return told  # type: ignore[no-any-return]
+
+
+def flow(source: str, destination: str, in_port: int, out_ports: list[int], **more: Any) -> dict[str, Any]:
+    usual = {
+        "protocol": 1,
+        "from_mac": None,
+        "to_mac": None,
+        "from_port": None,
+        "to_port": None,
+        "arp": False,
+        "tunnel_from": None,
+        "tunnel_to": [],
+        "tunnel_keys": [],
+        "packets": 50,
+        "more": 5,
+        "mean_bytes": 98,
+        "active": True,
+    }
+    return {"sources": [source], "destinations": [destination], "in_port": in_port, "out_ports": out_ports, **usual, **more}
+
+
+def healthy() -> dict[str, Any]:
+    """The facts of both hosts while the VMs ping each other."""
+    facts: dict[str, Any] = {}
+    for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
+        counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
+        facts[host] = {
+            "about": {},
+            "firewall": None,
+            "stack": None,
+            "routes": [],
+            "routing_rules": [],
+            "neighbours": [],
+            "probes": {"ping": [], "ping_full_size": []},
+            "agent": {"host_id": f"id-{host}"},
+            "links": [{"name": f"tap-{host}", "admin_up": True, "carrier": True, "mtu": 1450}],
+            "datapath": {
+                "exists": True,
+                "delta": {"seconds": 9.0},
+                "ports": [{"name": f"tap-{host}", "number": TAP, "kind": "netdev", "delta": counters}],
+            },
+            "path_flows": {
+                "seconds": 5.0,
+                "window": [100.0, 105.0],
+                "unread": "",
+                "ports": [],
+                "tunnel_keys": [],
+                "counters": [
+                    {"link": f"tap-{host}", "received": 50, "sent": 50, "refused": 0, "dropped_in": 0, "dropped_out": 0, "filtered": 0}
+                ],
+                "flows": [
+                    flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{peer[1]}"]),
+                    flow(other, own, TUNNEL, [TAP], tunnel_from=f"172.16.0.{peer[1]}"),
+                ],
+            },
+        }
+    return facts
+
+
+def flows_of(facts: Any, host: str) -> list[dict[str, Any]]:
+    return facts[host]["path_flows"]["flows"]  # type: ignore[no-any-return]
+
+
+def count(facts: Any, host: str, **counters: int) -> None:
+    facts[host]["path_flows"]["counters"][0].update(counters)
+
+
+def both(told: Topology) -> list[Any]:
+    return [(trace.find(told, address), host) for address, host in MACHINES.items()]
+
+
+def follow(*arguments: Any, **options: Any) -> trace.Path:
+    return trace.worded(trace.follow(*arguments, **options))
+
+
+def results(tool: str, text: str) -> trace.tools.Results:
+    outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### left\n### end\n")}
+    return trace.tools.read(outputs, [end for end, _host in both(topology())], trace.names_by_id(topology()))
+
+
+def under_security_groups() -> tuple[Any, dict[str, Any]]:
+    """The topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
+    told: Any = topology()
+    told["all_ports"][1]["out_filter"] = "chain"
+    facts = healthy()
+    for host in facts:
+        flows_of(facts, host).pop(0)
+        flows_of(facts, host)[0].update(sources=[], destinations=[], protocol=None)
+        count(facts, host, received=5, sent=5)
+    return told, facts

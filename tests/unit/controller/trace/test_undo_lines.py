@@ -1,0 +1,34 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The screen only relies on a timer that the read-out saw running."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import tools
+
+DEBUG = "/var/run/midonet-undo.debug"
+PROBE = "/var/run/midonet-undo.r1.probe"
+
+
+@pytest.mark.parametrize(
+    ("tool", "read_out", "last_line"),
+    [
+        ("probe", "### probe\n### left\n### end\n", "done"),
+        ("probe", f"### probe\n### left\ntimer {DEBUG}\n### end\n", "done"),
+        ("probe", f"### probe\n### left\ntimer {PROBE}\n### end\n", "its timer is running"),
+        ("probe", f"### probe\n### left\nabandoned {PROBE}\n### end\n", f"run `sh {PROBE}/undo`"),
+        ("probe", "### probe\n### left\n", "no timer was seen"),
+        ("probe", "### probe\n### undone\n", "done"),
+        ("debug", f"### left\ntimer {DEBUG}\n### end\n", "to end that early"),
+        ("debug", f"### left\nabandoned {DEBUG}\n### end\n", f"run `sh {DEBUG}/undo`"),
+        ("debug", "### left\n### end\n", "already restored"),
+        ("debug", "### undone\n", "no timer was seen"),
+        ("debug", "", "no timer was seen"),
+    ],
+)
+def test_what_is_said_of_the_undo(tool: str, read_out: str, last_line: str) -> None:
+    outputs = {(f"vm.{tool}", tools.START): Output(f"vm.{tool}"), ("vm.undo", tools.UNDO): Output("vm.undo", stdout=read_out)}
+    _tool, line = tools.read(outputs, [], {}).lines[-1]
+    assert last_line in line
