@@ -32,7 +32,6 @@ build_ignore:
   - docs/accuracy.md
   - docs/add-a-command.md
   - docs/add-a-parser.md
-  - docs/add-an-edge.md
   - docs/architecture.*
   - docs/decisions
   - docs/faults.md

@@ -5,7 +5,6 @@ checks:
   - id: agent.process.midolman
     label: agents stopped
     asserts: Exactly one agent is running.
-    layer: simulation
     effect: true
     essential: true
     guide: [G55]
@@ -44,11 +43,38 @@ checks:
         - Read the end of /var/log/midolman/upstart-stderr.log on {host}, then run `service midolman start`.
       warn: Check again in 30 seconds. If both are still running, stop the older one.
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
+    seen_directly: true
+    ruled_out_by: [nsdb.zookeeper.session]
+    explains:
+      - checks: [agent.log.errors]
+        join: same
+        because: The agent logged this before it ended.
+      # The agent invalidates flows by datapath port.
+      - checks: [overlay.flow.output_port]
+        join: same
+        because: Only the agent removes the flows of a port that is gone.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: Without an agent no flows are installed, so new tunnel packets are dropped.
+      - checks: [overlay.host.alive, nsdb.zookeeper.session, zookeeper.clients_present]
+        join: same
+        because: A stopped agent has no NSDB session.
+      - checks: [overlay.datapath.exists, overlay.datapath.lost, overlay.tunnel.traffic, vm.tap.datapath]
+        join: same
+        because: A stopped agent cannot create the datapath, add ports or answer upcalls.
+      - checks: [bgp.process, bgp.namespace, bgp.session, bgp.uplink.plugged]
+        join: same
+        because: The agent activates the uplink and starts the BGP daemons.
+      - checks: [agent.bindings.port_active]
+        join: same
+        because: Ports are inactive without an agent.
+      - checks: [agent.log.files]
+        join: same
+        because: A stopped agent writes no log.
 
   - id: agent.process.started
     label: agents still starting
     asserts: The agent has finished starting.
-    layer: simulation
     effect: true
     groups: [compute, gateway]
     subjects: facts.agent
@@ -68,11 +94,21 @@ checks:
       info: Wait a minute and run again. If the agent is still starting, read the end of /var/log/midolman/midolman.log on {host}.
     unknown_reason: the agent started minutes ago, and its log was not read
     proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
+    circumstantial: true
+    explains:
+      # Seen on a real agent of 2015.06.
+      - checks: [overlay.datapath.exists, overlay.datapath.base_ports, overlay.datapath.bound_ports, vm.tap.datapath,
+                 agent.bindings.port_active, overlay.host.alive, bgp.process, bgp.namespace, bgp.session, bgp.uplink.plugged,
+                 agent.metadata.proxy]
+        join: same
+        because: The agent makes the datapath only after ZooKeeper has answered, and adds its ports and BGP after that.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: An agent that is still starting handles no tunnel packets.
 
   - id: agent.process.wdog
     label: missing watchdogs
     asserts: A watchdog restarts the agent if it exits.
-    layer: simulation
     guide: [G55]
     groups: [compute, gateway]
     subjects: facts.agent
@@ -90,7 +126,6 @@ checks:
   - id: agent.process.uptime
     label: agents restarting
     asserts: The agent is not in a restart loop.
-    layer: simulation
     rate: true
     effect: true
     guide: [G22]
@@ -114,11 +149,31 @@ checks:
       watchdog or lack of memory, 15 stopped on request.
     unknown_reason: the watchdog's log was not read
     proof: {run: '', output: agent.watchdog_log, line: died}
+    explains:
+      - checks: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
+        join: same
+        because: An agent in a restart loop takes these down each time.
+      # Seen on a real agent of 2015.06.
+      - checks: [agent.process.started]
+        join: same
+        because: An agent in a restart loop is often caught starting.
+      - checks: [bgp.process, bgp.namespace, bgp.uplink.plugged]
+        join: same
+        because: The BGP daemons are killed whenever the agent starts.
+      - checks: [nsdb.events.expired]
+        join: same
+        because: An agent in a restart loop loses its session each time.
+      - checks: [overlay.datapath.lost, agent.log.errors]
+        join: same
+        because: The agent logs why it exits, and handles no packets until it is back.
+        when: [{cause: status, in: [fail]}]
+      - checks: [agent.metadata.proxy]
+        join: same
+        because: The metadata proxy is part of the agent.
 
   - id: agent.jvm.memory
     label: agents out of memory
     asserts: The agent has not run out of memory.
-    layer: simulation
     effect: true
     groups: [compute, gateway]
     subjects: facts.agent
@@ -143,11 +198,19 @@ checks:
       look_for: the kind of memory that ran out
       output: agent.log
       line: OutOfMemoryError
+    circumstantial: true
+    explains:
+      - checks: [agent.process.uptime, agent.process.midolman, agent.log.errors, nsdb.zookeeper.session, nsdb.events.expired,
+                 overlay.datapath.lost]
+        join: same
+        from_warning: true
+        because: An agent that runs out of memory stalls and then exits.
+      - through: [lost_keepalives]
+        because: BGP packets pass through the stalled agent.
 
   - id: agent.host_id.unique
     label: duplicate host IDs
     asserts: The agent's host ID is unique.
-    layer: simulation
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the inventory has no agent host
@@ -162,11 +225,29 @@ checks:
       look_for: the same ID as on the other host
       output: agent.host_id
       line: '{key}'
+    conclusive: true
+    other_hosts: twins
+    group_by: key
+    explains:
+      - checks: [underlay.identity.unique]
+        join: same
+        because: A clone shares its identities with the original.
+      - checks: [overlay.tunnel.destination, overlay.tunnel.delivery]
+        join: pair
+        because: Tunnel packets for one host go to the other host with the same ID.
+      - checks: [agent.process.uptime, overlay.host.alive]
+        join: same
+        because: Two agents compete for one host ID, and the loser exits.
+      - checks: [agent.bindings.unique]
+        join: same
+        because: Two agents with the same host ID claim each other's ports.
+      - checks: [nsdb.zookeeper.session]
+        join: same
+        because: The agent that lost the host ID has no session.
 
   - id: agent.config.zk_hosts
     label: wrong ZooKeeper lists
     asserts: The agent uses the same ZooKeeper servers as the others.
-    layer: simulation
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the inventory has no agent host
@@ -198,11 +279,24 @@ checks:
       look_for: other servers or another key than on a healthy agent
       output: agent.config
       line: ^\s*(zookeeper_hosts|root_key)
+    settings: [zookeeper_servers, root_key]
+    explains:
+      - checks: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
+        join: same
+        because: The agent is configured for another NSDB.
+      # Seen on a real agent of 2015.06.
+      - checks: [underlay.neigh.peers, underlay.route.peers]
+        join: same
+        because: The host only tries this address because of the wrong list.
+        when: [{effect: purpose, in: [zookeeper]}]
+      - checks: [api.same_cloud]
+        join: all
+        because: The agents are configured for another NSDB than the API.
+        when: [{cause: share, at_least: 1}]
 
   - id: agent.config.files
     label: missing agent files
     asserts: The agent's configuration files exist.
-    layer: simulation
     guide: [G54]
     groups: [compute, gateway]
     subjects: facts.files.needed
@@ -221,11 +315,16 @@ checks:
     remedy: Restore {name} on {host} from a backup, a working host or the midolman package. Then restart the agent, which interrupts VM traffic.
     unknown_reason: a configuration directory is not readable
     proof: {run: ls -l /etc/midolman, output: agent.files}
+    conclusive: true
+    explains:
+      - checks: [agent.process.midolman, agent.process.uptime]
+        join: same
+        because: The agent exits at startup when its configuration is missing.
+        when: [{cause: status, in: [fail]}]
 
   - id: agent.version.fleet
     label: version mismatches
     asserts: All agents run the same version, and none is newer than the API servers.
-    layer: simulation
     subjects: fleet.agent_versions
     subject: {kind: host}
     none_reason: the inventory has no agent host
@@ -252,11 +351,15 @@ checks:
       look_for: another version than on the other agents
       output: agent.packages
       line: midolman
+    settings: [version]
+    explains:
+      - checks: [agent.log.errors]
+        join: same
+        because: Agents from different releases are not compatible.
 
   - id: agent.bindings.unique
     label: ports bound twice
     asserts: The virtual port is bound to one interface, and the interface to one port.
-    layer: simulation
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
@@ -281,11 +384,23 @@ checks:
       group: api
       output: overlay.bindings
       line: '{key}'
+    other_hosts: also_on
+    group_by: key
+    explains:
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: Packets for the port go to the other host to which it is bound.
+      - checks: [agent.bindings.port_active, topology.port.bound]
+        join: port
+        because: A port can only be active on one of the two hosts.
+      - checks: [vm.tap.name, vm.tap.datapath, overlay.datapath.bound_ports]
+        join: port
+        because: The interface is on the other host to which the port is bound.
+        when: [{cause: status, in: [fail]}]
 
   - id: agent.bindings.agree
     label: bindings missing from hosts
     asserts: The virtual port and its host agree on the binding.
-    layer: simulation
     guide: [G19]
     subjects: fleet.bound_ports
     subject: {kind: port, name: interface, key: key}
@@ -305,11 +420,16 @@ checks:
       look_for: the hosts that list it
       group: api
       output: overlay.bindings
+    explains:
+      # Seen on 2015.06 with a port that was bound elsewhere without being unbound.
+      - checks: [agent.bindings.port_active]
+        join: port
+        because: The agent only activates ports that are in its host's binding list.
+        when: [{cause: status, in: [fail]}]
 
   - id: agent.bindings.port_active
     label: inactive ports
     asserts: Bound ports are active when their interface is up.
-    layer: simulation
     effect: true
     guide: [G19, G41]
     subjects: fleet.bound_ports
@@ -332,7 +452,6 @@ checks:
   - id: agent.metadata.enabled
     label: metadata switched off
     asserts: Either all compute hosts serve metadata, or none does.
-    layer: simulation
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the inventory has no compute host
@@ -349,7 +468,6 @@ checks:
   - id: agent.metadata.proxy
     label: metadata proxy down
     asserts: Where metadata is enabled, its interface is up and the proxy takes the requests of VMs.
-    layer: simulation
     subjects: fleet.metadata_proxies
     subject: {kind: host}
     none_reason: the inventory has no compute host
@@ -390,7 +508,6 @@ checks:
   - id: agent.metadata.nova
     label: Nova unreachable
     asserts: Nova's metadata API accepts a connection from each host that forwards requests to it.
-    layer: simulation
     subjects: fleet.metadata_proxies
     subject: {kind: connection, name: nova_server}
     none_reason: the inventory has no compute host
@@ -405,11 +522,16 @@ checks:
           interrupts VM traffic.
       - Check that Nova's metadata API is running at {nova_server} and lets {host} in, or correct agent.openstack.metadata.nova_metadata_url in mn-conf.
     proof: {run: mn-conf get -h local agent.openstack.metadata.nova_metadata_url, output: agent.settings, line: nova_metadata_url}
+    needs_network: true
+    configured_in: agent.openstack.metadata.nova_metadata_url in mn-conf
+    explains:
+      - checks: [agent.log.errors]
+        join: same
+        because: The agent logs each metadata request that it cannot forward.
 
   - id: agent.log.level
     label: debug logging
     asserts: MidoNet logs at INFO or above.
-    layer: simulation
     guide: [G28, G30]
     subjects: fleet.log_levels
     subject: {kind: program, name: program}
@@ -422,11 +544,23 @@ checks:
       When you have finished debugging, set the level on {host} back to INFO: agent.loggers.root or cluster.loggers.root in mn-conf, or <root> in
       logback.xml.
     proof: {output: agent.settings, line: '{level}'}
+    explains:
+      - checks: [underlay.resource.disk]
+        join: same
+        from_warning: true
+        because: Debug logging fills the disk.
+        when:
+          - {cause: status, in: [warn]}
+          - {effect: used_for, contains_any: [log]}
+      - checks: [overlay.datapath.lost]
+        join: same
+        from_warning: true
+        because: An agent that logs every packet cannot keep up.
+        when: [{cause: status, in: [warn]}]
 
   - id: agent.log.files
     label: stale agent logs
     asserts: The agent writes its log.
-    layer: simulation
     guide: [G54]
     groups: [compute, gateway]
     subjects: facts.files.found
@@ -447,7 +581,6 @@ checks:
   - id: agent.trace.left_on
     label: traces left on
     asserts: No packet trace was left on.
-    layer: simulation
     guide: [G52]
     subjects: fleet.traces
     subject: {kind: trace, name: name, key: key}
@@ -460,7 +593,6 @@ checks:
   - id: agent.tools.left
     label: opt-in tools not undone
     asserts: The opt-in tools of earlier runs are undone, or have a running timer.
-    layer: simulation
     groups: [compute, gateway]
     subjects: facts.files.tools
     subject: {kind: file, name: directory}
@@ -487,7 +619,6 @@ checks:
   - id: agent.log.errors
     label: agent log errors
     asserts: The agent has logged no recent errors, and repeats no warning.
-    layer: simulation
     effect: true
     guide: [G22]
     subjects: fleet.log_messages
@@ -511,3 +642,5 @@ checks:
       look_for: the same message, again and again
       output: agent.log
       line: '{message}'
+    from_log: true
+    needs_network: true

@@ -5,7 +5,6 @@ checks:
   - id: api.process
     label: API stopped
     asserts: The API server is running.
-    layer: simulation
     effect: true
     guide: [G55]
     groups: [api]
@@ -21,11 +20,22 @@ checks:
       run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
       look_for: stopped
       output: agent.processes
+    seen_directly: true
+    ruled_out_by: [api.http]
+    explains:
+      - checks: [api.http]
+        join: server
+        because: The API server is not running.
+      - checks: [nsdb.zookeeper.session]
+        join: same
+        because: A stopped API server has no session.
+      - checks: [api.log.errors]
+        join: same
+        because: The server logged this before it exited.
 
   - id: api.config.files
     label: missing API files
     asserts: The API server's configuration file exists.
-    layer: simulation
     guide: [G54]
     groups: [api]
     subjects: facts.files.needed
@@ -41,11 +51,14 @@ checks:
     proof:
       run: ls -l {name}
       look_for: a missing or unreadable file
+    explains:
+      - checks: [api.process]
+        join: same
+        because: The server does not start without its configuration.
 
   - id: api.http
     label: API errors
     asserts: The API answers requests.
-    layer: simulation
     effect: true
     essential: true
     guide: [G50]
@@ -64,11 +77,19 @@ checks:
       look_for: no answer, or a status of 500 or more
       output: api.http
       line: '^HTTP/\S+ [45]|^curl:'
+    needs_network: true
+    explains:
+      - checks: [api.auth]
+        join: same
+        because: The API returns errors, including for logins.
+      # Seen on Tomcat without its web application, and on the API of 2015.06 without ZooKeeper.
+      - checks: [nsdb.zookeeper.session]
+        join: same
+        because: An API that has not started, or cannot read its database, holds no session.
 
   - id: api.same_cloud
     label: API of another cloud
     asserts: The API knows the agents of the inventory.
-    layer: simulation
     subjects: fleet.api_servers
     subject: {kind: server}
     none_reason: the inventory has no API host
@@ -84,11 +105,16 @@ checks:
       key (/etc/midonet/midonet.conf, or web.xml before 5.0) with those of the agents.
     unknown_reason: no agent reported its ID
     proof: {run: midonet-cli -e list host, output: topology.rest, section: /hosts}
+    circumstantial: true
+    explains:
+      - checks: [overlay.host.alive, overlay.zone.exists, overlay.zone.member, bgp.uplink.plugged, bgp.namespace, bgp.config,
+                 bgp.routes.advertised, overlay.tunnel.destination, topology.port.bound, topology.router.state, topology.router.routes]
+        join: all
+        because: The hosts were compared with the database of another cloud.
 
   - id: api.writable
     label: API read-only
     asserts: The API is not in upgrade or read-only mode.
-    layer: simulation
     groups: [api]
     subjects: facts.api
     subject: {kind: server}
@@ -105,7 +131,6 @@ checks:
   - id: api.auth
     label: API login problems
     asserts: The API requires a login and accepts the configured client.
-    layer: simulation
     guide: [G50]
     groups: [api]
     subjects: facts.api
@@ -160,7 +185,6 @@ checks:
   - id: api.log.errors
     label: API log errors
     asserts: The API server has logged no known problems recently, and repeats no warning or error.
-    layer: simulation
     effect: true
     guide: [G29]
     subjects: fleet.log_messages
@@ -182,3 +206,4 @@ checks:
       look_for: the same message, again and again
       output: api.log
       line: '{message}'
+    from_log: true

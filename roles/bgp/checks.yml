@@ -6,7 +6,6 @@ checks:
   - id: bgp.uplink.plugged
     label: inactive uplinks
     asserts: The gateway's uplink is bound to an edge router port, and the port is active.
-    layer: topology
     guide: [G41]
     subjects: fleet.uplink_ports
     subject: {kind: port, name: interface, key: key}
@@ -39,11 +38,24 @@ checks:
       look_for: plugged no
       group: api
       output: overlay.bindings
+    explains:
+      - checks: [bgp.namespace, bgp.neigh, bgp.session, bgp.prefixes]
+        join: port
+        because: An inactive port carries no traffic, and the agent stops BGP on it.
+      - checks: [bgp.process]
+        join: port
+        because: The agent stops BGP on an inactive port.
+      # Direct, because sessions cannot be checked without the namespace.
+      - checks: [bgp.redundancy]
+        join: server
+        because: A gateway with an inactive uplink has no session.
+      - checks: [agent.bindings.port_active]
+        join: port
+        because: The inactive port is the uplink.
 
   - id: bgp.uplink.forwarding
     label: hosts that do not forward
     asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
-    layer: topology
     subjects: fleet.host_uplinks
     subject: {kind: port, name: interface, key: key}
     none_reason: no uplink ends on its own host
@@ -66,11 +78,15 @@ checks:
       - Allow {networks} in both directions in the FORWARD chain on {host}, then make it permanent. Don't disable the firewall.
     unknown_reason: the host's forwarding switch was not read
     proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
+    explains:
+      - checks: [bgp.uplink.replies]
+        join: all
+        from_warning: true
+        because: Replies from the outside have no way into the cloud.
 
   - id: bgp.uplink.replies
     label: no traffic from outside
     asserts: When packets leave by the uplinks, others come back.
-    layer: topology
     rate: true
     effect: true
     subjects: fleet.outside
@@ -93,7 +109,6 @@ checks:
   - id: bgp.namespace
     label: BGP namespace mismatches
     asserts: The gateway has a namespace for each of its BGP uplinks.
-    layer: topology
     effect: true
     guide: [G31, G53]
     subjects: fleet.gateways
@@ -111,11 +126,19 @@ checks:
       run: ip netns list
       look_for: no namespace for the uplink
       output: bgp.namespaces
+    ruled_out_by: [bgp.process]
+    explains:
+      - checks: [bgp.process, bgp.ns.link, bgp.listen]
+        join: port
+        because: The daemon and its links live in this namespace.
+      # A real agent removes the namespace when it is stopped.
+      - checks: [bgp.redundancy]
+        join: all
+        because: A gateway without its BGP namespace has no session.
 
   - id: bgp.log.errors
     label: BGP log errors
     asserts: The BGP daemons repeat no error.
-    layer: topology
     effect: true
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
@@ -132,11 +155,11 @@ checks:
         Read bgpd.log in /var/log/midolman/quagga.*, /var/log/quagga or /var/log/frr on {host} from where the message first appears.
     unknown_reason: the log was not read
     proof: {output: bgp.log, line: '{message}'}
+    from_log: true
 
   - id: bgp.process
     label: BGP daemon problems
     asserts: One BGP daemon is running in the namespace.
-    layer: topology
     effect: true
     guide: [G32]
     subjects: fleet.bgp_routers
@@ -172,11 +195,24 @@ checks:
       run: pgrep -a bgpd || echo stopped
       look_for: no bgpd for {name}
       output: bgp.namespaces
+    seen_directly: true
+    ruled_out_by: [bgp.session]
+    explains:
+      - checks: [bgp.session, bgp.prefixes, bgp.listen]
+        join: port
+        because: No BGP daemon is running.
+      # Direct, because sessions cannot be checked without the daemon.
+      - checks: [bgp.redundancy]
+        join: server
+        because: A gateway without a daemon has no session.
+      # Both ends of a session can be hosts of the inventory.
+      - checks: [bgp.session]
+        join: pair
+        because: No BGP daemon is running at the other end.
 
   - id: bgp.listen
     label: BGP not listening
     asserts: The BGP daemon listens for its peers.
-    layer: topology
     effect: true
     guide: [G33]
     subjects: fleet.bgp_routers
@@ -195,11 +231,14 @@ checks:
     proof:
       run: ip netns exec {name} ss -ltn
       look_for: no listener on port 179
+    explains:
+      - checks: [bgp.session]
+        join: port
+        because: Nothing accepts the peer's connections.
 
   - id: bgp.ns.link
     label: BGP links down
     asserts: The agent's interfaces in the namespace are up and have addresses.
-    layer: topology
     guide: [G34]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -224,11 +263,19 @@ checks:
       look_for: an interface that is DOWN
       output: bgp.links
       line: '^\d+: {links_down}'
+    ruled_out_by: [bgp.session]
+    explains:
+      - checks: [bgp.peer.address]
+        join: port
+        because: The namespace has lost its address on the uplink.
+      - checks: [bgp.neigh, bgp.session]
+        join: port
+        because: The namespace is cut off from the uplink.
+        when: [{cause: cut_off, in: [true], or_missing: true}]
 
   - id: bgp.peer.address
     label: BGP peers outside the subnet
     asserts: The BGP peer's address lies in the subnet of the uplink port.
-    layer: topology
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
     none_reason: no gateway has a BGP session
@@ -242,11 +289,16 @@ checks:
       look_for: no subnet that holds {name}
       output: bgp.addresses
       line: 'inet '
+    circumstantial: true
+    group_by: key
+    explains:
+      - checks: [bgp.neigh, bgp.session]
+        join: peer
+        because: The daemon has no way to an address outside its subnet.
 
   - id: bgp.neigh
     label: BGP peers not answering ARP
     asserts: The BGP peer answers ARP.
-    layer: topology
     effect: true
     guide: [G35]
     subjects: fleet.bgp_peers
@@ -269,11 +321,15 @@ checks:
       look_for: FAILED or INCOMPLETE
       output: bgp.neighbours
       line: ^{name}
+    group_by: key
+    explains:
+      - checks: [bgp.session]
+        join: peer
+        because: The peer's MAC address is not resolved, so TCP cannot connect.
 
   - id: bgp.config
     label: BGP misconfigured
     asserts: The BGP daemon's AS numbers and neighbours match its configuration and NSDB.
-    layer: topology
     guide: [G37]
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
@@ -316,11 +372,19 @@ checks:
       run: ip netns exec {name} vtysh -c "show ip bgp neighbors" | cat
       look_for: the remote and local AS, and Opens and Notifications that grow without a new connection
       line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'
+    conclusive: true
+    explains:
+      - checks: [bgp.session, bgp.routes.advertised]
+        join: peer
+        because: Peers whose AS numbers or addresses do not match refuse each other.
+      # Both ends of a session can be hosts of the inventory.
+      - checks: [bgp.session]
+        join: pair
+        because: Peers whose AS numbers do not match refuse each other.
 
   - id: bgp.session
     label: BGP sessions down
     asserts: The BGP session is established.
-    layer: topology
     effect: true
     essential: true
     guide: [G38, G42]
@@ -367,11 +431,24 @@ checks:
       run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
       look_for: the state and last reset of {name}
       line: ^{name}
+    group_by: key
+    explains:
+      - checks: [bgp.log.errors]
+        join: peer
+        because: The daemon logs each failed attempt to set up the session.
+      - checks: [bgp.prefixes, bgp.routes.default]
+        join: peer
+        because: Without a session nothing is received.
+      - checks: [bgp.session.stable]
+        join: peer
+        because: The session is currently down.
+      - checks: [bgp.redundancy]
+        join: peer
+        because: Each lost session removes one path to the outside.
 
   - id: bgp.session.stable
     label: flapping BGP sessions
     asserts: The BGP session is stable.
-    layer: topology
     rate: true
     effect: true
     guide: [G42]
@@ -409,7 +486,6 @@ checks:
   - id: bgp.prefixes
     label: unexpected prefix counts
     asserts: The peer sends prefixes, and stays below the agent's limit.
-    layer: topology
     effect: true
     guide: [G38]
     subjects: fleet.bgp_peers
@@ -440,11 +516,15 @@ checks:
       run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
       look_for: the number of prefixes from {name}
       line: ^{name}
+    group_by: key
+    explains:
+      - checks: [bgp.routes.default]
+        join: peer
+        because: The default route is among the prefixes that the peer does not announce.
 
   - id: bgp.routes.advertised
     label: networks not announced
     asserts: The daemon announces the networks listed in NSDB, including floating IP ranges.
-    layer: topology
     effect: true
     guide: [G39]
     subjects: fleet.bgp_routers
@@ -478,11 +558,15 @@ checks:
       run: ip netns exec {name} vtysh -c "show ip bgp" | cat
       look_for: no line for {missing_networks}
       output: bgp.routes
+    explains:
+      - checks: [bgp.uplink.replies]
+        join: all
+        from_warning: true
+        because: Replies from the outside have no way into the cloud.
 
   - id: bgp.routes.default
     label: default routes not learned
     asserts: The daemon has learned a default route.
-    layer: topology
     effect: true
     guide: [G39]
     subjects: fleet.bgp_routers
@@ -506,7 +590,6 @@ checks:
   - id: bgp.redundancy
     label: gateways without BGP
     asserts: Every gateway has an established BGP session.
-    layer: topology
     guide: [G42]
     subjects: fleet.bgp
     subject: {kind: fleet}
@@ -523,11 +606,16 @@ checks:
     remedy: Restore the BGP sessions on {without}.
     proof:
       look_for: sessions that are not established
+    members_from: bgp.session
+    explains:
+      - checks: [bgp.uplink.replies]
+        join: all
+        from_warning: false
+        because: Replies from the outside have no way into the cloud.
 
   - id: bgp.watch.session
     label: BGP sessions that drop
     asserts: BGP sessions stay up throughout a watch.
-    layer: topology
     rate: true
     essential: true
     subjects: fleet.watched
@@ -543,3 +631,7 @@ checks:
         text: A link went down at the same moments. Check it first.
       - Read the reason for the last reset on {host} and on the router {name}, and that router's log for those times.
     proof: {output: underlay.watch}
+    explains:
+      - checks: [bgp.session, bgp.session.stable]
+        join: peer
+        because: The session keeps dropping.

@@ -5,7 +5,6 @@ checks:
   - id: cassandra.process
     label: Cassandra stopped
     asserts: Cassandra is running.
-    layer: simulation
     effect: true
     guide: [G55]
     groups: [cassandra]
@@ -24,11 +23,31 @@ checks:
           `service cassandra start`.
       - Check free disk space and the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
     proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
+    conclusive: true
+    seen_directly: true
+    ruled_out_by: [cassandra.native_port]
+    explains:
+      - checks: [cassandra.native_port]
+        join: server
+        because: The server is not running.
+      - checks: [nsdb.cassandra.connect]
+        join: server
+        because: The server is not running, so its port refuses connections.
+        when: [{effect: result, in: [refused]}]
+      - checks: [cassandra.ring]
+        join: all
+        because: The other nodes see this one as down.
+      - checks: [cassandra.log.errors]
+        join: same
+        because: The server logged this before it exited.
+      - checks: [cassandra.log.errors]
+        join: all
+        because: The other nodes log that they cannot reach this one.
+        when: [{effect: signature, in: [cassandra_seeds_unreachable, cassandra_messages_dropped]}]
 
   - id: cassandra.config.files
     label: missing Cassandra files
     asserts: Cassandra's configuration file exists.
-    layer: simulation
     guide: [G54]
     groups: [cassandra]
     subjects: facts.files.needed
@@ -44,11 +63,14 @@ checks:
     proof:
       run: ls -l {name}
       look_for: a missing or unreadable file
+    explains:
+      - checks: [cassandra.process]
+        join: same
+        because: The server does not start without its configuration.
 
   - id: cassandra.native_port
     label: CQL unavailable
     asserts: Cassandra accepts CQL connections.
-    layer: simulation
     effect: true
     essential: true
     guide: [G25]
@@ -71,11 +93,23 @@ checks:
       look_for: no listener
       output: cassandra.config
       line: '^start_native_transport: *false'
+    explains:
+      - checks: [nsdb.cassandra.connect]
+        join: server
+        because: Nothing is listening on the client port.
+        when: [{effect: result, in: [refused]}]
+      # With disk_failure_policy: stop, the default.
+      - checks: [cassandra.ring]
+        join: server
+        because: After a disk error, a node stops serving both clients and other nodes.
+      - checks: [nsdb.cassandra.connect]
+        join: server
+        because: The listen queue of a hung server fills up.
+        when: [{effect: result, in: [timeout]}]
 
   - id: cassandra.ring
     label: Cassandra ring degraded
     asserts: Every node in the ring sees this node as up and normal.
-    layer: simulation
     effect: true
     essential: true
     subjects: fleet.ring
@@ -99,11 +133,18 @@ checks:
         text: List the same seeds in cassandra.yaml on all nodes, then restart {address}.
       - Start or repair {address}. If only some nodes see it as down, check port 7000 between them.
     proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}
+    per_path: true
+    shows_partition: {rank: 6}
+    members_from: cassandra.process
+    explains:
+      - checks: [cassandra.log.errors, agent.log.errors]
+        join: all
+        because: Requests fail on a node with a different schema.
+        when: [{cause: other_schema, in: [true]}]
 
   - id: cassandra.log.errors
     label: Cassandra log errors
     asserts: Cassandra has logged no recent errors, and repeats no warning.
-    layer: simulation
     effect: true
     guide: [G54]
     subjects: fleet.log_messages
@@ -126,11 +167,12 @@ checks:
       look_for: the same message, again and again
       output: cassandra.log
       line: '{message}'
+    from_log: true
+    shows_partition: {rank: 8, values: {signature: [cassandra_seeds_unreachable, cassandra_messages_dropped]}}
 
   - id: cassandra.config.cluster
     label: Cassandra misconfigured
     asserts: The node has the same cluster name as the others and listens on a reachable address.
-    layer: simulation
     subjects: fleet.cassandra_configs
     subject: {kind: server}
     none_reason: the inventory has no Cassandra server
@@ -156,11 +198,26 @@ checks:
       look_for: other values than on the other servers
       output: cassandra.config
       line: ^(cluster_name|listen_address|rpc_address)
+    conclusive: true
+    explains:
+      - checks: [cassandra.process, cassandra.ring, cassandra.native_port]
+        join: server
+        because: A node with the wrong cluster name or address cannot join the ring or serve clients.
+        when: [{cause: status, in: [fail]}]
+      - checks: [nsdb.cassandra.connect]
+        join: server
+        because: The server is not listening on the address that its clients use.
+        when:
+          - {cause: status, in: [fail]}
+          - {effect: result, in: [refused]}
+      - checks: [cassandra.log.errors]
+        join: same
+        because: A node that cannot join logs errors.
+        when: [{cause: status, in: [fail]}]
 
   - id: cassandra.disk
     label: Cassandra disk full
     asserts: Cassandra has room for its data and for compaction.
-    layer: simulation
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
     none_reason: no file system is known to hold Cassandra's data
@@ -173,3 +230,13 @@ checks:
       - Cassandra's data disk {mount} is {used_ratio:.0%} full
     remedy: Extend {mount} on {host}, or remove snapshots with nodetool clearsnapshot. They may be your backups, so check `nodetool listsnapshots` first.
     proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
+    conclusive: true
+    ruled_out_by: [cassandra.native_port]
+    explains:
+      - checks: [cassandra.process]
+        join: same
+        because: Cassandra stops when it cannot write its commit log.
+      # With disk_failure_policy: stop, the default.
+      - checks: [cassandra.log.errors, cassandra.native_port]
+        join: same
+        because: Cassandra logs write errors and stops serving.

@@ -5,7 +5,6 @@ checks:
   - id: nsdb.zookeeper.connect
     label: ZooKeeper unreachable
     asserts: The ZooKeeper server accepts a connection from the client.
-    layer: simulation
     effect: true
     guide: [G24]
     subjects: fleet.zookeeper_clients
@@ -30,11 +29,39 @@ checks:
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.
     proof: {output: nsdb.zookeeper_connect, line: '{result}'}
+    needs_network: true
+    per_path: {result: [timeout]}
+    shows_partition: {rank: 3, values: {result: [timeout, unreachable]}}
+    served_by: zookeeper.mode
+    configured_in: zookeeper_hosts in midolman.conf
+    explains:
+      - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, agent.process.midolman]
+        join: same
+        from_warning: true    # a server that is not serving may still accept connections
+        because: The host cannot reach any ZooKeeper server, so its session expires and the agent shuts down.
+        when: [{unanimous: cause.host}]
+      # Seen on an API server in a rack that was cut off.
+      - checks: [api.http]
+        join: same
+        from_warning: true
+        because: The API stores everything in ZooKeeper, which its host cannot reach.
+        when:
+          - {unanimous: cause.host}
+          - {any: [{effect: http_status, at_least: 500, or_missing: true}, {effect: reads_database, in: [false]}]}
+      - checks: [nsdb.events.expired]
+        join: same
+        because: The host loses its session when it cannot reach any ZooKeeper server.
+        when: [{unanimous: cause.host}]
+      - checks: [api.log.errors]
+        join: same
+        because: The API server loses its session when it cannot reach any ZooKeeper server.
+        when:
+          - {unanimous: cause.host}
+          - {effect: signature, in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]}
 
   - id: nsdb.zookeeper.session
     label: NSDB sessions lost
     asserts: The agent or API server is connected to ZooKeeper.
-    layer: simulation
     effect: true
     essential: true
     guide: [G23]
@@ -56,11 +83,54 @@ checks:
     proof:
       run: ss -tn state established dport = :2181
       look_for: no connection
+    needs_network: true
+    explains:
+      # Seen on a real agent of 2015.06.
+      - checks: [agent.process.started]
+        join: same
+        because: The agent does not finish starting before it has a session.
+      # Seen on a real agent.
+      - checks: [agent.log.errors]
+        join: same
+        because: Without a session, every read and write of the agent fails.
+      # Seen on a real agent while ZooKeeper had no quorum.
+      - checks: [overlay.datapath.lost]
+        join: same
+        because: An agent that waits for NSDB handles no packets.
+      - checks: [agent.bindings.port_active]
+        join: same
+        because: A port is only active while its agent has a session.
+      - checks: [zookeeper.clients_present]
+        join: same
+        because: An agent without a session is not in any server's client list.
+      - checks: [overlay.host.alive, agent.process.uptime]
+        join: same
+        because: Without a session the host counts as dead, and the agent shuts down after its grace period.
+      - checks: [bgp.session, bgp.session.stable]
+        join: same
+        because: The agent takes BGP down a few seconds after losing ZooKeeper.
+      # After agent.router.bgp_zookeeper_holdtime.
+      - checks: [bgp.process]
+        join: same
+        because: The agent stops its BGP daemons a few seconds after losing ZooKeeper.
+      # After agent.router.bgp_zookeeper_holdtime.
+      - checks: [bgp.namespace]
+        join: same
+        because: The agent removes the BGP namespaces along with the daemons.
+      - checks: [nsdb.events.expired]
+        join: same
+        because: The event log records the lost session.
+      - checks: [api.log.errors]
+        join: same
+        because: The API server logs the lost session.
+        when: [{effect: signature, in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]}]
+      - checks: [agent.metadata.proxy]
+        join: same
+        because: The agent starts its metadata proxy only after it has connected to ZooKeeper.
 
   - id: nsdb.events.expired
     label: unstable NSDB sessions
     asserts: The ZooKeeper session is stable.
-    layer: simulation
     rate: true
     effect: true
     guide: [G54]
@@ -80,11 +150,11 @@ checks:
       Compare the times in the event log on {host} with load peaks, garbage collection pauses, packet loss towards ZooKeeper and slow disks on the
       ZooKeeper servers.
     unknown_reason: the event log was not read
+    needs_network: true
 
   - id: nsdb.cassandra.connect
     label: Cassandra unreachable
     asserts: The Cassandra server accepts a connection from the agent host.
-    layer: simulation
     effect: true
     guide: [G25]
     subjects: fleet.cassandra_clients
@@ -96,11 +166,18 @@ checks:
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: *unconnected
     proof: {output: nsdb.cassandra_connect, line: '{result}'}
+    needs_network: true
+    per_path: {result: [timeout]}
+    shows_partition: {rank: 4, values: {result: [timeout, unreachable]}}
+    configured_in: cassandra.servers in mn-conf or midolman.conf
+    explains:
+      - checks: [agent.log.errors]
+        join: same
+        because: The agent logs each failed attempt to reach Cassandra; traffic is not affected.
 
   - id: nsdb.watch.session
     label: ZooKeeper connections that drop
     asserts: Clients stay connected to ZooKeeper throughout a watch.
-    layer: simulation
     rate: true
     essential: true
     effect: true
@@ -117,3 +194,7 @@ checks:
         text: A ZooKeeper server failed at the same moments. Check it first.
       - Read the log of the agent or API on {host} for those times, and check for firewalls that reset connections to ZooKeeper.
     proof: {run: 'ss -tn state established', output: underlay.watch}
+    explains:
+      - checks: [nsdb.zookeeper.session, nsdb.events.expired]
+        join: same
+        because: The connection to ZooKeeper keeps dropping.

@@ -5,7 +5,6 @@ checks:
   - id: overlay.zone.exists
     label: no tunnel zone
     asserts: There is a tunnel zone for the overlay.
-    layer: overlay
     guide: [G13]
     subjects: fleet.overlay
     subject: {kind: fleet}
@@ -21,11 +20,14 @@ checks:
       look_for: no tunnel zone
       group: api
       output: overlay.tunnel_zones
+    explains:
+      - checks: [overlay.zone.member, overlay.zone.shared, overlay.tunnel.traffic]
+        join: all
+        because: There is no zone to be a member of.
 
   - id: overlay.zone.member
     label: zone membership problems
     asserts: Every agent host is a member of an overlay zone.
-    layer: overlay
     guide: [G14]
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
@@ -44,11 +46,22 @@ checks:
       look_for: no member {key}
       group: api
       output: overlay.tunnel_zones
+    explains:
+      # Seen on a real agent.
+      - checks: [agent.log.errors]
+        join: all
+        because: Agents log each packet that they cannot tunnel to a host outside their zone.
+        when: [{effect: signature, in: [tunnel_peer_unknown, interface_mtu_unknown]}]
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: No tunnels lead to a host without a zone.
+      - checks: [overlay.zone.shared, overlay.tunnel.traffic]
+        join: pair
+        because: No tunnels lead to a host without a zone.
 
   - id: overlay.zone.shared
     label: split tunnel zones
     asserts: Hosts that share a virtual network also share a tunnel zone, with each other and with the gateways.
-    layer: overlay
     guide: [G14]
     subjects: fleet.zone_company
     subject: {kind: host}
@@ -66,11 +79,14 @@ checks:
         Then remove it from {zones} if it is the only member.
       - Add {host} to the zone of {apart}. Then remove it from {zones} if it is the only member.
     proof: {module: tunnel_zone_info, output: overlay.tunnel_zones, group: api}
+    explains:
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: No tunnels lead from one zone to another.
 
   - id: overlay.zone.address
     label: wrong zone addresses
     asserts: The host's tunnel zone address is its own, and is in the same subnet as other members.
-    layer: overlay
     guide: [G14]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, peer: owner, key: zone}
@@ -93,11 +109,28 @@ checks:
       group: api
       output: overlay.tunnel_zones
       line: '{name}'
+    other_hosts: owner
+    group_by: name
+    explains:
+      # Seen on a real agent of 2015.06.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: all
+        because: Tunnel ports count the packets that they cannot send from or to a wrong address.
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.destination]
+        join: pair
+        because: Tunnels lead to the wrong address.
+      - checks: [underlay.addr.tunnel_ip]
+        join: pair
+        because: NSDB lists the wrong address, so the host is right not to have it.
+      - checks: [underlay.route.peers, underlay.neigh.peers]
+        join: all
+        from_warning: true
+        because: Other hosts have no route to an address that is wrong in the tunnel zone.
+        when: [{match: address}]
 
   - id: overlay.vtep.connected
     label: hardware VTEPs disconnected
     asserts: MidoNet is connected to each hardware VTEP.
-    layer: overlay
     effect: true
     subjects: fleet.vteps
     subject: {kind: vtep, name: address, key: address}
@@ -117,7 +150,6 @@ checks:
   - id: overlay.mtu.dhcp
     label: VM MTU too large
     asserts: The MTU that DHCP gives VMs fits into their host's tunnels.
-    layer: overlay
     guide: [G21]
     subjects: fleet.announced_mtus
     subject: {kind: link, name: link}
@@ -129,11 +161,11 @@ checks:
       when they renew their lease.
     unknown_reason: the DHCP MTU or the MTU of the tunnel interface is unknown
     proof: {output: underlay.ip_link, run: 'ip -s link show {name}', line: '^\d+: {name}[:@]'}
+    settings: [told]
 
   - id: overlay.host.alive
     label: agents dead in NSDB
     asserts: NSDB shows the agent as alive.
-    layer: overlay
     effect: true
     guide: [G15, G19]
     subjects: fleet.agents
@@ -157,11 +189,17 @@ checks:
       group: api
       output: overlay.hosts
       line: '{key}'
+    needs_network: true
+    explains:
+      # Seen when the host ID file was replaced.
+      - checks: [overlay.zone.member]
+        join: same
+        because: Only a host that is registered in NSDB can be in a tunnel zone.
+        when: [{cause: registered, in: [false]}]
 
   - id: overlay.datapath.exists
     label: missing datapaths
     asserts: The datapath exists.
-    layer: overlay
     effect: true
     essential: true
     guide: [G17, G51]
@@ -182,11 +220,20 @@ checks:
     proof:
       run: ip -d link show midonet
       look_for: no such device
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: Without a datapath the host receives no tunnel packets.
+      - checks: [overlay.datapath.base_ports, overlay.datapath.bound_ports, overlay.tunnel.traffic, vm.tap.datapath]
+        join: same
+        because: Without the datapath there are no datapath ports.
+      - checks: [agent.metadata.proxy]
+        join: same
+        because: The interface metadata is a port of the datapath.
 
   - id: overlay.datapath.base_ports
     label: missing tunnel ports
     asserts: The datapath has the port that carries the zone's tunnels.
-    layer: overlay
     effect: true
     guide: [G17]
     subjects: fleet.tunnel_ports
@@ -199,11 +246,17 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: Without the port there are no tunnels.
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: Without the port there are no tunnels.
 
   - id: overlay.datapath.upcalls
     label: per-CPU upcalls
     asserts: The datapath sends packets without a flow to the agent's sockets.
-    layer: overlay
     guide: [G17]
     groups: [compute, gateway]
     subjects: facts.upcalls
@@ -214,11 +267,25 @@ checks:
       Make sure that agent.midolman.reclaim_datapath is off, then run `service midolman restart` on {host} to recreate the datapath. This briefly
       interrupts VM traffic. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
     proof: {output: overlay.upcalls, line: '^datapath midonet '}
+    ruled_out_by: [overlay.datapath.lost]
+    explains:
+      # Measured in tests/kernel.
+      - checks: [overlay.datapath.lost]
+        join: same
+        because: No program receives per-CPU upcalls, so the kernel counts every one as lost.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The receiving agent never sees new tunnel packets, so it installs no flows for them.
+      - through: [lost_keepalives]
+        because: BGP packets without a flow never reach the agent.
+      # Seen on a real gateway.
+      - checks: [bgp.neigh]
+        join: same
+        because: ARP between the BGP daemon and its peer passes through the agent.
 
   - id: overlay.datapath.lost
     label: lost upcalls
     asserts: Packets without a flow reach the agent.
-    layer: overlay
     rate: true
     effect: true
     guide: [G17]
@@ -239,7 +306,6 @@ checks:
   - id: overlay.datapath.flows
     label: full flow tables
     asserts: The number of flows is below the agent's limit.
-    layer: overlay
     guide: [G17]
     subjects: fleet.agent_settings
     subject: {kind: host}
@@ -252,11 +318,14 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: Flows, near max_flow_count
+    explains:
+      - checks: [overlay.datapath.lost]
+        join: same
+        because: Flows are evicted to make room, so their packets go to the agent again.
 
   - id: overlay.datapath.messages
     label: datapath errors
     asserts: The kernel's datapath repeats no complaint.
-    layer: overlay
     effect: true
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
@@ -271,11 +340,11 @@ checks:
         Read `dmesg -T` on {host} from where the message first appears.
     unknown_reason: the log was not read
     proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
+    from_log: true
 
   - id: overlay.datapath.bound_ports
     label: ports not in the datapath
     asserts: Interfaces bound to virtual ports are in the datapath.
-    layer: overlay
     effect: true
     guide: [G17, G19]
     subjects: fleet.bindings
@@ -295,11 +364,17 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
+    explains:
+      - checks: [overlay.flow.output_port]
+        join: same
+        because: Flows still lead to the port that left the datapath.
+      - checks: [vm.tap.datapath, agent.bindings.port_active, bgp.uplink.plugged]
+        join: port
+        because: The agent did not add the interface to the datapath.
 
   - id: overlay.tunnel.udp_port
     label: wrong tunnel ports
     asserts: All agents use the same UDP port for tunnels, and a different one for hardware VTEPs.
-    layer: overlay
     guide: [G16]
     subjects: fleet.agent_settings
     subject: {kind: host}
@@ -317,11 +392,22 @@ checks:
       look_for: another port than on the other agents
       output: agent.settings
       line: vxlan_overlay_udp_port
+    settings: [overlay_udp_port]
+    explains:
+      - checks: [underlay.firewall.ports]
+        join: same
+        because: The firewall only allows the port that the other agents use.
+        when: [{effect: service, in: [tunnel]}]
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: Agents that use different UDP ports cannot exchange tunnel traffic.
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: Agents that use different UDP ports cannot exchange tunnel traffic.
 
   - id: overlay.tunnel.errors
     label: tunnel errors
     asserts: The tunnel port has no errors.
-    layer: overlay
     rate: true
     effect: true
     guide: [G16]
@@ -338,11 +424,11 @@ checks:
       run_legacy: mm-dpctl --show-dp midonet
       look_for: errors of {name}, growing from one call to the next
       line: '{name}'
+    needs_network: true
 
   - id: overlay.tunnel.dropped
     label: tunnel drops
     asserts: The tunnel port drops no packets.
-    layer: overlay
     rate: true
     effect: true
     guide: [G16]
@@ -363,11 +449,16 @@ checks:
       run_legacy: mm-dpctl --show-dp midonet
       look_for: drops of {name}, growing from one call to the next
       line: '{name}'
+    needs_network: true
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The tunnel port drops some of the packets.
+        when: [{effect: arrived, in: [true]}]
 
   - id: overlay.tunnel.traffic
     label: one-way tunnels
     asserts: A host that sends tunnel traffic also receives some.
-    layer: overlay
     rate: true
     effect: true
     guide: [G16]
@@ -382,11 +473,11 @@ checks:
     remedy: >-
       Watch `timeout 30 tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block
       tunnels. VMs that only send are not a fault.
+    needs_network: true
 
   - id: overlay.tunnel.delivery
     label: broken tunnels
     asserts: Tunnel packets arrive at the host they are sent to.
-    layer: overlay
     rate: true
     effect: true
     guide: [G16]
@@ -420,11 +511,18 @@ checks:
       run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
       both_ends: true
       look_for: packets on the sender and fewer or none on the receiver, while their VMs talk
+    one_way: true
+    needs_network: true
+    per_path: true
+    shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
+    explains:
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: Tunnel packets are lost in transit.
 
   - id: overlay.tunnel.large
     label: large tunnel packets lost
     asserts: Large tunnel packets arrive as well as small ones.
-    layer: overlay
     rate: true
     effect: true
     guide: [G20]
@@ -443,11 +541,17 @@ checks:
       run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
       both_ends: true
       look_for: large packets on the sender and none on the receiver
+    one_way: true
+    per_path: true
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The large ones among the tunnel packets are lost.
+        when: [{effect: arrived, in: [true]}]
 
   - id: overlay.tunnel.destination
     label: tunnels to the wrong host
     asserts: Tunnel packets are sent to the host that has the virtual port.
-    layer: overlay
     guide: [G16]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
@@ -465,11 +569,11 @@ checks:
     proof:
       run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
       look_for: tunnel packets that carry traffic for a VM on another host
+    one_way: true
 
   - id: overlay.tunnel.tested
     label: untested tunnels
     asserts: Every pair of hosts exchanged tunnel traffic during the run, so every tunnel was tested.
-    layer: overlay
     guide: [G16]
     subjects: fleet.tunnel_coverage
     subject: {kind: fleet}
@@ -484,7 +588,6 @@ checks:
   - id: overlay.flow.output_port
     label: flows to missing ports
     asserts: Flows output only to ports that exist.
-    layer: overlay
     guide: [G18]
     groups: [compute, gateway]
     subjects: facts.tunnels
@@ -498,7 +601,6 @@ checks:
   - id: overlay.flow.drops
     label: dropped traffic
     asserts: The agent drops little traffic from local ports.
-    layer: overlay
     guide: [G18]
     groups: [compute, gateway]
     subjects: facts.tunnels

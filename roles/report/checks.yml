@@ -4,7 +4,6 @@ checks:
   - id: meta.host.answered
     label: incomplete answers
     asserts: The host answered, and its evidence is complete.
-    layer: underlay
     subjects: fleet.hosts
     subject: {kind: host}
     fails_when: answer in ['not_reached', 'failed']
@@ -19,11 +18,54 @@ checks:
       warn: See the record for why these commands failed on {host}. Checks that depend on them were not run.
     unknown_reason: the run did not record how the host answered
     proof: {run: uptime}
+    ruled_out_by: [overlay.host.alive]
+    # A host that does not answer may be unreachable only from the controller.
+    needs_confirmation:
+      witnesses:
+        underlay.ping.peer: {status: [fail]}
+        nsdb.zookeeper.connect: {result: [timeout, unreachable]}
+        nsdb.cassandra.connect: {result: [timeout, unreachable]}
+      at_least: 2
+      confirmed_by: overlay.host.alive
+      title: "{host} is down: it does not answer, and {witnesses} cannot reach it"
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: The far end is down.
+      - checks: [underlay.ping.peer]
+        join: pair
+        always: true
+        because: The far end is down.
+      # The peers' neighbour entries go to FAILED.
+      - checks: [underlay.neigh.peers]
+        join: pair
+        because: The far end is down and does not answer ARP.
+      - checks: [nsdb.zookeeper.connect]
+        join: pair
+        because: The server's host is down.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [nsdb.cassandra.connect]
+        join: pair
+        because: The server's host is down.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [overlay.host.alive]
+        join: pair
+        because: A host that is down has no NSDB session.
+      - checks: [zookeeper.quorum, zookeeper.followers, bgp.redundancy]
+        join: server
+        because: The group loses a member when its host goes down.
+      - checks: [cassandra.ring]
+        join: all
+        because: The other nodes see this one as down.
+        when: [{member: cassandra.process, where: cause.host}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: The other voters log that they cannot connect to the host that is down.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
 
   - id: meta.evidence.age
     label: stale evidence
     asserts: The host was queried at about the same time as the others.
-    layer: underlay
     subjects: fleet.evidence_times
     subject: {kind: host}
     none_reason: the record has no hosts
@@ -38,7 +80,7 @@ checks:
   - id: meta.inventory.agent
     label: hosts without an agent
     asserts: Compute and gateway hosts have a MidoNet agent.
-    layer: simulation
+    layer: simulation    # it is about MidoNet's services, unlike the rest of this role
     essential: true
     subjects: fleet.expected_agents
     subject: {kind: host, key: group}
@@ -54,7 +96,7 @@ checks:
   - id: meta.inventory.matches
     label: agents outside the inventory
     asserts: Every live agent in NSDB is in the inventory.
-    layer: simulation
+    layer: simulation    # it is about MidoNet's services, unlike the rest of this role
     essential: true
     subjects: fleet.registered_hosts
     subject: {kind: agent, name: name, key: id}

@@ -5,7 +5,6 @@ checks:
   - id: topology.router.state
     label: disabled routers
     asserts: An edge router is up and has an AS number.
-    layer: topology
     guide: [G40]
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
@@ -24,11 +23,15 @@ checks:
       group: api
       output: topology.routers
       line: router {key} name
+    other_hosts: hosts
+    explains:
+      - checks: [bgp.session, bgp.routes.advertised]
+        join: port
+        because: A disabled router does not run BGP.
 
   - id: topology.router.routes
     label: routes not installed
     asserts: The default route that a router's gateways have learned is in NSDB.
-    layer: topology
     subjects: fleet.virtual_routers
     subject: {kind: router, name: name, key: key}
     none_reason: no virtual router with ports on gateways has an AS number
@@ -44,11 +47,11 @@ checks:
       run: midonet-cli -e router {key} list route
       look_for: no route to 0.0.0.0/0
       group: api
+    other_hosts: learnt_by
 
   - id: topology.port.admin
     label: disabled ports
     asserts: A router port that is bound to a host is up.
-    layer: topology
     guide: [G41]
     subjects: fleet.virtual_ports
     subject: {kind: port, name: interface, key: key}
@@ -63,11 +66,14 @@ checks:
       group: api
       output: topology.routers
       line: port {key}
+    explains:
+      - checks: [bgp.uplink.plugged, agent.bindings.port_active]
+        join: port
+        because: A disabled port is inactive.
 
   - id: topology.port.vm_admin
     label: VMs on disabled ports
     asserts: The port of a running VM is administratively up.
-    layer: topology
     guide: [G19]
     subjects: fleet.vm_ports
     subject: {kind: port, name: interface, key: key}
@@ -86,7 +92,6 @@ checks:
   - id: topology.port.bound
     label: wrong VM bindings
     asserts: Each VM's port is bound to the host that the VM runs on.
-    layer: topology
     guide: [G19]
     subjects: fleet.taps
     subject: {kind: port, name: interface, key: key}
@@ -107,11 +112,20 @@ checks:
       group: api
       output: overlay.bindings
       line: '{key}'
+    explains:
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: Packets for the port go to a host that is not running its VM.
+      - checks: [vm.tap.datapath, agent.bindings.port_active]
+        join: port
+        because: The agent only activates ports that are bound to its own host.
+      - checks: [vm.tap.name]
+        join: port
+        because: The port is bound to a host that is not running its VM.
 
   - id: topology.sg.chains
     label: missing chains
     asserts: All rule chains that ports, devices and other chains refer to exist.
-    layer: topology
     guide: [G27]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -128,7 +142,6 @@ checks:
   - id: topology.translation
     label: objects that MidoNet lacks
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
-    layer: topology
     guide: [G26, G27]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -144,7 +157,6 @@ checks:
   - id: topology.disabled
     label: disabled routers and networks
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.
-    layer: topology
     guide: [G40]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
@@ -158,7 +170,6 @@ checks:
   - id: topology.dead_ends
     label: routes that lead nowhere
     asserts: The next hops of routers and of DHCP's routes exist, and load balancers have members.
-    layer: topology
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     where: kind in ['dead_end', 'choice']
@@ -171,7 +182,6 @@ checks:
   - id: topology.coverage
     label: unread parts of the topology
     asserts: The routes, rules and DHCP settings of the whole cloud fit into the budget of requests.
-    layer: topology
     subjects: fleet.topology_coverage
     subject: {kind: fleet}
     unknown_when: not complete
@@ -182,7 +192,6 @@ checks:
   - id: topology.sync
     label: differences from Neutron
     asserts: Neutron and MidoNet agree on networks, ports, bindings, floating addresses and security groups.
-    layer: topology
     guide: [G26]
     subjects: fleet.neutron_differences
     subject: {kind: port, name: name, key: key}

@@ -4,7 +4,6 @@ checks:
   - id: underlay.link.carrier
     label: no carrier
     asserts: Interfaces in use have a carrier.
-    layer: underlay
     guide: [G01]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -15,11 +14,22 @@ checks:
     message: "{name} has no carrier; it is used for {used_for:words}"
     remedy: Check the cable, transceiver and switch port of {name} on {host}.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    conclusive: true
+    ruled_out_by: [underlay.link.oper_up]
+    explains:
+      - checks: [underlay.link.flaps]
+        join: same
+        because: The link keeps going down, and is down now.
+      - checks: [underlay.link.oper_up]
+        join: same
+        because: Without a carrier the kernel takes the link out of service.
+      - checks: [underlay.addr.tunnel_ip, underlay.route.peers, underlay.route.default, underlay.neigh.peers]
+        join: same
+        because: Without a carrier, the link's addresses and routes are not usable and no neighbour answers.
 
   - id: underlay.link.admin_up
     label: disabled links
     asserts: Interfaces in use are administratively up.
-    layer: underlay
     guide: [G02]
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -29,11 +39,20 @@ checks:
       Run `ip link set {name} up` on {host}, then make it permanent in the network configuration. Static routes through {name} were lost when it
       went down: compare `ip route` with another host.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    conclusive: true
+    ruled_out_by: [underlay.link.carrier, underlay.link.oper_up]
+    explains:
+      - checks: [underlay.link.carrier, underlay.link.oper_up]
+        join: same
+        because: A disabled link has no carrier and is not operational.
+      # Direct, because the carrier cannot be checked while the link is disabled.
+      - checks: [underlay.addr.tunnel_ip, underlay.route.peers, underlay.route.default, underlay.neigh.peers]
+        join: same
+        because: The addresses and routes of a disabled link are not usable.
 
   - id: underlay.link.oper_up
     label: links down
     asserts: Interfaces in use are operational.
-    layer: underlay
     essential: true
     guide: [G02]
     subjects: fleet.used_links
@@ -43,11 +62,71 @@ checks:
     message: "{name} is in state {oper_state}; it is used for {used_for:words}"
     remedy: Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    explains:
+      # Seen in the lab.
+      - checks: [underlay.link.drops, underlay.packets.discarded]
+        join: same
+        because: What the host sends on a link that is out of service is dropped.
+      - checks: [underlay.ping.peer]
+        join: pair
+        always: true
+        because: Nothing enters or leaves the host on this link.
+        when: [{cause: used_for, contains_any: [tunnel], or_missing: true}]
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: Nothing enters or leaves the host on this link.
+        when: [{cause: used_for, contains_any: [tunnel], or_missing: true}]
+      - checks: [underlay.neigh.peers]
+        join: pair
+        because: The link carries no traffic, so ARP requests from peers go unanswered.
+        when:
+          # Without the API, it is not known which link carries tunnels.
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra], or_missing: true}
+      # A host that also runs ZooKeeper still reaches itself, so not all of its connections fail.
+      - checks: [nsdb.zookeeper.session]
+        join: same
+        because: Nothing enters or leaves the host on this link, so the session ends.
+        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra], or_missing: true}]
+      - checks: [cassandra.ring]
+        join: all
+        because: The other nodes see this one as down.
+        when:
+          - {member: cassandra.process, where: cause.host}
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra, default_route], or_missing: true}
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: Nothing enters or leaves the host on this link.
+        when: [{effect: result, in: [timeout, unreachable, unresolved]}]
+      # Direct, because zookeeper.peer_ports is not checked if no voter can reach another.
+      - checks: [zookeeper.mode, zookeeper.quorum]
+        join: same
+        because: The server cannot talk to the other voters.
+      - checks: [zookeeper.peer_ports]
+        join: pair
+        because: Nothing enters or leaves the host on this link.
+        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra], or_missing: true}]
+      - checks: [underlay.time.sources]
+        join: pair
+        because: The link carries no traffic, including replies from time sources.
+      - checks: [bgp.uplink.plugged]
+        join: pair
+        because: The uplink is down, so the agent takes it out of the datapath.
+        when: [{cause: used_for, contains_any: [uplink], or_missing: true}]
+      # Direct, because bgp.uplink.plugged cannot be checked without the API.
+      - checks: [bgp.namespace, bgp.process, bgp.neigh, bgp.session]
+        join: same
+        because: The uplink is down, so its virtual port is inactive and BGP is stopped on it.
+        when: [{cause: used_for, contains_any: [uplink], or_missing: true}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: The link carries no traffic, so the voters log that they cannot reach each other.
+        when:
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra], or_missing: true}
+          - {effect: signature, in: [zookeeper_peer_unreachable]}
 
   - id: underlay.link.errors
     label: link errors
     asserts: The error counters of interfaces in use are not rising.
-    layer: underlay
     rate: true
     effect: true
     guide: [G01]
@@ -62,11 +141,31 @@ checks:
       {delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
     proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    explains:
+      - checks: [underlay.ping.server]
+        join: pair
+        because: Corrupt frames are lost, in both directions of the link.
+      - checks: [underlay.ping.quality, overlay.tunnel.dropped, overlay.tunnel.errors, zookeeper.latency]
+        join: pair
+        because: Corrupt frames are lost, in both directions of the link.
+      # A counter sees only one end of the cable.
+      - checks: [underlay.ping.quality, underlay.ping.server]
+        join: centre
+        from_warning: true
+        because: The interface counts lost packets.
+        when: [{cause: status, in: [warn]}]
+      - through: [isolation, timeouts]
+        because: The interface loses many packets.
+        when:
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
+          - {cause: status, in: [fail]}
+      - through: [uplink_loss]
+        because: The uplink loses BGP keepalives.
+        when: [{cause: status, in: [fail]}]
 
   - id: underlay.link.drops
     label: interface drops
     asserts: Interfaces in use drop no packets for lack of buffer space.
-    layer: underlay
     rate: true
     effect: true
     guide: [G01]
@@ -84,11 +183,31 @@ checks:
       Find the rising counter with `ethtool -S {name}` on {host}. Then enlarge the ring buffers (ethtool -G; this may reset the link) and spread the
       NIC's interrupts across CPUs.
     proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    explains:
+      - checks: [underlay.ping.server]
+        join: pair
+        because: The interface runs out of buffer space.
+      - checks: [underlay.ping.quality, overlay.tunnel.dropped]
+        join: pair
+        because: The interface runs out of buffer space and drops tunnel packets too.
+      # A counter sees only one end of the cable.
+      - checks: [underlay.ping.quality, underlay.ping.server]
+        join: centre
+        from_warning: true
+        because: The interface counts lost packets.
+        when: [{cause: status, in: [warn]}]
+      - through: [isolation, timeouts]
+        because: The interface loses many packets.
+        when:
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
+          - {cause: status, in: [fail]}
+      - through: [uplink_loss]
+        because: The uplink loses BGP keepalives.
+        when: [{cause: status, in: [fail]}]
 
   - id: underlay.link.speed
     label: slow links
     asserts: Network cards in use run at full duplex and at the speed of their peers.
-    layer: underlay
     guide: [G01]
     subjects: fleet.cards
     subject: {kind: link, name: name}
@@ -106,11 +225,36 @@ checks:
       Check that the switch port of {name} negotiates its speed, then run `ethtool -s {name} autoneg on` on {host}. This interrupts the link for
       some seconds. If it stays slow, replace the cable or transceiver.
     proof: {run: 'ethtool {name}'}
+    circumstantial: true
+    explains:
+      - through: [packet_loss, isolation, timeouts]
+        because: The link is too slow for its traffic.
+        when:
+          - {cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}
+          # A faster card that is merely older has to show drops.
+          - {any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}
+      - through: [uplink_loss]
+        because: The uplink loses BGP keepalives.
+        when: [{any: [{cause: speed_mbps, in: [10, 100, 1000]}, {cause: half_duplex, in: [true]}]}]
+      - checks: [underlay.link.drops]
+        join: same
+        from_warning: true
+        because: The link is too slow for its traffic.
+      # A duplex mismatch shows as late collisions and CRC errors.
+      - checks: [underlay.link.errors]
+        join: same
+        from_warning: true
+        because: Frames collide at half duplex.
+        when: [{cause: half_duplex, in: [true]}]
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: The link is too slow for its traffic, so its queue overflows.
+        when: [{effect: place, in: [queue]}]
 
   - id: underlay.link.flaps
     label: flapping links
     asserts: Network cards in use are not flapping.
-    layer: underlay
     rate: true
     guide: [G01]
     subjects: fleet.cards
@@ -123,11 +267,21 @@ checks:
       {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port.
     proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
+    explains:
+      - through: [packet_loss, isolation, timeouts]
+        because: Packets are lost each time the link goes down.
+        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
+      - through: [uplink_loss]
+        because: The uplink loses BGP keepalives.
+      # A flapping link may be down at the moment of the sample.
+      - checks: [underlay.link.errors, underlay.link.bond]
+        join: same
+        from_warning: true
+        because: The link keeps going down.
 
   - id: underlay.link.bond
     label: degraded bonds
     asserts: All members of a bond or team have a link, and keep it.
-    layer: underlay
     guide: [G01]
     subjects: fleet.bundles
     subject: {kind: bond, name: name}
@@ -150,11 +304,19 @@ checks:
         text: Check the cable, transceiver and switch port of {down_members} on {host}.
       - If {name} on {host} monitors its links by ARP, check that its arp_ip_target answers. Otherwise check the cables and switch ports.
     proof: {run: 'ip link show master {name}'}
+    circumstantial: true
+    explains:
+      - checks: [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
+        join: centre
+        from_warning: true
+        because: The remaining members have to carry all traffic.
+      - through: [packet_loss, isolation, timeouts]
+        because: The switch may still send traffic to the dead member.
+        when: [{cause: status, in: [warn]}]
 
   - id: underlay.link.failover
     label: bonds that do not fail over
     asserts: A bond in use moves its traffic to the members that have a link.
-    layer: underlay
     guide: [G01]
     subjects: fleet.bundles
     subject: {kind: bond, name: name}
@@ -171,11 +333,18 @@ checks:
         text: Run `ip link set {name} type bond miimon 100` on {host}, and make it permanent. Then check the cable and switch port of {dead_senders}.
       - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, run `ip link set {name} type bond min_links 1`.
     proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
+    circumstantial: true
+    explains:
+      # Recorded on Linux 6.1.
+      - checks: [underlay.link.carrier, underlay.link.oper_up, underlay.link.bond, underlay.link.drops, underlay.link.errors]
+        join: same
+        because: The bond does not move its traffic to the member that works.
+      - through: [packet_loss, isolation, timeouts, uplink_loss]
+        because: The bond sends packets over a dead link.
 
   - id: underlay.link.aggregation
     label: mismatched bonds
     asserts: A bond and its switch agree on how links are bundled.
-    layer: underlay
     guide: [G01]
     subjects: facts.bonds
     subject: {kind: bond, name: name}
@@ -194,11 +363,18 @@ checks:
     remedy: >-
       Put the switch ports of {name} on {host} into one port channel that matches the bond's mode, or change the mode (`cat /proc/net/bonding/{name}`).
     proof: {run: 'cat /proc/net/bonding/{name}'}
+    circumstantial: true
+    explains:
+      - through: [packet_loss, isolation, timeouts]
+        because: The host and the switch disagree on which links carry traffic, so some of it is lost.
+      - checks: [underlay.ping.duplicates]
+        join: centre
+        from_warning: true
+        because: The switch delivers packets to several members of the bond.
 
   - id: underlay.link.qdisc
     label: throttled links
     asserts: No queueing discipline impairs or throttles an interface in use.
-    layer: underlay
     rate: true
     subjects: fleet.used_links
     subject: {kind: link, name: name}
@@ -210,11 +386,26 @@ checks:
       Unless it is intended (`tc -s qdisc show dev {name}`), run `tc qdisc del dev {name} root` on {host}. This deletes all traffic shaping on
       {name}.
     proof: {run: 'tc -s qdisc show dev {name}'}
+    circumstantial: true
+    explains:
+      - through: [packet_loss, isolation, timeouts]
+        because: The queueing discipline drops packets.
+        when: [{cause: used_for, contains_any: [tunnel, zookeeper, cassandra]}]
+      - through: [uplink_loss]
+        because: The uplink loses BGP keepalives.
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: The queueing discipline drops packets on purpose.
+        when: [{effect: place, in: [queue, stack]}]
+      - checks: [underlay.ping.duplicates]
+        join: centre
+        from_warning: true
+        because: The queueing discipline can duplicate packets.
 
   - id: underlay.link.lro_off
     label: uplinks with LRO
     asserts: LRO is off on uplinks (it breaks forwarded traffic).
-    layer: underlay
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
     none_reason: the inventory has no gateway with an uplink
@@ -233,7 +424,6 @@ checks:
   - id: underlay.mtu.headroom
     label: MTU too small
     asserts: The tunnel interface has room for a full-size VM packet plus the tunnel overhead.
-    layer: underlay
     guide: [G20]
     subjects: fleet.tunnel_endpoints
     subject: {kind: link, name: link, key: zone}
@@ -244,11 +434,30 @@ checks:
       Check that the switch port allows it, then run `ip link set {link} mtu {max(limit('underlay_vm_mtu') + overhead, common_mtu)}` on {host} and
       make it permanent. Some cards interrupt the link for a moment. Or lower the MTU of the VMs.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    settings: [mtu]
+    explains:
+      - checks: [overlay.tunnel.large]
+        join: pair
+        because: Large tunnel packets do not fit the link at one end.
+      - checks: [overlay.mtu.dhcp]
+        join: same
+        because: The tunnel interface's MTU is too low for the MTU that VMs are given.
+      - checks: [underlay.mtu.path]
+        join: pair
+        always: true
+        because: A full-size packet and the tunnel header do not fit the link at one end.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: same
+        because: A full-size packet and the tunnel header do not fit the host's own link.
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: Full-size tunnel packets do not fit the link.
+        when: [{effect: place, in: [too_large]}]
 
   - id: underlay.mtu.consistent
     label: MTU mismatches
     asserts: The tunnel interface has the same MTU as most others in its zone.
-    layer: underlay
     guide: [G20]
     # When the API tells no zones, these are interfaces towards the NSDB that take less than most others in their network.
     subjects: fleet.tunnel_endpoints
@@ -273,11 +482,26 @@ checks:
       # Lowering it would cut off storage or VLANs that rely on the larger one.
       - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    settings: [mtu]
+    explains:
+      - checks: [underlay.mtu.server]
+        join: pair
+        because: The end with the lower MTU limits the packet size.
+      - checks: [overlay.tunnel.large]
+        join: pair
+        because: Large tunnel packets do not fit the link at one end.
+      - checks: [underlay.mtu.headroom, underlay.mtu.path]
+        join: pair
+        always: true
+        because: The end with the lower MTU limits the packet size.
+      # Direct, because underlay.mtu.headroom cannot fail while the VMs' largest MTU is unknown.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: same
+        because: Full-size tunnel packets from peers do not fit this link.
 
   - id: underlay.mtu.uplink
     label: low uplink MTU
     asserts: Gateway uplinks have room for a full-size VM packet.
-    layer: underlay
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
     none_reason: the inventory has no gateway with an uplink
@@ -295,7 +519,6 @@ checks:
   - id: underlay.mtu.path
     label: full-size packets lost
     asserts: Full-size packets pass unfragmented between tunnel addresses wherever small ones do.
-    layer: underlay
     effect: true
     guide: [G20]
     subjects: fleet.tunnel_pairs
@@ -321,11 +544,22 @@ checks:
       output: underlay.ping_full_size
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
       section: '{name}'
+    per_path: true
+    explains:
+      - checks: [underlay.mtu.server]
+        join: all
+        because: A low MTU on a switch or router affects server traffic as well as tunnels.
+      - checks: [overlay.tunnel.large]
+        join: all    # large fleets ping only a sample of the pairs
+        because: The path MTU is too low for large packets, including tunnel packets.
+      - checks: [overlay.tunnel.delivery]
+        join: all
+        because: The large ones among the tunnel packets are lost.
+        when: [{effect: arrived, in: [true]}]
 
   - id: underlay.addr.tunnel_ip
     label: missing tunnel addresses
     asserts: The host's tunnel zone address is configured on an interface that is up.
-    layer: underlay
     guide: [G14]
     subjects: fleet.tunnel_endpoints
     subject: {kind: address, name: address, key: zone}
@@ -337,11 +571,63 @@ checks:
       - zone {zone_name} sends tunnel traffic for {host} to {address}, which is on an interface that is down
     remedy: Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
     proof: {run: ip addr show, output: overlay.tunnel_zones, line: '{name}'}
+    explains:
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: same
+        because: The tunnel port cannot send from an address that the host does not have.
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.destination]
+        join: pair
+        because: Tunnels lead to an unassigned address.
+      - checks: [underlay.neigh.peers]
+        join: all
+        because: Other hosts send ARP requests for an unassigned address.
+        when: [{match: address}]
+      # Seen when the address was removed from a running host.
+      - checks: [zookeeper.mode, zookeeper.quorum]
+        join: same
+        because: Without its address the server cannot talk to the other voters.
+      # Seen when the address was removed from a running host.
+      - checks: [zookeeper.peer_ports]
+        join: same
+        because: The other voters try to reach an unassigned address.
+      - checks: [underlay.ping.peer]
+        join: pair
+        always: true
+        because: Peers send to an unassigned address.
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: Tunnels lead to an unassigned address.
+      - checks: [overlay.mtu.dhcp]
+        join: pair
+        because: An agent that cannot find its tunnel address gives VMs an MTU that ignores the tunnel overhead.
+      - checks: [underlay.neigh.peers]
+        join: pair
+        because: Peers send ARP requests for an unassigned address.
+      # Seen when the address was removed from a running host.
+      - checks: [underlay.route.peers]
+        join: same
+        because: An interface that loses its address also loses the routes that depend on it.
+      # Seen when the address was removed from a running host.
+      - checks: [underlay.time.sources]
+        join: same
+        because: Without its address the host cannot reach its time sources.
+      # Seen when the address was removed from a running host.
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: same
+        because: Without its address the host cannot reach the servers.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: The other voters try to reach an unassigned address.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
+      - checks: [underlay.route.peers]
+        join: all
+        because: Other hosts have no route to an address that is wrong in the tunnel zone.
+        when: [{match: address}]
 
   - id: underlay.addr.unique
     label: duplicate addresses
     asserts: No two hosts share an IP address, or a MAC address on the same network.
-    layer: underlay
     subjects: fleet.addresses
     subject: {kind: address, name: address, peer: peer, key: key}
     fails_when: holders > 1
@@ -352,11 +638,37 @@ checks:
       - Change the address on either {host} or {card}. Neighbours may keep the wrong ARP entry for a minute.
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
     proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
+    other_hosts: others
+    group_by: key
+    explains:
+      - checks: [underlay.ping.server]
+        join: pair
+        because: Replies alternate between the two owners of the address.
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.destination]
+        join: pair
+        because: Tunnel packets alternate between the two owners of the address.
+      - checks: [underlay.neigh.peers, underlay.ping.peer, underlay.ping.quality, overlay.zone.address, nsdb.zookeeper.session]
+        join: pair
+        because: Replies alternate between the two owners of the address.
+      - checks: [underlay.addr.tunnel_ip, underlay.identity.unique]
+        join: same
+        because: The host has another host's address instead of its own.
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: TCP replies alternate between the two owners of the address.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: TCP replies alternate between the two owners of the address.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
+      - checks: [underlay.ping.duplicates]
+        join: centre
+        from_warning: true
+        because: Both owners of the address answer.
 
   - id: underlay.addr.mask
     label: wrong netmasks
     asserts: Hosts in the same network use the same netmask.
-    layer: underlay
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
     none_reason: no interface in use has an IPv4 network
@@ -365,11 +677,18 @@ checks:
     message: "{link} has {address}/{prefix_length}, but the other hosts in its network use the netmask /{common_prefix_length}"
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
     proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
+    circumstantial: true
+    explains:
+      - checks: [underlay.route.peers, underlay.route.default]
+        join: centre
+        from_warning: true
+        because: With the wrong netmask, the host treats remote addresses as local, or vice versa.
+      - through: [isolation, timeouts]
+        because: With the wrong netmask, the host treats remote addresses as local, or vice versa.
 
   - id: underlay.route.default
     label: broken default routes
     asserts: The host has one usable default route.
-    layer: underlay
     guide: [G03]
     subjects: fleet.routing
     subject: {kind: host}
@@ -388,11 +707,16 @@ checks:
         - Remove the unwanted default route on {host}. Check first that your own SSH session does not depend on it.
       warn: Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
     proof: {run: ip route show default, output: underlay.ip_route, line: ^default}
+    explains:
+      - checks: [underlay.route.peers, underlay.time.sources, underlay.name.resolves]
+        join: same
+        because: Other subnets are only reachable through the default route.
+      - through: [isolation, timeouts]
+        because: Without a default route the host cannot answer other subnets.
 
   - id: underlay.route.peers
     label: broken routes
     asserts: Routes to tunnel peers and servers use the intended interface.
-    layer: underlay
     guide: [G03]
     subjects: fleet.routes_to
     merges_healthy: true
@@ -417,11 +741,50 @@ checks:
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
     proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
+    configured_in: the tunnel zone or the agents' list of servers
+    explains:
+      # Seen on a real agent of 2015.06.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: same
+        because: The tunnel port counts each packet that it has no route for.
+        when: [{cause: purpose, in: [tunnel]}]
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: centre
+        from_warning: true
+        because: The route that diverts tunnels diverts connections to servers, too.
+        when:
+          - {effect: result, in: [timeout, unreachable], or_missing: true}
+          - {cause: status, in: [warn]}
+          - {cause: found, in: [true]}
+      - checks: [underlay.route.rp_filter]
+        join: pair
+        from_warning: true
+        because: With a wrong route, requests and replies use different interfaces.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        from_warning: true
+        because: The route to the far end is missing or wrong.
+      - checks: [underlay.ping.peer]
+        join: pair
+        from_warning: true
+        because: The route to the far end is missing or wrong.
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        from_warning: true
+        because: The route to the far end is missing or wrong.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [zookeeper.peer_ports]
+        join: pair
+        because: The route between the two voters is missing or wrong.
+        when: [{effect: status, in: [warn]}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: The route between the two voters is missing or wrong.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
 
   - id: underlay.route.unusual
     label: unusual routes
     asserts: The host has the same routes to the fleet's networks as other hosts.
-    layer: underlay
     subjects: fleet.netmasks
     subject: {kind: address, name: address}
     none_reason: no interface in use has an IPv4 network
@@ -429,11 +792,14 @@ checks:
     info_when: len(odd_routes) > 0
     message: no other host has the route {odd_routes}, which covers some of the fleet's hosts
     remedy: Compare `ip route` on {host} with its neighbours, then correct or delete the route {odd_routes}.
+    circumstantial: true
+    explains:
+      - through: [isolation, timeouts]
+        because: The route discards packets or sends them the wrong way.
 
   - id: underlay.route.rp_filter
     label: reverse path drops
     asserts: The reverse path filter drops no traffic.
-    layer: underlay
     rate: true
     subjects: facts.stack
     subject: {kind: host}
@@ -454,11 +820,14 @@ checks:
     proof:
       run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
       look_for: a counter that grows
+    circumstantial: true
+    explains:
+      - through: [packet_loss, isolation, timeouts]
+        because: The host drops packets whose return route uses a different interface.
 
   - id: underlay.neigh.peers
     label: ARP failures
     asserts: Next hops on the local link resolve.
-    layer: underlay
     effect: true
     guide: [G04]
     subjects: fleet.neighbours
@@ -470,11 +839,24 @@ checks:
     message: "{address} ({purpose:words}) does not answer ARP on {link}: {state}"
     remedy: Check that {address} is up and in the same VLAN as {link} on {host}. If it is behind a router, correct the route or netmask.
     proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
+    needs_network: true
+    configured_in: the tunnel zone, the agents' list of servers or the routes
+    explains:
+      - checks: [underlay.ping.peer]
+        join: pair
+        because: The far end's MAC address is not resolved, so nothing can be sent to it.
+      - checks: [nsdb.zookeeper.connect]
+        join: pair
+        because: The far end's MAC address is not resolved, so nothing can be sent to it.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [nsdb.cassandra.connect]
+        join: pair
+        because: The far end's MAC address is not resolved, so nothing can be sent to it.
+        when: [{effect: result, in: [timeout, unreachable]}]
 
   - id: underlay.neigh.static
     label: outdated ARP entries
     asserts: Permanent ARP entries for next hops are up to date.
-    layer: underlay
     subjects: fleet.neighbours
     subject: {kind: neighbour, name: address}
     none_reason: no host has peers or servers
@@ -485,11 +867,18 @@ checks:
     message: "the permanent ARP entry for {address} on {link} is out of date: that address is at {actual_mac}"
     remedy: Run `ip neigh del {address} dev {link}` on {host} to delete the entry, and remove it from whatever set it.
     proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
+    circumstantial: true
+    explains:
+      # The kernel never refreshes a permanent entry.
+      - checks: [underlay.ping.peer, overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, zookeeper.peer_ports]
+        join: pair
+        from_warning: true
+        because: Packets are sent to the wrong hardware address.
+        when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
 
   - id: underlay.ping.peer
     label: pings lost
     asserts: Tunnel peers answer pings.
-    layer: underlay
     rate: true
     effect: true
     essential: true
@@ -513,11 +902,37 @@ checks:
       output: underlay.ping
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+    needs_network: true
+    per_path: true
+    shows_partition: {rank: 1, values: {status: [fail]}}
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: centre
+        because: A host that loses all pings loses tunnel packets too.
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: No traffic gets through between the two hosts, including tunnels.
+      - checks: [zookeeper.peer_ports]
+        join: pair
+        because: Neither ICMP nor TCP passes between the two.
+      - checks: [underlay.mtu.path]
+        join: pair
+        because: Even small packets are lost.
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: Neither ICMP nor TCP passes between the two.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: centre
+        because: A host that cannot ping most of its peers cannot reach the servers either.
+        when:
+          - {cause: status, in: [fail]}
+          - {effect: result, in: [timeout, unreachable], or_missing: true}
+          - {failed: underlay.ping.peer, where: effect.host}
 
   - id: underlay.ping.quality
     label: slow or lossy paths
     asserts: Pings between tunnel peers show no unusual loss or delay.
-    layer: underlay
     rate: true
     effect: true
     guide: [G04]
@@ -540,11 +955,35 @@ checks:
       output: underlay.ping
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+    per_path: {status: [fail]}
+    explains:
+      - checks: [underlay.kernel.reassembly]
+        join: pair
+        because: A packet cannot be reassembled when one of its fragments is lost.
+      - checks: [underlay.ping.server]
+        join: pair
+        because: A host that loses packets to tunnel peers also loses packets to servers.
+      - checks: [underlay.ping.peer, underlay.mtu.path]
+        join: pair
+        because: A lossy path also loses probes.
+        when: [{effect: status, in: [warn]}]
+      - checks: [overlay.tunnel.dropped, zookeeper.latency]
+        join: pair
+        because: Packet loss also affects tunnels, and retransmissions cause delays.
+      - checks: [nsdb.events.expired]
+        join: pair
+        because: Packet loss also affects session heartbeats.
+      - checks: [nsdb.zookeeper.session, underlay.ping.server]
+        join: centre
+        because: The host also loses packets to servers, including session heartbeats.
+      - checks: [overlay.tunnel.delivery]
+        join: centre
+        because: A lossy path also loses tunnel packets.
+        when: [{effect: arrived, in: [true]}]
 
   - id: underlay.ping.duplicates
     label: duplicated packets
     asserts: Each ping between tunnel peers is answered only once.
-    layer: underlay
     rate: true
     effect: true
     subjects: fleet.tunnel_pairs
@@ -564,11 +1003,11 @@ checks:
       output: underlay.ping
       section: '{name}'
       line: duplicates
+    circumstantial: true
 
   - id: underlay.ping.server
     label: lossy paths to servers
     asserts: Pings to the ZooKeeper, Cassandra and API servers show no loss or long delays.
-    layer: underlay
     rate: true
     effect: true
     guide: [G04]
@@ -590,11 +1029,31 @@ checks:
       output: underlay.ping_servers
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
+    needs_network: true
+    per_path: {status: [fail]}
+    explains:
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: Packet loss also affects new connections.
+        when: [{effect: result, in: [timeout, unreachable]}]
+      - checks: [zookeeper.peer_ports, nsdb.events.expired, zookeeper.latency]
+        join: pair
+        because: Lost packets must be retransmitted, which causes delays.
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: The voters log connection errors when packets between them are lost.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
+      - checks: [cassandra.ring, zookeeper.outstanding]
+        join: centre
+        because: Packets between the servers are lost, too.
+      - checks: [nsdb.zookeeper.session]
+        join: pair
+        because: Packet loss also affects session heartbeats.
+        when: [{member: zookeeper.process, where: cause.peer}]
 
   - id: underlay.mtu.server
     label: low MTU to servers
     asserts: Full-size packets reach ZooKeeper, Cassandra and API servers wherever small ones do.
-    layer: underlay
     effect: true
     guide: [G20]
     subjects: fleet.server_paths
@@ -610,11 +1069,11 @@ checks:
       output: underlay.ping_servers
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
       section: '{name}'
+    per_path: true
 
   - id: underlay.firewall.ports
     label: blocked ports
     asserts: The firewall allows the traffic that the host's roles need, in both directions.
-    layer: underlay
     guide: [G05]
     subjects: fleet.firewall_ports
     subject: {kind: service, name: service, key: key}
@@ -644,11 +1103,69 @@ checks:
       look_for: the rule that is quoted above, with a growing counter
       output: underlay.firewall
       line: '{rule}'
+    predicted: true
+    explains:
+      - checks: [overlay.tunnel.delivery]
+        join: pair
+        because: A firewall rule blocks tunnels.
+        when: [{cause: protocol, in: [udp, gre, all]}]
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: pair
+        because: A firewall rule blocks this port.
+        when:
+          - {match: port}
+          - {effect: result, in: [refused, timeout, unreachable]}
+          - {cause: protocol, in: [tcp, all]}
+      - checks: [cassandra.ring]
+        join: all
+        because: A firewall rule blocks the gossip port.
+        when: [{cause: port, in: [7000, 7001]}]
+      - checks: [api.http]
+        join: pair
+        because: A firewall rule blocks the API port.
+        when: [{cause: port, in: [8080, 8181]}]
+      - checks: [underlay.ping.peer]
+        join: pair
+        because: A firewall rule blocks ICMP.
+        when: [{cause: protocol, in: [icmp, all]}]
+      - checks: [overlay.tunnel.traffic]
+        join: pair
+        because: A firewall rule blocks tunnels.
+        when: [{cause: protocol, in: [udp, gre, all]}]
+      # The kernel counts packets that its own firewall drops on the tunnel port.
+      - checks: [overlay.tunnel.dropped, overlay.tunnel.errors]
+        join: same
+        because: A firewall rule blocks outgoing tunnel packets.
+        when: [{cause: protocol, in: [udp, gre, all]}]
+      - checks: [underlay.time.sources]
+        join: pair
+        because: A firewall rule blocks NTP.
+        when: [{cause: port, in: [123]}]
+      # Direct, because zookeeper.peer_ports is not checked if no voter can reach another.
+      - checks: [zookeeper.mode, zookeeper.quorum]
+        join: same
+        because: A firewall rule blocks the election and replication ports.
+        when: [{cause: port, in: [2888, 3888]}]
+      - checks: [zookeeper.peer_ports]
+        join: pair
+        because: A firewall rule blocks the election port.
+        when: [{cause: port, in: [3888]}]
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: A firewall rule blocks the election and replication ports.
+        when:
+          - {cause: port, in: [2888, 3888]}
+          - {effect: signature, in: [zookeeper_peer_unreachable]}
+      - checks: [cassandra.log.errors]
+        join: all
+        because: A firewall rule blocks the gossip port.
+        when:
+          - {cause: port, in: [7000, 7001]}
+          - {effect: signature, in: [cassandra_seeds_unreachable, cassandra_messages_dropped]}
 
   - id: underlay.ipsec.policy
     label: IPsec policies on tunnels
     asserts: No IPsec policy blocks tunnel packets, or protects them at one end only.
-    layer: underlay
     subjects: fleet.tunnel_policies
     subject: {kind: host}
     none_reason: no agent host was asked for its IPsec policies
@@ -662,11 +1179,23 @@ checks:
       Find the policy with `ip xfrm policy` on {host}, and the IPsec service that installs it. Exclude the tunnel addresses from it, or set up
       IPsec at both ends.
     proof: {run: ip xfrm policy, output: underlay.ipsec}
+    circumstantial: true
+    explains:
+      - through: [isolation, timeouts]
+        because: The kernel discards packets that do not meet its IPsec policy.
+      - checks: [overlay.tunnel.errors, overlay.tunnel.dropped, overlay.tunnel.traffic]
+        join: same
+        from_warning: true
+        because: The kernel does not send tunnel packets that do not meet its IPsec policy.
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: The kernel counts the packets that do not meet its IPsec policy.
+        when: [{effect: place, in: [ipsec]}]
 
   - id: underlay.access.selinux
     label: SELinux denials
     asserts: SELinux has logged no recent denials for the cloud's services.
-    layer: underlay
     guide: [G07]
     subjects: fleet.access_control
     subject: {kind: host}
@@ -684,11 +1213,47 @@ checks:
       look_for: recent denials
       output: underlay.security
       line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
+    conclusive: true
+    explains:
+      - checks: [bgp.process, bgp.namespace]
+        join: same
+        because: A routing daemon was denied access that it needs.
+        when:
+          # An unreadable log says nothing about what runs on the host.
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [bgp]}
+      - checks: [vm.tap.up, vm.tap.datapath]
+        join: same
+        because: A VM was denied access to its interface.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+      - checks: [agent.process.midolman]
+        join: same
+        because: The agent was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [agent]}
+      - checks: [zookeeper.process]
+        join: same
+        because: ZooKeeper was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [zookeeper]}
+      - checks: [cassandra.process]
+        join: same
+        because: Cassandra was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [cassandra]}
+      - checks: [agent.log.files]
+        join: same
+        because: The agent was denied access that it needs.
+        when: [{cause: programs, contains_any: [agent]}]
 
   - id: underlay.access.apparmor
     label: AppArmor denials
     asserts: AppArmor has logged no recent denials for the cloud's services.
-    layer: underlay
     guide: [G07]
     subjects: fleet.access_control
     subject: {kind: host}
@@ -706,11 +1271,42 @@ checks:
       look_for: recent denials
       output: underlay.kernel_log
       line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'
+    conclusive: true
+    explains:
+      - checks: [bgp.process]
+        join: same
+        because: A routing daemon was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [bgp]}
+      - checks: [vm.tap.up]
+        join: same
+        because: A VM was denied access to its interface.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+      - checks: [agent.process.midolman]
+        join: same
+        because: The agent was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [agent]}
+      - checks: [zookeeper.process]
+        join: same
+        because: ZooKeeper was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [zookeeper]}
+      - checks: [cassandra.process]
+        join: same
+        because: Cassandra was denied access that it needs.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [cassandra]}
 
   - id: underlay.kernel.ovs_loaded
     label: module not loaded
     asserts: The kernel has the Open vSwitch datapath.
-    layer: underlay
     guide: [G10]
     groups: [compute, gateway]
     subjects: facts.kernel
@@ -719,11 +1315,16 @@ checks:
     message: the openvswitch module is not loaded
     remedy: Run `modprobe openvswitch` on {host} and list the module in /etc/modules-load.d. If it won't load, see underlay.kernel.ovs_matches.
     proof: {run: grep openvswitch /proc/modules || echo not loaded, output: underlay.kernel_modules}
+    conclusive: true
+    ruled_out_by: [overlay.datapath.exists]
+    explains:
+      - checks: [overlay.datapath.exists, agent.process.uptime, agent.process.midolman]
+        join: same
+        because: Without the module there is no datapath, and the agent exits when it cannot open one.
 
   - id: underlay.kernel.ovs_matches
     label: wrong kernel module
     asserts: The Open vSwitch module on disk matches the running kernel.
-    layer: underlay
     guide: [G09]
     groups: [compute, gateway]
     subjects: facts.kernel
@@ -735,11 +1336,17 @@ checks:
       - there is no openvswitch module for the running kernel {facts.host.kernel}
     remedy: Install the module for the running kernel on {host} (the kernel's modules package, or DKMS with headers), or boot the kernel it was built for.
     proof: {run: uname -r; modinfo -F vermagic openvswitch, output: underlay.kernel_modules, line: ^vermagic|not found}
+    conclusive: true
+    ruled_out_by: [overlay.datapath.exists, underlay.kernel.ovs_loaded]
+    settings: [facts.host.kernel]
+    explains:
+      - checks: [underlay.kernel.ovs_loaded]
+        join: same
+        because: A module that was built for another kernel cannot be loaded.
 
   - id: underlay.port.conflict
     label: UDP port conflicts
     asserts: No other program uses the UDP ports of the agent's tunnels.
-    layer: underlay
     subjects: fleet.agent_settings
     subject: {kind: host}
     none_reason: the inventory has no agent host
@@ -748,11 +1355,17 @@ checks:
     remedy: Stop that program on {host} or move it to another port, then restart the agent, which interrupts VM traffic.
     unknown_reason: the owners of the host's UDP ports are unknown
     proof: {run: ss -lunp, output: underlay.sockets}
+    explains:
+      - checks: [overlay.datapath.base_ports, agent.process.uptime, agent.process.midolman, agent.log.errors]
+        join: same
+        because: The kernel cannot open the UDP port, so the agent cannot create its tunnel port.
+      - checks: [overlay.tunnel.delivery]
+        join: centre
+        because: The other program receives the tunnel packets.
 
   - id: underlay.conflict.ovs_vswitchd
     label: interfaces in other bridges
     asserts: Interfaces bound to virtual ports are not attached to another bridge.
-    layer: underlay
     guide: [G10]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
@@ -765,11 +1378,18 @@ checks:
       Stop the program that attached it on {host} (often a Neutron Open vSwitch or Linux bridge agent, or libvirt). Then detach it from {taken_by},
       with ovs-vsctl del-port or ip link set {interface} nomaster. This interrupts any traffic that it carries there.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    explains:
+      - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
+        join: same
+        because: An interface that is attached to another bridge cannot join the datapath.
+        when: [{match: interface}]
+      - checks: [agent.bindings.port_active]
+        join: port
+        because: An interface that is attached to another bridge cannot join the datapath.
 
   - id: underlay.conflict.datapath
     label: datapaths deleted by Open vSwitch
     asserts: ovs-vswitchd has not deleted the agent's datapath.
-    layer: underlay
     guide: [G10]
     groups: [compute, gateway]
     subjects: facts.datapath
@@ -782,11 +1402,16 @@ checks:
       Stop and disable Open vSwitch's service on {host}, unless the host's own network needs it; then it must always start before the agent. Then
       run `service midolman restart`. This interrupts nothing more: without a datapath, no VM of {host} has traffic.
     proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
+    circumstantial: true
+    explains:
+      # Recorded with Open vSwitch 3.1 on Linux 6.1.
+      - checks: [overlay.datapath.exists, underlay.conflict.ovs_vswitchd]
+        join: same
+        because: Open vSwitch deletes the kernel datapaths that it does not know.
 
   - id: underlay.kernel.messages
     label: kernel errors
     asserts: The kernel log shows no recent out-of-memory kills or other problems.
-    layer: underlay
     guide: [G01]
     subjects: fleet.kernel_troubles
     subject: {kind: host}
@@ -821,11 +1446,99 @@ checks:
       warn: Read `dmesg -T` on {host}.
       info: Read `dmesg -T` on {host}.
     proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
+    circumstantial: true
+    explains:
+      - checks: [agent.process.uptime]
+        join: same
+        because: The agent was killed for lack of memory, and its watchdog restarted it.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [agent]}
+      - checks: [agent.process.midolman]
+        join: same
+        because: The agent was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [agent]}
+      - checks: [zookeeper.process]
+        join: same
+        because: ZooKeeper was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [zookeeper]}
+      - checks: [cassandra.process]
+        join: same
+        because: Cassandra was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [cassandra]}
+      - checks: [bgp.process]
+        join: same
+        because: A routing daemon was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [bgp]}
+      - checks: [api.process]
+        join: same
+        because: The API server was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [api]}
+      - checks: [vm.tap.up]
+        join: same
+        because: A virtual machine was killed for lack of memory.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: programs, contains_any: [vm]}
+      - through: [packet_loss, isolation, timeouts]
+        because: The kernel is out of resources, or a CPU or NIC is stuck, so the host drops packets.
+        when:
+          - {cause: log_read, in: [true]}
+          - cause: signatures
+            contains_any: [conntrack_full, neighbour_table_full, netdev_watchdog, allocation_failed, soft_lockup, card_failed]
+      - through: [stall, timeouts, lost_keepalives, no_local_answer]
+        because: A service stalls while the kernel or a disk is stuck.
+        when: [{cause: signatures, contains_any: [soft_lockup, hung_task, disk_error]}]
+      - checks: [underlay.link.carrier, underlay.link.flaps, underlay.link.bond, underlay.link.errors, underlay.link.drops]
+        join: same
+        from_warning: true
+        because: The driver stops or resets a card that fails.
+        when: [{cause: signatures, contains_any: [card_failed, netdev_watchdog]}]
+      - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+        join: server
+        from_warning: true
+        because: A server drops new connections while its listen queue is full.
+        when:
+          - {cause: signatures, contains_any: [syn_flood]}
+          - {effect: result, in: [timeout]}
+      # ixgbe and i40e accept only the modules that they know.
+      - checks: [underlay.link.carrier, underlay.link.bond, underlay.addr.tunnel_ip]
+        join: same
+        from_warning: true
+        because: A port whose transceiver is rejected has no link, or does not appear at all.
+        when: [{cause: signatures, contains_any: [transceiver_rejected]}]
+      - checks: [bgp.process]
+        join: same
+        from_warning: true
+        because: The routing daemon crashed.
+        when: [{cause: signatures, contains_any: [bgp_crashed]}]
+      - checks: [agent.process.midolman, agent.process.uptime]
+        join: same
+        from_warning: true
+        because: The agent crashed.
+        when: [{cause: signatures, contains_any: [agent_crashed]}]
+      - checks: [zookeeper.process, zookeeper.mode, cassandra.process, api.process, agent.process.midolman, agent.process.uptime,
+                 zookeeper.ruok, zookeeper.log.errors, cassandra.native_port, cassandra.log.errors, agent.log.files, bgp.process]
+        join: same
+        from_warning: true
+        because: A service stops when it can no longer write to its disk.
+        when:
+          - {cause: log_read, in: [true]}
+          - {cause: signatures, contains_any: [read_only_file_system, disk_error, file_table_full]}
 
   - id: underlay.kernel.conntrack
     label: full conntrack tables
     asserts: The connection tracking table has room.
-    layer: underlay
     subjects: facts.conntrack
     subject: {kind: host}
     # A full table first evicts connections that are not established. The kernel logs when it has to drop packets.
@@ -838,11 +1551,17 @@ checks:
       Run `sysctl -w net.netfilter.nf_conntrack_max={limit * 2}` on {host}, and make it permanent. Then see what fills the table (`conntrack -L`); tunnel
       packets need no tracking.
     proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
+    explains:
+      - through: [packet_loss, isolation, timeouts, lost_keepalives, no_local_answer]
+        because: The connection tracking table is full, so the host drops the packets of new connections.
+      - checks: [underlay.kernel.messages]
+        join: same
+        because: The kernel logs that the table is full.
+        when: [{effect: signatures, contains_any: [conntrack_full]}]
 
   - id: underlay.kernel.reassembly
     label: reassembly failures
     asserts: Fragmented packets are reassembled.
-    layer: underlay
     rate: true
     effect: true
     subjects: facts.stack
@@ -859,11 +1578,16 @@ checks:
       Find the source of fragments on {host} (`timeout 30 tcpdump -n -c 20 -i any 'ip[6:2] & 0x3fff != 0'`) and correct that MTU. If fragments are
       expected, raise net.ipv4.ipfrag_high_thresh.
     proof: {run: nstat -asz IpReasmFails}
+    circumstantial: true
+    explains:
+      - checks: [overlay.tunnel.large, overlay.tunnel.delivery]
+        join: centre
+        from_warning: true
+        because: Large tunnel packets arrive in fragments, which the host fails to reassemble.
 
   - id: underlay.packets.discarded
     label: discarded packets
     asserts: No counter of discarded packets grows beside real traffic.
-    layer: underlay
     rate: true
     effect: true
     subjects: fleet.discards
@@ -906,11 +1630,25 @@ checks:
         text: Look for a VM on {host} that opens a large number of connections (flows_info), and check the agent's CPU usage.
       - Watch `nstat -z {counter}` on {host} while traffic flows, and find its source with tcpdump or dropwatch.
     proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
+    circumstantial: true
+    group_by: key
+    explains:
+      - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, overlay.tunnel.errors, overlay.tunnel.dropped]
+        join: pair
+        from_warning: true
+        because: Tunnel packets are among those that the host discards.
+        when:
+          - {cause: place, in: [checksum, ipsec, too_large, stack, queue]}
+          - {cause: victims, in: [vms]}
+      - through: [packet_loss, isolation, timeouts]
+        because: The host discards packets of all kinds.
+        when:
+          - {cause: place, in: [ipsec, stack, queue]}
+          - {cause: victims, in: [vms]}
 
   - id: underlay.identity.unique
     label: shared identities
     asserts: No two hosts share a name, an ID, an address or a server number.
-    layer: underlay
     subjects: fleet.identities
     subject: {kind: host, key: value}
     warns_when: len(others) > 0
@@ -923,11 +1661,19 @@ checks:
         text: Give {host} or {others} a name of its own (hostnamectl set-hostname), then restart its agent and nova-compute. This interrupts VM traffic.
       - Change the {what} on either {host} or {others}.
     proof: {run: hostname}
+    circumstantial: true
+    other_hosts: others
+    group_by: key
+    explains:
+      - checks: [topology.port.bound, agent.bindings.unique, vm.tap.name]
+        join: same
+        from_warning: true
+        because: A port that is bound by host name may end up on the other host of that name.
+        when: [{cause: what, in: [host name]}]
 
   - id: underlay.name.resolves
     label: unresolved names
     asserts: The host's own name and the names of its configured servers resolve.
-    layer: underlay
     effect: true
     subjects: facts.names
     subject: {kind: name, name: name}
@@ -940,11 +1686,17 @@ checks:
     remedy: Add {name} to DNS or to /etc/hosts on {host}. If other names fail too, check /etc/resolv.conf.
     unknown_reason: the lookup timed out
     proof: {run: 'getent hosts {name}', output: underlay.names}
+    needs_network: true
+    configured_in: the agents' list of servers
+    explains:
+      - checks: [nsdb.zookeeper.connect]
+        join: same
+        because: The server's name does not resolve on this host.
+        when: [{effect: result, in: [unresolved]}]
 
   - id: underlay.time.sources
     label: time sources unreachable
     asserts: A time source answers, and the selected one answers regularly.
-    layer: underlay
     guide: [G11]
     subjects: facts.clock
     subject: {kind: host}
@@ -974,11 +1726,16 @@ checks:
       look_for: no source that answers
       output: underlay.time_daemon
       line: ^\^\?|\.INIT\.
+    needs_network: true
+    explains:
+      - checks: [underlay.time.synced]
+        join: same
+        because: The clock cannot synchronise without a source.
+        when: [{cause: status, in: [fail]}]
 
   - id: underlay.time.synced
     label: clocks not synchronised
     asserts: A time source is selected.
-    layer: underlay
     guide: [G11]
     subjects: facts.clock
     subject: {kind: host}
@@ -1012,11 +1769,14 @@ checks:
       look_for: no selected source
       output: underlay.time_daemon
       line: 'Not synchronised|synchronized: no|^\^?x'
+    explains:
+      - checks: [underlay.time.offset, underlay.time.fleet]
+        join: same
+        because: An unsynchronised clock drifts.
 
   - id: underlay.time.offset
     label: clock offsets
     asserts: The clock is close to its time source.
-    layer: underlay
     guide: [G11]
     subjects: facts.clock
     subject: {kind: host}
@@ -1035,11 +1795,14 @@ checks:
       look_for: the offset
       output: underlay.time_daemon
       line: ^System time|^\*
+    explains:
+      - checks: [underlay.time.fleet]
+        join: same
+        because: A clock that is off its source also differs from the rest of the fleet.
 
   - id: underlay.time.fleet
     label: clock skew
     asserts: The clock agrees with the rest of the fleet.
-    layer: underlay
     guide: [G11]
     subjects: fleet.clocks
     subject: {kind: host}
@@ -1055,11 +1818,21 @@ checks:
       run: date -u
       look_for: another time than on the other hosts
       output: underlay.time_daemon
+    explains:
+      - checks: [cassandra.ring]
+        join: same
+        because: Nodes whose clocks disagree discard each other's updates as stale.
+      - checks: [api.auth]
+        join: same
+        because: A server whose clock is off treats valid tokens as expired.
+        when: [{effect: login.blamed, in: [token, other]}]
+      - checks: [meta.evidence.age]
+        join: same
+        because: A clock that was stepped during the run distorts the host's timestamps.
 
   - id: underlay.time.timezone
     label: time zone mismatches
     asserts: The time zone matches the rest of the fleet.
-    layer: underlay
     guide: [G12]
     subjects: fleet.clocks
     subject: {kind: host}
@@ -1068,11 +1841,11 @@ checks:
     message: the time zone is {timezone} (UTC{utc_offset_s / 3600:+g}), but most hosts use UTC{common_utc_offset_s / 3600:+g}
     remedy: Set {host} to the same time zone as the others (timedatectl set-timezone), so that log timestamps can be compared.
     proof: {module: midonet_facts -a gather_subset=clock, output: underlay.clock, run: date, line: '{timezone}'}
+    settings: [utc_offset_s]
 
   - id: underlay.process.state
     label: frozen processes
     asserts: No service of the cloud is stopped by a signal or blocked in the kernel.
-    layer: underlay
     subjects: facts.processes
     subject: {kind: process, name: program}
     none_reason: no service of the cloud is running here
@@ -1089,11 +1862,37 @@ checks:
       fail: Run `kill -CONT {pid}` on {host}. Then find out what stopped it, such as a debugger or Ctrl-Z in a terminal.
       info: Read `dmesg -T` and /proc/{pid}/stack on {host} to see what it waits for.
     proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
+    circumstantial: true
+    explains:
+      - checks: [nsdb.zookeeper.session, nsdb.events.expired, overlay.host.alive, overlay.datapath.lost, agent.process.uptime,
+                 agent.bindings.port_active, overlay.datapath.bound_ports, bgp.session, bgp.session.stable]
+        join: same
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [agent]}]
+      - checks: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports, nsdb.zookeeper.connect]
+        join: server
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [zookeeper]}]
+      - checks: [cassandra.native_port, nsdb.cassandra.connect]
+        join: server
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [cassandra]}]
+      - checks: [cassandra.ring]
+        join: all
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [cassandra]}]
+      - checks: [api.http, nsdb.zookeeper.session]
+        join: same
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [cluster, tomcat]}]
+      - checks: [bgp.process, bgp.session, bgp.session.stable]
+        join: same
+        because: A process that does not get to run answers nothing.
+        when: [{cause: program, in: [bgpd]}]
 
   - id: underlay.resource.disk
     label: full disks
     asserts: File systems that services write to have free space and inodes.
-    layer: underlay
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
     # What only ZooKeeper or Cassandra write to is judged by their own checks, with their own thresholds and remedies.
@@ -1106,11 +1905,51 @@ checks:
       - "{mount} is {used_ratio:.0%} full; it holds {used_for:words}"
     remedy: Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
     proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
+    conclusive: true
+    explains:
+      - checks: [zookeeper.disk, zookeeper.process, zookeeper.mode]
+        join: same
+        because: ZooKeeper stops when it cannot write its transaction log.
+        when: [{cause: used_for, contains_any: [zookeeper, log], or_missing: true}]
+      # A voter that is running but not serving counts as down.
+      - checks: [zookeeper.quorum, zookeeper.ruok]
+        join: same
+        because: A voter that cannot write its transaction log stops serving.
+        when:
+          - {cause: used_for, contains_any: [zookeeper, log], or_missing: true}
+          - {failed: zookeeper.mode, where: cause.host}
+      - checks: [cassandra.disk, cassandra.process]
+        join: same
+        because: Cassandra stops when it cannot write its commit log.
+        when: [{cause: used_for, contains_any: [cassandra, log], or_missing: true}]
+      - checks: [agent.process.uptime, agent.process.midolman, bgp.process]
+        join: same
+        because: The agent cannot write its logs and state.
+        when: [{cause: used_for, contains_any: [agent, log, system], or_missing: true}]
+      - checks: [api.process]
+        join: same
+        because: The API server cannot write its logs and state.
+        when: [{cause: used_for, contains_any: [log, system], or_missing: true}]
+      # zookeeper.disk checks the same file system with other thresholds.
+      - checks: [zookeeper.log.errors]
+        join: same
+        because: ZooKeeper logs write errors and exits.
+        when:
+          - {cause: used_for, contains_any: [zookeeper, log], or_missing: true}
+          - {effect: signature, in: [disk_full, zookeeper_shutdown, zookeeper_slow_disk, zookeeper_corrupt_data]}
+      # cassandra.disk checks the same file system with other thresholds.
+      - checks: [cassandra.log.errors, cassandra.native_port]
+        join: same
+        because: Cassandra logs write errors and stops serving.
+        when: [{cause: used_for, contains_any: [cassandra, log], or_missing: true}]
+      - checks: [agent.log.files]
+        join: same
+        because: The agent cannot write its log.
+        when: [{cause: used_for, contains_any: [agent, log, system], or_missing: true}]
 
   - id: underlay.resource.memory
     label: hosts short of memory
     asserts: The host has free memory, and its services are not swapped out.
-    layer: underlay
     subjects: facts.memory
     subject: {kind: host}
     # In bytes, because huge pages for VMs may take nearly all memory on purpose.
@@ -1124,11 +1963,23 @@ checks:
       - only {available_bytes / 1048576:.0f} MB of memory ({available_ratio:.0%}) is available
     remedy: Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
     proof: {run: vmstat 1 3}
+    circumstantial: true
+    explains:
+      - through: [stall, timeouts, lost_keepalives, no_local_answer]
+        because: A service stalls while its memory is read back from disk.
+      - checks: [underlay.kernel.messages]
+        join: same
+        because: Tasks hang and allocations fail while memory is short.
+        when: [{effect: signatures, contains_any: [hung_task, allocation_failed]}]
+      - checks: [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
+        join: centre
+        from_warning: true
+        because: The kernel drops packets when it has no memory for them.
+        when: [{failed: overlay.datapath.lost, where: cause.host}]
 
   - id: underlay.resource.cpu
     label: hosts short of CPU
     asserts: The host gets enough CPU time, and no CPU is saturated by packet processing.
-    layer: underlay
     rate: true
     subjects: facts.processors
     subject: {kind: host}
@@ -1145,11 +1996,18 @@ checks:
         text: Spread the queues and interrupts of the network cards on {host} over more CPUs (ethtool -L, irqbalance).
       - Reserve CPUs for {host}, or move it to a less busy hypervisor.
     proof: {run: vmstat 1 3}
+    circumstantial: true
+    explains:
+      - through: [stall, timeouts, lost_keepalives, no_local_answer]
+        because: A service stalls while it waits for a CPU.
+      - checks: [underlay.link.drops, underlay.ping.quality, underlay.ping.server]
+        join: centre
+        from_warning: true
+        because: The CPU cannot keep up with incoming packets.
 
   - id: underlay.resource.iowait
     label: busy disks
     asserts: I/O wait is low.
-    layer: underlay
     rate: true
     subjects: facts.processors
     subject: {kind: host}
@@ -1161,11 +2019,18 @@ checks:
     remedy: >-
       Find the busy disk on {host} (`iostat -x 1 3`) and the program that uses it (`iotop -b -o -n 3`). ZooKeeper's transaction log needs a disk of its own.
     proof: {run: vmstat 1 3}
+    circumstantial: true
+    explains:
+      - through: [stall, timeouts, lost_keepalives, no_local_answer]
+        because: A service stalls while it waits for its disk.
+      - checks: [underlay.kernel.messages]
+        join: same
+        because: Tasks hang while they wait for the disk.
+        when: [{effect: signatures, contains_any: [hung_task]}]
 
   - id: underlay.resource.load
     label: busy hosts
     asserts: The host has CPU time to spare.
-    layer: underlay
     subjects: facts.processors
     subject: {kind: host}
     skip_when: not known(delta)
@@ -1175,11 +2040,14 @@ checks:
     message: "all {count} CPUs are busy ({delta.user_ratio + delta.system_ratio:.0%})"
     remedy: Find the busy programs on {host} (`top -b -n 1 | head -n 20`). Move them away, or reserve CPUs for MidoNet's services.
     proof: {run: vmstat 1 3}
+    circumstantial: true
+    explains:
+      - through: [stall, timeouts, lost_keepalives, no_local_answer]
+        because: A service stalls while it waits for a CPU.
 
   - id: underlay.watch.link
     label: links that come and go
     asserts: Links in use keep their carrier throughout a watch.
-    layer: underlay
     rate: true
     essential: true
     subjects: fleet.watched
@@ -1194,11 +2062,23 @@ checks:
       Replace the cable or transceiver of {name} on {host}, then try another switch port. If the kernel log shows no lost link, look for a
       job that resets it.
     proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
+    explains:
+      - checks: [underlay.link.flaps, underlay.link.carrier, underlay.link.admin_up, underlay.link.oper_up, underlay.link.errors,
+                 underlay.link.drops]
+        join: same
+        because: The link keeps going down.
+      - checks: [underlay.watch.host, bgp.watch.session]
+        join: same
+        because: Nothing passes while the link is down.
+        when: [{effect: alongside, contains_any: [link]}]
+      - checks: [underlay.watch.path]
+        join: pair
+        because: Nothing passes while the link is down.
+        when: [{effect: alongside, contains_any: [link]}]
 
   - id: underlay.watch.host
     label: hosts that drop off the network
     asserts: No host loses several others at once during a watch.
-    layer: underlay
     rate: true
     essential: true
     effect: true
@@ -1219,11 +2099,23 @@ checks:
           cron), and read the log of its switch port.
       - Read the kernel log of {host} and the log and counters of its switch port for those times.
     proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
+    explains:
+      - checks: [underlay.watch.path]
+        join: pair
+        because: Pings from and to the host are lost while it is off the network.
+      - checks: [nsdb.watch.session, bgp.watch.session, zookeeper.watch.serving]
+        join: same
+        because: Connections time out while the host is off the network.
+      - checks: [underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server, overlay.tunnel.dropped,
+                 overlay.tunnel.errors]
+        join: pair
+        because: Packets are lost while the host is off the network.
+      - through: [isolation, timeouts]
+        because: Packets are lost while the host is off the network.
 
   - id: underlay.watch.path
     label: paths that come and go
     asserts: Pings between hosts are answered throughout a watch.
-    layer: underlay
     rate: true
     essential: true
     effect: true
@@ -1240,11 +2132,16 @@ checks:
         text: A link went down at the same moments. Check it first, then the switches and routers between {host} and {name}.
       - Read the logs and counters of the switches and routers between {host} and {name} for those times.
     proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
+    explains:
+      - checks: [underlay.ping.peer, underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server,
+                 overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, nsdb.watch.session]
+        join: pair
+        because: The path loses packets at times.
 
   - id: underlay.watch.process
     label: processes that pause or end
     asserts: MidoNet's processes and Cassandra keep running throughout a watch.
-    layer: simulation
+    layer: simulation    # it is about MidoNet's services, unlike the rest of this role
     rate: true
     essential: true
     subjects: fleet.watched
@@ -1263,3 +2160,8 @@ checks:
         text: Find what sends SIGSTOP to {name} on {host}, such as a backup job, a debugger or a CPU limiter.
       - Read the log of {name} and the kernel log on {host} for those times.
     proof: {run: 'ps -C java -o pid,stat,lstart', output: underlay.watch}
+    explains:
+      - checks: [nsdb.watch.session, bgp.watch.session, underlay.process.state, agent.process.midolman, agent.process.uptime,
+                 cassandra.process, cassandra.native_port, api.process, api.http]
+        join: same
+        because: The process does no work while it is suspended or gone.

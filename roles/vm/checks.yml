@@ -4,7 +4,6 @@ checks:
   - id: vm.tap.name
     label: missing taps
     asserts: The interface of each bound port exists, and a tap has the usual name.
-    layer: topology
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
@@ -35,11 +34,20 @@ checks:
       look_for: no such device, and perhaps a tap with a similar name and no master
       output: overlay.bindings
       line: '{key}'
+    explains:
+      - checks: [vm.tap.up, vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]
+        join: port
+        because: The interface does not exist.
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: The destination host drops packets for a VM that cannot receive them.
+      - checks: [bgp.uplink.plugged]
+        join: port
+        because: The uplink does not exist, so its port is inactive.
 
   - id: vm.tap.up
     label: taps down
     asserts: The interface of a VM or container is up, and its other end is attached.
-    layer: topology
     guide: [G47]
     subjects: fleet.bindings
     subject: {kind: port, name: interface, key: key}
@@ -65,11 +73,22 @@ checks:
         - Set the other end of {interface} up, in the network namespace of its container on {host}.
       warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
     proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
+    explains:
+      - checks: [vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]
+        join: port
+        because: The agent takes an interface out of the datapath when it goes down.
+      - checks: [overlay.tunnel.destination]
+        join: pair
+        because: The destination host drops packets for a VM that cannot receive them.
+      - checks: [underlay.packets.discarded]
+        join: same
+        from_warning: true
+        because: No VM takes the packets.
+        when: [{effect: place, in: [vm]}]
 
   - id: vm.tap.datapath
     label: taps not in the datapath
     asserts: The interface of a VM or container is in the datapath.
-    layer: topology
     essential: true
     guide: [G17]
     subjects: fleet.bindings

@@ -5,7 +5,6 @@ checks:
   - id: zookeeper.process
     label: ZooKeeper stopped
     asserts: ZooKeeper is running.
-    layer: simulation
     effect: true
     guide: [G55]
     groups: [zookeeper]
@@ -16,11 +15,34 @@ checks:
     message: ZooKeeper is not running on {host}
     remedy: Check free disk space and the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
     proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
+    conclusive: true
+    seen_directly: true
+    ruled_out_by: [zookeeper.ruok, zookeeper.mode]
+    explains:
+      - checks: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports]
+        join: server
+        because: The server is not running.
+      - checks: [zookeeper.followers]
+        join: server
+        because: A stopped voter does not follow the leader.
+      - checks: [nsdb.zookeeper.connect]
+        join: server
+        because: The server is not running, so its port refuses connections.
+        when: [{effect: result, in: [refused]}]
+      - checks: [zookeeper.quorum]
+        join: server
+        because: A stopped voter does not count towards the quorum.
+      - checks: [zookeeper.log.errors]
+        join: server
+        because: The other voters log that they cannot connect to the stopped server.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
+      - checks: [zookeeper.log.errors]
+        join: same
+        because: The server logged this before it exited.
 
   - id: zookeeper.config.files
     label: missing ZooKeeper files
     asserts: ZooKeeper's configuration files exist.
-    layer: simulation
     guide: [G54]
     groups: [zookeeper]
     subjects: facts.files.needed
@@ -37,11 +59,14 @@ checks:
       run: ls -l {name}
       look_for: a missing or unreadable file
       output: zookeeper.config
+    explains:
+      - checks: [zookeeper.process]
+        join: same
+        because: The server does not start without its configuration.
 
   - id: zookeeper.ruok
     label: ZooKeeper unresponsive
     asserts: ZooKeeper answers ruok with imok.
-    layer: simulation
     rate: true
     effect: true
     guide: [G43]
@@ -67,11 +92,24 @@ checks:
       run: echo ruok | nc -w 3 localhost 2181
       look_for: no imok
       output: zookeeper.ruok
+    ruled_out_by: [zookeeper.mode]
+    explains:
+      - checks: [zookeeper.mode]
+        join: same
+        because: An unresponsive server does not report its mode either.
+      # Seen on ZooKeeper 3.4.8 when a signal stopped its process.
+      - checks: [zookeeper.quorum]
+        join: same
+        because: An unresponsive voter is not serving.
+        when: [{failed: zookeeper.mode, where: cause.host}]
+      - checks: [nsdb.zookeeper.connect]
+        join: server
+        because: The listen queue of a hung server fills up.
+        when: [{effect: result, in: [timeout]}]
 
   - id: zookeeper.mode
     label: ZooKeeper not serving
     asserts: ZooKeeper is serving requests as a member of its ensemble.
-    layer: simulation
     effect: true
     essential: true
     guide: [G44]
@@ -92,11 +130,20 @@ checks:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: 'no line Mode: leader or Mode: follower'
       line: not currently serving|^Mode
+    needs_network: true
+    explains:
+      - checks: [zookeeper.followers]
+        join: server
+        because: A voter that is not serving does not follow the leader.
+      # Small clouds run agents and ZooKeeper on the same hosts.
+      - checks: [agent.process.midolman]
+        join: same
+        because: The agent shuts down if it can only reach the local server and that server is not serving.
+        when: [{effect: session_lost, in: [true]}]
 
   - id: zookeeper.separate
     label: separate ZooKeeper databases
     asserts: The ZooKeeper servers form one ensemble.
-    layer: simulation
     guide: [G44]
     subjects: fleet.ensemble
     subject: {kind: ensemble}
@@ -110,11 +157,17 @@ checks:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: 'Mode: standalone'
       line: '^Mode: standalone'
+    explains:
+      - checks: [zookeeper.mode, zookeeper.clients_present, overlay.host.alive]
+        join: all
+        because: Standalone servers have separate databases and cannot see each other's clients.
+      - checks: [api.same_cloud]
+        join: all
+        because: The API and the agents use different standalone servers.
 
   - id: zookeeper.sessions
     label: sessions refused
     asserts: Agents that connect to ZooKeeper get a session.
-    layer: simulation
     guide: [G23, G44]
     subjects: fleet.zookeeper_sessions
     subject: {kind: ensemble}
@@ -128,11 +181,18 @@ checks:
     remedy:
       - "{remedy}."
       - Find out from the ZooKeeper logs why the sessions are closed, then restart the agents one at a time, which interrupts VM traffic.
+    explains:
+      # Seen after ZooKeeper's data was restored from a backup.
+      - checks: [nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
+        join: all
+        because: ZooKeeper refuses all agent sessions.
+      - checks: [agent.process.uptime, agent.process.midolman, bgp.session, bgp.session.stable, bgp.redundancy]
+        join: all
+        because: Agents shut themselves down when the session does not come back.
 
   - id: zookeeper.quorum
     label: quorum lost or at risk
     asserts: All voters are serving, with exactly one leader.
-    layer: simulation
     effect: true
     essential: true
     guide: [G44]
@@ -162,11 +222,81 @@ checks:
     proof:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: not currently serving requests
+    members_from: zookeeper.process
+    outage: {title: ZooKeeper has no quorum, members: are not serving, member: is not serving}
+    explains:
+      - checks: [nsdb.zookeeper.session, overlay.host.alive]
+        join: all
+        because: Without a majority of voters every client loses its session.
+        when: [{cause: status, in: [fail]}]
+      - checks: [nsdb.zookeeper.connect]
+        join: all
+        because: A voter without a majority does not serve clients.
+        when:
+          - {cause: status, in: [fail]}
+          - {failed: zookeeper.mode, where: effect.peer}
+      - checks: [agent.process.uptime]
+        join: all
+        because: Agents shut themselves down when the session does not come back.
+        when:
+          - {cause: status, in: [fail]}
+          # These exit codes name another reason.
+          - {effect: last_exit_code, not_in: [1, 2, 113, 114, 115, 116], or_missing: true}
+      - checks: [agent.process.midolman]
+        join: all
+        because: Agents shut themselves down when the session does not come back.
+        when:
+          - {cause: status, in: [fail]}
+          - {any: [{effect: session_lost, in: [true]}, {effect: share, at_least: 0.5}]}
+      - checks: [api.http]
+        join: all
+        because: The API keeps everything in ZooKeeper.
+        when:
+          - {cause: status, in: [fail]}
+          - {any: [{effect: http_status, at_least: 500, or_missing: true}, {effect: reads_database, in: [false]}]}
+      - checks: [api.auth]
+        join: all
+        because: The API keeps sessions and everything else in ZooKeeper.
+        when:
+          - {cause: status, in: [fail]}
+          - {effect: login.blamed, in: [other, silence]}
+      - checks: [bgp.session, bgp.session.stable]
+        join: all
+        because: Agents take BGP down a few seconds after losing ZooKeeper.
+        when: [{cause: status, in: [fail]}]
+      - checks: [bgp.redundancy]
+        join: all
+        because: Agents take BGP down a few seconds after losing ZooKeeper.
+        when: [{cause: status, in: [fail]}]
+      - checks: [zookeeper.mode]
+        join: all
+        because: A voter that is left without a majority stops serving; it still answers ruok.
+        when:
+          - {cause: status, in: [fail]}
+          # If only one voter is missing and the others serve, it is the cause, not an effect.
+          - {cause: short_by, at_least: 2, or_missing: true}
+      - checks: [agent.log.errors]
+        join: all
+        because: Every agent logs that it lost its session.
+        when: [{cause: status, in: [fail]}]
+      - checks: [agent.bindings.port_active]
+        join: all
+        because: A port is only active while its agent has a session.
+        when: [{cause: status, in: [fail]}]
+      - checks: [nsdb.events.expired]
+        join: all
+        because: Without a majority of voters every client loses its session.
+        when: [{cause: status, in: [fail]}]
+      - checks: [api.log.errors]
+        join: all
+        because: Without a majority of voters the API server loses its session, too.
+        when:
+          - {cause: status, in: [fail]}
+          - {effect: signature, in: [zookeeper_session_expired, zookeeper_exit, cluster_start_failed, tunnel_key_failed]}
 
   - id: zookeeper.config.ensemble
     label: ensemble misconfigured
     asserts: The server list and myid are consistent across the ensemble.
-    layer: simulation
     subjects: fleet.ensemble_servers
     subject: {kind: server}
     none_reason: the inventory has no ZooKeeper server
@@ -199,11 +329,27 @@ checks:
       look_for: another list than on the other servers, or a myid that is not this server's number in it
       output: zookeeper.config
       line: ^server\.|^\d+$
+    ruled_out_by: [zookeeper.mode]
+    explains:
+      # A standalone server has no election port.
+      - checks: [zookeeper.peer_ports]
+        join: same
+        because: A server with the wrong server list does not listen where the others expect it.
+      - checks: [zookeeper.mode, zookeeper.quorum, zookeeper.process, zookeeper.followers]
+        join: same
+        because: A server with the wrong myid or server list cannot join the ensemble.
+      - checks: [zookeeper.log.errors]
+        join: pair
+        because: With the wrong myid or server list, the server and its peers cannot find each other.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
+      - checks: [underlay.identity.unique]
+        join: same
+        because: The server has a duplicate myid.
+        when: [{effect: what, in: [ZooKeeper myid]}]
 
   - id: zookeeper.peer_ports
     label: election ports unreachable
     asserts: The other voters can reach the server's election port.
-    layer: simulation
     effect: true
     subjects: fleet.zookeeper_voters
     subject: {kind: server}
@@ -218,11 +364,25 @@ checks:
     remedy: >-
       If connections time out, allow TCP 2888 and 3888 to {host} from the other servers and check the route. If they are refused, compare the ports in
       zoo.cfg and restart ZooKeeper on {host}.
+    needs_network: true
+    per_path: true
+    shows_partition: {rank: 5}
+    explains:
+      - checks: [zookeeper.mode, zookeeper.followers]
+        join: server
+        because: The server is running, but election traffic does not reach it.
+      - checks: [zookeeper.quorum]
+        join: server
+        because: A voter that cannot take part in elections stops serving.
+        when: [{failed: zookeeper.mode, where: cause.host}]
+      - checks: [zookeeper.log.errors]
+        join: server
+        because: The other voters log that they cannot connect to it.
+        when: [{effect: signature, in: [zookeeper_peer_unreachable]}]
 
   - id: zookeeper.followers
     label: followers out of sync
     asserts: All followers are in sync with the leader.
-    layer: simulation
     effect: true
     guide: [G44]
     subjects: fleet.ensemble
@@ -235,11 +395,16 @@ checks:
     remedy: Check the voters that are not serving. If all are, compare their zxid (srvr) and check the disk and network of the one that lags.
     unknown_reason: the leader did not report its followers (mntr)
     proof: {output: zookeeper.mntr, line: synced_followers}
+    members_from: zookeeper.process
+    explains:
+      - checks: [zookeeper.latency]
+        join: server
+        because: The leader waits for a majority on each write, so lagging followers slow it down.
+        when: [{effect: status, in: [warn]}]
 
   - id: zookeeper.outstanding
     label: ZooKeeper backlog
     asserts: ZooKeeper has few outstanding requests.
-    layer: simulation
     rate: true
     effect: true
     guide: [G44]
@@ -257,11 +422,13 @@ checks:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: Outstanding
       line: ^Outstanding
+    explains:
+      - through: [expired_sessions]
+        because: Sessions expire when the server is too slow.
 
   - id: zookeeper.clients_present
     label: agents not connected
     asserts: The agent is a client of the ensemble.
-    layer: simulation
     guide: [G44]
     subjects: fleet.zookeeper_members
     subject: {kind: host}
@@ -278,7 +445,6 @@ checks:
   - id: zookeeper.latency
     label: ZooKeeper slow
     asserts: ZooKeeper responds quickly.
-    layer: simulation
     rate: true
     effect: true
     guide: [G44]
@@ -295,11 +461,19 @@ checks:
       run: echo srvr | nc -w 3 localhost 2181
       look_for: Latency
       line: ^Latency
+    explains:
+      - checks: [zookeeper.outstanding]
+        join: all
+        because: Requests queue up on a slow server.
+      - checks: [api.http]
+        join: all
+        because: The API waits for ZooKeeper on every request.
+      - through: [expired_sessions]
+        because: Sessions expire when the server is too slow.
 
   - id: zookeeper.connections
     label: clients at the connection limit
     asserts: No client is close to ZooKeeper's connection limit per address.
-    layer: simulation
     guide: [G44]
     subjects: fleet.zookeeper_loads
     subject: {kind: server, peer: peer, key: client}
@@ -328,11 +502,21 @@ checks:
       look_for: many connections from {key}
       output: zookeeper.cons
       line: '/{client}:'
+    group_by: key
+    explains:
+      - checks: [nsdb.zookeeper.session]
+        join: pair
+        because: The server accepts no more connections from this client's address.
+      - checks: [agent.process.uptime, overlay.host.alive, nsdb.events.expired, agent.bindings.port_active]
+        join: pair
+        because: The agent gets no session while other connections from its host use up the limit.
+        when:
+          - {cause: status, in: [fail]}
+          - {effect: last_exit_code, in: [29], or_missing: true}
 
   - id: zookeeper.open_files
     label: exhausted file descriptors
     asserts: ZooKeeper has file descriptors to spare.
-    layer: simulation
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
@@ -342,11 +526,14 @@ checks:
     message: ZooKeeper has {open_files} open files, and its limit is {max_open_files} file descriptors
     remedy: Look for a client that leaks connections to {host} (`ss -tn sport = :2181`), or raise the service's limit (LimitNOFILE) and restart it.
     proof: {output: zookeeper.mntr, line: file_descriptor}
+    circumstantial: true
+    explains:
+      - through: [timeouts, expired_sessions]
+        because: A server without a free file descriptor accepts no connections.
 
   - id: zookeeper.config.timeout
     label: short session timeouts
     asserts: The server grants the session timeout that agents ask for.
-    layer: simulation
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
@@ -361,11 +548,15 @@ checks:
       Set maxSessionTimeout={limit('zookeeper_session_timeout_ms')} in zoo.cfg on {host} (the default is 20 times tickTime), and restart one server at a
       time.
     proof: {output: zookeeper.config}
+    circumstantial: true
+    settings: [limits.max_session_timeout_ms]
+    explains:
+      - through: [expired_sessions]
+        because: With such a short timeout, any pause in the agent expires its session.
 
   - id: zookeeper.log.errors
     label: ZooKeeper log errors
     asserts: ZooKeeper has logged no known problems recently, and repeats no warning or error.
-    layer: simulation
     effect: true
     guide: [G54]
     subjects: fleet.log_messages
@@ -390,11 +581,27 @@ checks:
       look_for: the same message, again and again
       output: zookeeper.log
       line: '{message}'
+    circumstantial: true
+    from_log: true
+    shows_partition: {rank: 7, values: {signature: [zookeeper_peer_unreachable]}}
+    explains:
+      - checks: [zookeeper.latency, zookeeper.outstanding, zookeeper.followers]
+        join: all
+        from_warning: true
+        because: ZooKeeper writes each change to disk before replying.
+        when: [{cause: signature, in: [zookeeper_slow_disk]}]
+      - through: [expired_sessions]
+        because: Sessions end when the server waits for its disk, or rejects a request as too large.
+        when: [{cause: signature, in: [zookeeper_slow_disk, zookeeper_frame_too_long]}]
+      - checks: [zookeeper.ruok, zookeeper.mode]
+        join: same
+        from_warning: true
+        because: A server that waits too long for its disk drops out of the ensemble.
+        when: [{cause: signature, in: [zookeeper_slow_disk]}]
 
   - id: zookeeper.disk
     label: ZooKeeper disk full
     asserts: ZooKeeper has room for its data and transaction log.
-    layer: simulation
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
     none_reason: no file system is known to hold ZooKeeper's data
@@ -409,11 +616,29 @@ checks:
       Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots, zkCleanup.sh -n 3 deletes
       all but the newest three; never delete any by hand. Then start ZooKeeper if it has stopped.
     proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}
+    conclusive: true
+    ruled_out_by: [zookeeper.mode]
+    explains:
+      - checks: [zookeeper.process, zookeeper.mode, zookeeper.latency]
+        join: same
+        because: ZooKeeper writes each change to disk before replying, and stops when it cannot.
+      # Seen on ZooKeeper 3.8.0 with a full data directory.
+      - checks: [zookeeper.ruok]
+        join: same
+        because: A server that cannot write accepts connections but does not reply.
+      # A voter that is running but not serving counts as down.
+      - checks: [zookeeper.quorum]
+        join: same
+        because: A voter that cannot write its transaction log stops serving.
+        when: [{failed: zookeeper.mode, where: cause.host}]
+      - checks: [zookeeper.log.errors]
+        join: same
+        because: ZooKeeper logs write errors and exits.
+        when: [{effect: signature, in: [disk_full, zookeeper_shutdown, zookeeper_slow_disk, zookeeper_corrupt_data]}]
 
   - id: zookeeper.watch.answers
     label: ZooKeeper servers that pause
     asserts: ZooKeeper answers within a second throughout a watch.
-    layer: simulation
     rate: true
     essential: true
     subjects: fleet.watched
@@ -426,11 +651,19 @@ checks:
     message: "ZooKeeper on {host} stops answering {pattern}{meanwhile}"
     remedy: On {host}, look for long garbage collections, slow writes to the transaction log, swapping, snapshots of the machine or restarts at those times.
     proof: {run: 'grep -iE "fsync|pause|shutdown" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+    explains:
+      - checks: [zookeeper.process, zookeeper.ruok, zookeeper.mode, zookeeper.latency, zookeeper.outstanding, zookeeper.watch.serving,
+                 underlay.process.state]
+        join: same
+        because: The server does no work while it pauses.
+      - checks: [zookeeper.watch.serving, nsdb.watch.session]
+        join: all
+        because: Clients and other servers give up on a server that does not answer.
+        when: [{effect: alongside, contains_any: [zookeeper]}]
 
   - id: zookeeper.watch.serving
     label: ZooKeeper servers that lose the quorum
     asserts: ZooKeeper stays in its quorum throughout a watch.
-    layer: simulation
     rate: true
     essential: true
     effect: true
@@ -447,3 +680,8 @@ checks:
         text: A ZooKeeper server stopped answering at the same moments. Check it first.
       - Read ZooKeeper's log on {host} and on the leader for those times, to see which server left the quorum first.
     proof: {run: 'grep -E "LOOKING|LEADING|FOLLOWING" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+    explains:
+      - checks: [nsdb.watch.session]
+        join: all
+        because: A server without a quorum closes the connections of its clients.
+        when: [{effect: alongside, contains_any: [quorum]}]

@@ -4,7 +4,6 @@ limits:
 checks:
   - id: site.mtu
     asserts: The tunnel interface supports jumbo frames.
-    layer: underlay
     subjects: facts.links
     subject: {kind: link, name: name}
     where: name == 'eth1'

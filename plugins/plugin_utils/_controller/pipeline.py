@@ -29,7 +29,7 @@ from .analysis.facts import LoadedFacts
 from .analysis.material import gather_material
 from .analysis.reports import write_reports
 from .analysis.results import certain_causes, results_by_role
-from .analysis.rules import Rules, collection_checks, limits_of, parts_of, roles, roles_of
+from .analysis.rules import Rules, collection_checks, collection_edges, limits_of, parts_of, roles, roles_of, with_own_checks
 from .checks import Check
 from .fleet import watch
 from .host_facts import facts_of
@@ -47,6 +47,7 @@ __all__ = [
     "Plan",
     "checks_for",
     "collection_checks",
+    "collection_edges",
     "compare",
     "diagnose",
     "evaluate",
@@ -57,6 +58,7 @@ __all__ = [
     "render",
     "roles",
     "seconds_watched",
+    "with_own_checks",
 ]
 
 _SCREEN_WIDTH = 100

@@ -11,12 +11,12 @@ from typing import Any
 
 from .. import pipeline
 from ..checks import Check
-from ..checks.errors import CheckError
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
 from ..record.record import Record
 from ..report import plain
 from ..report.screen import screen
+from ..schema import FileError
 from ..texts import count, t
 from . import common, display, layers
 from . import options as public
@@ -25,8 +25,8 @@ from .errors import UserError
 from .inventory import servers_left_out
 
 # Compile once in the parent process. Errors surface when the record is opened.
-with contextlib.suppress(CheckError):
-    pipeline.collection_checks()
+with contextlib.suppress(FileError):
+    pipeline.collection_edges()
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 

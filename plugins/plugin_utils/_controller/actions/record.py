@@ -26,7 +26,6 @@ from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION, pipeline
-from ..checks.errors import CheckError
 from ..commands import select
 from ..host_facts import facts_of
 from ..record import merge
@@ -34,6 +33,7 @@ from ..record.files import Directory
 from ..record.names import safe_name
 from ..record.record import Record, RecordError
 from ..report import plain, recheck
+from ..schema import FileError
 from ..texts import count, t
 from . import common, current_run, display, waiting, watch
 from . import options as public
@@ -45,8 +45,8 @@ from .record_dir import free_path, has_room, last_healthy, prune, records_in, un
 from .settings import Settings, command_line_options
 
 # In the parent process, so that no worker repeats it. Errors surface when the record is opened.
-with contextlib.suppress(CheckError):
-    pipeline.collection_checks()
+with contextlib.suppress(FileError):
+    pipeline.collection_edges()
 
 _FOR_EVER_S = 1e9
 _MAX_FLOWS = 200_000  # that a host is asked to print for a trace

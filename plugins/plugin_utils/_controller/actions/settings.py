@@ -15,7 +15,7 @@ from ansible import context
 from ansible.utils.vars import load_extra_vars
 
 from .. import pipeline
-from ..checks import Check, load_checks, load_limits, load_waivers, with_given
+from ..checks import Check, load_limits, load_waivers, with_given
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
 from ..texts import count
@@ -130,9 +130,8 @@ class Settings:
 
     def _load_checks(self, custom_files: Sequence[Path]) -> Sequence[Check]:
         """Load the roles' checks and the given files. Raises UserError at the first error."""
-        if not custom_files:
-            return common.as_user_error(pipeline.collection_checks)
-        return common.as_user_error(lambda: load_checks([*layers.role_files("checks.yml"), *custom_files]))
+        checks, _edges = common.as_user_error(lambda: pipeline.with_own_checks(custom_files))
+        return checks
 
     def rules(self) -> dict[str, Any]:
         """This run's rules, in manifest format."""

@@ -33,7 +33,7 @@ _KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "watch")
 class _AllResults:
     """The results of all roles as one."""
 
-    def __init__(self, results: Collection[CheckResults]) -> None:
+    def __init__(self, results: Collection[CheckResults], edges: causes.Edges) -> None:
         self._results = results
         self.findings: list[Finding] = []
         self.counts: dict[str, dict[str, int]] = {}
@@ -44,7 +44,7 @@ class _AllResults:
             self.counts.update(role_results.counts)
             self.asserts.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors
-        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts)
+        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts, edges)
 
     def quiet_of(self, check: str) -> Iterator[Finding]:
         """The findings of a check that passed or were skipped, if they matter for the causes."""
@@ -67,7 +67,7 @@ class _AllResults:
 
 def gather_material(record: Record) -> Material:
     rules = Rules.of(record)
-    results = _AllResults(results_by_role(record, roles_of(record), rules).values())
+    results = _AllResults(results_by_role(record, roles_of(record), rules).values(), rules.edges)
     overview = HostOverview.of(record, rules)
     hosts = [_host_summary(name, host) for name, host in overview.known.items()]
     answered = {host.name: tuple(host.groups) for host in hosts if host.state in ANSWERED}
@@ -77,7 +77,7 @@ def gather_material(record: Record) -> Material:
     errors += _not_yet_reported(overview.crashes, errors)
     try:
         effects = {check.id for check in rules.checks if check.effect}
-        roots = causes.find(results.findings, causes.load_edges(), overview.labels, results.quiet_of, effects)
+        roots = causes.find(results.findings, rules.edges, overview.labels, results.quiet_of, effects)
     except Exception as error:  # then each failure stands for itself
         roots = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")

@@ -24,6 +24,8 @@ from ..speed.garbage import without_garbage_collection
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
 _HOST_ANSWERED = "meta.host.answered"
+# These log messages name a fault that no other check finds.
+_LOGGED_FAULTS = ("nat_ports_exhausted", "metadata_rejected", "bgp_too_many_routes", "vtep_error", "neutron_sync_failed")
 
 
 @dataclass(frozen=True)
@@ -35,6 +37,7 @@ class Rules:
     """
 
     checks: Sequence[Check]
+    edges: causes.Edges
     limits: Mapping[str, Any]
     waivers: Sequence[WaiverRule]
     today: datetime.date
@@ -57,8 +60,10 @@ class Rules:
             limits,
             str(today),
         )
+        checks, edges = _checks_for(record)
         return cls(
-            checks=_assigned_to_roles(_checks_for(record), record),
+            checks=_assigned_to_roles(checks, record),
+            edges=edges,
             limits=limits,
             waivers=load_waivers(as_list(manifest.get("waivers"))),
             today=today,
@@ -94,10 +99,23 @@ def role_of(check: Check) -> str:
 @without_garbage_collection()
 def collection_checks() -> tuple[Check, ...]:
     """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
-    # These are cached too.
-    causes.load_edges()
-    stamps.code_versions()
+    stamps.code_versions()  # cached too
     return tuple(load_checks(_check_files()))
+
+
+@lru_cache(maxsize=1)
+@without_garbage_collection()
+def collection_edges() -> causes.Edges:
+    """The edges and traits of the collection's own checks."""
+    return causes.read_edges(collection_checks(), _LOGGED_FAULTS)
+
+
+def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edges]:
+    """The collection's checks followed by those of an operator's files, and the edges of all. Raises FileError, one line."""
+    if not files:
+        return collection_checks(), collection_edges()
+    checks = load_checks(files, loaded=collection_checks())
+    return checks, causes.read_edges(checks, _LOGGED_FAULTS)
 
 
 def parts_of(checks: Iterable[Check]) -> frozenset[str]:
@@ -119,11 +137,11 @@ def day_of(record: Record) -> datetime.date:
         return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def _checks_for(record: Record) -> list[Check]:
+def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
     """The collection's checks, and the operator's own that the manifest keeps."""
     own_files = [entry for entry in as_list(record.rules.get("checks")) if isinstance(entry, dict)]
     if not own_files:
-        return list(collection_checks())
+        return with_own_checks([])
 
     with tempfile.TemporaryDirectory() as directory:
         paths = []
@@ -133,10 +151,10 @@ def _checks_for(record: Record) -> list[Check]:
             path = Path(directory) / f"{number}-{safe_name(name)}"
             path.write_text(json.dumps(content), "utf-8")
             paths.append(path)
-        return load_checks([*_check_files(), *paths])
+        return with_own_checks(paths)
 
 
-def _assigned_to_roles(checks: list[Check], record: Record) -> list[Check]:
+def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
     """A role that is used alone has no report after it, so it takes the checks that no role claims, and whether its hosts answered."""
     if record.manifest.get("kind") != "role":
         return checks

@@ -99,14 +99,14 @@ Condition = Test | AnyOf | HostCondition
 class ConfirmationRule:
     """A check whose failure is only a cause if others confirm it. A silent host may be unreachable only from the controller.
 
-    witnesses  check → values that its failing finding towards the host must have
-    at_least   how many different observers
-    confirms   a check about the host that must not pass; if it is unknown, the cause is inferred
+    witnesses     check → values that its failing finding towards the host must have
+    at_least      how many different observers
+    confirmed_by  a check about the host that must not pass; if it is unknown, the cause is inferred
     """
 
     witnesses: Mapping[str, Mapping[str, tuple[Any, ...]]]
     at_least: int
-    confirms: str
+    confirmed_by: str
     title: str
 
 
@@ -114,13 +114,13 @@ def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) ->
     return all(condition.holds(finding, fleet) for condition in conditions)
 
 
-def observers(gate: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
+def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
     """Map each host to the hosts that failed to reach it, unless another one succeeded."""
-    if not any(_has_failures(check, fleet) for check in gate.witnesses):
+    if not any(_has_failures(check, fleet) for check in rule.witnesses):
         return {}
     missed_by: dict[str, set[str]] = {}
     reached: set[str] = set()
-    for check, wanted in gate.witnesses.items():
+    for check, wanted in rule.witnesses.items():
         for finding in fleet.of_check(check):
             subject = finding.subject
             if not subject.peer or subject.host in ("", subject.peer):
@@ -141,11 +141,11 @@ def agrees(finding: Finding, wanted: Mapping[str, tuple[Any, ...]], fleet: Fleet
     return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
 
 
-def confirmation(gate: ConfirmationRule, host: str, fleet: Fleet, missed_by: Mapping[str, set[str]]) -> Certainty | None:
+def confirmation(rule: ConfirmationRule, host: str, fleet: Fleet, missed_by: Mapping[str, set[str]]) -> Certainty | None:
     """The certainty that the host is down; None if unconfirmed."""
-    if len(missed_by.get(host, ())) < gate.at_least or fleet.passed(gate.confirms, host):
+    if len(missed_by.get(host, ())) < rule.at_least or fleet.passed(rule.confirmed_by, host):
         return None
-    return "direct evidence" if fleet.failed(gate.confirms, host) else "inferred"
+    return "direct evidence" if fleet.failed(rule.confirmed_by, host) else "inferred"
 
 
 def elements(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:
@@ -169,7 +169,7 @@ def is_number(value: Any) -> bool:
 
 
 def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
-    """A value by the name that edges.yml gives it, None when it is missing."""
+    """A value by the name that an edge or a trait gives it, None when it is missing."""
     if name in finding.values:
         return finding.values[name]
     if name == "status":

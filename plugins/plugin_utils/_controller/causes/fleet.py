@@ -51,10 +51,10 @@ class Fleet:
 
     findings            all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
                         out, unless edges ask who its hosts are
-    member_checks       check of the whole fleet → the check whose hosts it is about (edges.yml, rules.members)
-    host_list_fields    check → the value of its findings that lists several hosts (edges.yml, rules.hosts)
+    member_checks       check of the whole fleet → the check whose hosts it is about (`members_from`)
+    host_list_fields    check → the value of its findings that lists several hosts (`other_hosts`)
     all_hosts           with or without findings
-    served_by           check of connections → the check that fails if a reachable server is not serving (edges.yml, rules.served_by)
+    served_by           check of connections → the check that fails if a reachable server is not serving
     passed_findings_of  check → more findings that passed or were skipped; read only when needed, because there are so many
     """
 

@@ -34,13 +34,18 @@ from typing import NamedTuple, TypeVar
 
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
-from .edges import Rules
 from .fleet import EVALUATED, FAILED, PASSED, Fleet
+from .traits import Traits
 
 Labels = Mapping[str, Mapping[str, str]]
 Pair = frozenset[str]
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
+
+# Host labels that say where in the network a host is. A group of such hosts can be cut off from the rest.
+LOCATION_LABELS = ("rack", "switch", "subnet", "vlan", "zone")
+# From the most to the least telling.
+_TELLING_LABELS = (*LOCATION_LABELS, "kernel", "os", "version", "role")
 
 # The share of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
 MOST = 0.8
@@ -89,7 +94,9 @@ class _Grouped(NamedTuple):
     rest: list[Finding]
 
 
-def group_roots(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, client_checks: frozenset[str]) -> list[FindingGroup]:
+def group_roots(
+    roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels, client_checks: frozenset[str]
+) -> list[FindingGroup]:
     """Group the roots of a run.
 
     roots          in their fixed order
@@ -97,7 +104,7 @@ def group_roots(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: La
     """
     groups: list[FindingGroup] = []
     for alike in _group_by(roots, lambda root: (root.check, root.status, root.waiver is not None)).values():
-        groups += _group_check(alike, fleet, rules, labels, client_checks)
+        groups += _group_check(alike, fleet, traits, labels, client_checks)
     return groups
 
 
@@ -125,7 +132,9 @@ def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[Fin
         merged.append(replace(whole, findings=tuple(findings)))
 
 
-def _group_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels, client_checks: frozenset[str]) -> list[FindingGroup]:
+def _group_check(
+    roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels, client_checks: frozenset[str]
+) -> list[FindingGroup]:
     """Run the steps on roots of one check and status."""
     consequence = next((root.values[CONSEQUENCE] for root in roots if CONSEQUENCE in root.values), "")
     if consequence:
@@ -133,20 +142,20 @@ def _group_check(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: L
     if len(roots) == 1:
         return [_single(roots[0], fleet)]
     check = roots[0].check
-    if check in rules.logs:
+    if check in traits.from_log:
         return _group_by_message(roots)
-    groups, rest = _group_by_datum(roots, fleet, rules, is_client_check=check in client_checks)
-    objects, rest = _group_by_object(rest, fleet, rules)
+    groups, rest = _group_by_datum(roots, fleet, traits, is_client_check=check in client_checks)
+    objects, rest = _group_by_object(rest, fleet, traits)
     groups += objects
     if check in client_checks and any(map(_server, rest)):
-        connections, rest = _group_connections(rest, fleet, rules, labels)
+        connections, rest = _group_connections(rest, fleet, labels)
         groups += connections
     elif rest and rest[0].subject.kind == "pair":
-        pairs, rest = _group_pairs(rest, fleet, rules, labels)
+        pairs, rest = _group_pairs(rest, fleet, traits, labels)
         groups += pairs
     groups += _group_by_host(rest, fleet)
-    groups = _merge_by_label(check, groups, fleet, rules, labels)
-    groups = _merge_by_value(check, groups, fleet, rules)
+    groups = _merge_by_label(check, groups, fleet, labels)
+    groups = _merge_by_value(check, groups, fleet, traits)
     return _merge_fleet_wide(groups, fleet)
 
 
@@ -169,10 +178,10 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
     return groups
 
 
-def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, rules: Rules, is_client_check: bool) -> _Grouped:
+def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, traits: Traits, is_client_check: bool) -> _Grouped:
     """An address or name with which several hosts fail and none succeeds. That of a known server is left to _group_connections()."""
     check = roots[0].check
-    if check not in rules.data:
+    if check not in traits.configured_in:
         return _Grouped([], list(roots))
     working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
     groups = []
@@ -184,9 +193,9 @@ def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, rules: Rules, is_cli
     return _Grouped(groups, without(roots, findings_of(groups)))
 
 
-def _group_by_object(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> _Grouped:
+def _group_by_object(roots: Sequence[Finding], fleet: Fleet, traits: Traits) -> _Grouped:
     """The same object on several hosts."""
-    by_object = _group_by(roots, lambda root: _object_name(root, rules))
+    by_object = _group_by(roots, lambda root: _object_name(root, traits))
     rest = by_object.pop("", [])
     groups = []
     for name, findings in by_object.items():
@@ -198,9 +207,9 @@ def _group_by_object(roots: Sequence[Finding], fleet: Fleet, rules: Rules) -> _G
     return _Grouped(groups, rest)
 
 
-def _object_name(root: Finding, rules: Rules) -> str:
+def _object_name(root: Finding, traits: Traits) -> str:
     """The name that identifies the root's object on all hosts; empty if its check has none."""
-    part = rules.objects.get(root.check)
+    part = traits.group_by.get(root.check)
     if part == "key":
         return root.subject.key
     if part == "name":
@@ -208,7 +217,7 @@ def _object_name(root: Finding, rules: Rules) -> str:
     return ""
 
 
-def _group_connections(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> _Grouped:
+def _group_connections(roots: Sequence[Finding], fleet: Fleet, labels: Labels) -> _Grouped:
     """Attribute failed connections to a client, a server, or the path between a group and a server."""
     tried: dict[str, set[str]] = defaultdict(set)  # client → servers
     reached_by: dict[str, set[str]] = defaultdict(set)  # server → clients
@@ -234,27 +243,27 @@ def _group_connections(roots: Sequence[Finding], fleet: Fleet, rules: Rules, lab
         if len(_hosts_of(failures)) < 2:
             rest += failures
         else:
-            groups.append(_server_group(server, failures, reached_by[server], rules, labels))
+            groups.append(_server_group(server, failures, reached_by[server], labels))
     return _Grouped(groups, rest)
 
 
-def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str], rules: Rules, labels: Labels) -> FindingGroup:
+def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str], labels: Labels) -> FindingGroup:
     """Blame the path if exactly the clients with one label miss the server, otherwise the server."""
     if reached_by:
         clients = _hosts_of(failures)
-        label_value = _distinguishing_label(clients, clients | reached_by, rules, labels)
+        label_value = _distinguishing_label(clients, clients | reached_by, labels)
         if label_value:
             return FindingGroup(tuple(failures), "path", t("title.between", one=label_value, other=server), (server,))
     return FindingGroup(tuple(failures), "server", server, (server,))
 
 
-def _group_pairs(roots: Sequence[Finding], fleet: Fleet, rules: Rules, labels: Labels) -> _Grouped:
+def _group_pairs(roots: Sequence[Finding], fleet: Fleet, traits: Traits, labels: Labels) -> _Grouped:
     """Attribute failed host pairs to the path between two groups, one host or one pair."""
     check = roots[0].check
     pair_roots = list(filter(_is_pair, roots))
     has_failed = _pair_results(check, fleet)
-    paths, rest = _group_by_boundary(pair_roots, has_failed, rules, labels)
-    if check in rules.one_way:
+    paths, rest = _group_by_boundary(pair_roots, has_failed, labels)
+    if check in traits.one_way:
         paths = [_with_direction(path, fleet) for path in paths]
     hosts, rest = _group_by_common_end(rest, has_failed)
     pairs = [_pair_group(pair, findings) for pair, findings in _group_by(rest, _ends).items()]
@@ -301,19 +310,19 @@ def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) 
     return _Grouped(groups, rest)
 
 
-def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], rules: Rules, labels: Labels) -> _Grouped:
+def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], labels: Labels) -> _Grouped:
     """Find groups of hosts where all traffic across the boundary fails while other traffic passes."""
     hosts = set(chain.from_iterable(has_failed))
     groups = []
     rest = roots
-    for label in _label_order(labels, rules):
+    for label in _label_order(labels):
         members = hosts_by_label(hosts, label, labels)
         for value in _values_cut_off(members, has_failed):
             inside = members[value]
             crossing = [root for root in rest if len(_ends(root) & inside) == 1]
             if len(crossing) < 2:
                 continue
-            if label not in rules.places and frozenset.intersection(*map(_ends, crossing)):
+            if label not in LOCATION_LABELS and frozenset.intersection(*map(_ends, crossing)):
                 continue  # one host is in all of them, whatever its kernel or version
             far_side = other_side(value, members)
             where = t("title.between", one=value, other=far_side)
@@ -368,14 +377,14 @@ def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]
     return groups
 
 
-def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
+def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, labels: Labels) -> list[FindingGroup]:
     """Exactly the hosts that share a label fail, and others pass."""
     unmerged = {group.hosts[0]: group for group in groups if group.is_on_one_host}
     if len(unmerged) < 2:
         return groups
     merged = without(groups, unmerged.values())
     evaluated = set(fleet.evaluated_hosts(check))
-    for label in _label_order(labels, rules):
+    for label in _label_order(labels):
         for value, hosts in sorted(hosts_by_label(evaluated, label, labels).items()):
             if not value or len(hosts) < 2:
                 continue
@@ -386,12 +395,12 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet, rules:
     return merged + list(unmerged.values())
 
 
-def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet, rules: Rules) -> list[FindingGroup]:
+def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet, traits: Traits) -> list[FindingGroup]:
     """Exactly the hosts with the same configured value fail, and others pass."""
     merged = groups
-    for name in rules.shared_values.get(check, ()):
+    for name in traits.settings.get(check, ()):
         healthy = _healthy_values(check, name, groups, fleet)
-        if not healthy and check not in rules.circumstantial:
+        if not healthy and check not in traits.circumstantial:
             continue
         unmerged = [group for group in merged if group.is_on_one_host]
         for value, parts in _group_by(unmerged, partial(_common_value, name)).items():
@@ -451,19 +460,19 @@ def other_side(value: str, all_values: Iterable[str]) -> str:
     return t("title.rest")
 
 
-def _distinguishing_label(hosts: set[str], among: set[str], rules: Rules, labels: Labels) -> str | None:
+def _distinguishing_label(hosts: set[str], among: set[str], labels: Labels) -> str | None:
     """The label value that these hosts have and the others don't."""
-    for label in _label_order(labels, rules):
+    for label in _label_order(labels):
         for value, members in hosts_by_label(among, label, labels).items():
             if value and members == hosts:
                 return value
     return None
 
 
-def _label_order(labels: Labels, rules: Rules) -> list[str]:
-    """The labels in use: first those that edges.yml ranks, then the others by name."""
+def _label_order(labels: Labels) -> list[str]:
+    """The labels in use: the most telling first, then the others by name."""
     names = set(chain.from_iterable(labels.values()))
-    ranked = [name for name in rules.labels if name in names]
+    ranked = [name for name in _TELLING_LABELS if name in names]
     return ranked + sorted(names.difference(ranked))
 
 

@@ -14,9 +14,9 @@ from dataclasses import replace
 from ..model import Finding
 from ..texts import t
 from .conditions import agrees
-from .edges import Rules
 from .fleet import PASSED, Fleet
-from .grouping import SEVERAL, FindingGroup, Labels, findings_of, hosts_by_label, merge, other_side, without
+from .grouping import LOCATION_LABELS, SEVERAL, FindingGroup, Labels, findings_of, hosts_by_label, merge, other_side, without
+from .traits import Traits
 
 # The value of a lost probe that says that another one between the same two hosts was answered.
 _OTHER_PATH = "other_path_answered"
@@ -24,16 +24,16 @@ _OTHER_PATH = "other_path_answered"
 _LOSS = "both_ways_loss_ratio"
 
 
-def merge_scattered(groups: list[FindingGroup], fleet: Fleet, rules: Rules, labels: Labels) -> list[FindingGroup]:
+def merge_scattered(groups: list[FindingGroup], fleet: Fleet, traits: Traits, labels: Labels) -> list[FindingGroup]:
     """The groups, with those that one bad path would explain merged into one."""
-    per_path = [group for group in groups if all(_is_per_path(root, fleet, rules) for root in group.findings)]
+    per_path = [group for group in groups if all(_is_per_path(root, fleet, traits) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(_has_peer, group.findings))]
     scattered = [group for group in between_hosts if _has_working_path(group) or not _is_total(group, fleet)]
     if not _is_pattern(scattered):
         return groups
     roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
     pairs = _pairs(roots)
-    whole = merge(scattered, "multipath", _location(pairs, fleet, rules, labels))
+    whole = merge(scattered, "multipath", _location(pairs, fleet, labels))
     hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
     # What servers report about each other shows no pattern by itself, but belongs to one that involves them.
     reports = [group for group in without(per_path, between_hosts) if hosts.intersection(group.hosts)]
@@ -41,8 +41,8 @@ def merge_scattered(groups: list[FindingGroup], fleet: Fleet, rules: Rules, labe
     return [*without(groups, scattered + reports), merged]
 
 
-def _is_per_path(root: Finding, fleet: Fleet, rules: Rules) -> bool:
-    return root.check in rules.per_path and agrees(root, rules.per_path[root.check], fleet)
+def _is_per_path(root: Finding, fleet: Fleet, traits: Traits) -> bool:
+    return root.check in traits.per_path and agrees(root, traits.per_path[root.check], fleet)
 
 
 def _has_peer(root: Finding) -> bool:
@@ -92,14 +92,14 @@ def _pairs(findings: Iterable[Finding]) -> set[frozenset[str]]:
     return {frozenset((finding.subject.host, finding.subject.peer)) for finding in findings}
 
 
-def _location(pairs: set[frozenset[str]], fleet: Fleet, rules: Rules, labels: Labels) -> str:
+def _location(pairs: set[frozenset[str]], fleet: Fleet, labels: Labels) -> str:
     """What all pairs have in common: their hosts, one host, or a boundary that they cross."""
     common = sorted(frozenset.intersection(*pairs))
     if len(common) == 2:
         return t("title.between", one=common[0], other=common[1])
     if common:
         return t("title.around", host=common[0])
-    for label in rules.places:
+    for label in LOCATION_LABELS:
         members = hosts_by_label(fleet.hosts, label, labels)
         for value, inside in sorted(members.items()):
             if value and all(len(pair & inside) == 1 for pair in pairs):

@@ -14,9 +14,9 @@ from dataclasses import dataclass
 from ..model import Finding
 from ..texts import t
 from .conditions import agrees
-from .edges import Rules
 from .fleet import EVALUATED, FAILED, Fleet
-from .grouping import Labels, hosts_by_label, other_side, without
+from .grouping import LOCATION_LABELS, Labels, hosts_by_label, other_side, without
+from .traits import Traits
 
 # The minimum number of hosts per side. A single host is more likely to be faulty itself.
 _MIN_HOSTS = 2
@@ -48,23 +48,23 @@ class Isolation:
     both_ways: bool
 
 
-def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
+def partitions(fleet: Fleet, traits: Traits, labels: Labels) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
-    probes = _probes(fleet, rules, quiet=False)
-    lost_pairs = [{probe.subject.host, probe.subject.peer} for probe in probes if _is_lost(probe, rules, fleet)]
+    probes = _probes(fleet, traits, quiet=False)
+    lost_pairs = [{probe.subject.host, probe.subject.peer} for probe in probes if _is_lost(probe, traits, fleet)]
     if not lost_pairs or set.intersection(*lost_pairs):  # one host alone is no group
         return []
-    neighbours = _neighbours(fleet, rules)
+    neighbours = _neighbours(fleet, traits)
     if not neighbours:
         return []
     # Servers that only report on each other also belong to a side.
-    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, rules.across))
+    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, traits.shows_partition))
     cut_off: list[Partition] = []
     attributed: list[Finding] = []
-    for name, hosts in _locations(all_hosts, rules, labels):
+    for name, hosts in _locations(all_hosts, labels):
         if not _is_cut_off(hosts, neighbours, lost_pairs):
             continue
-        failures = without(_failures_across(hosts, fleet, rules), attributed)
+        failures = without(_failures_across(hosts, fleet, traits), attributed)
         if failures:
             attributed += failures
             shown_by = tuple(failure for failure in failures if failure.check == failures[0].check)
@@ -72,17 +72,17 @@ def partitions(fleet: Fleet, rules: Rules, labels: Labels) -> list[Partition]:
     return cut_off
 
 
-def isolated_hosts(fleet: Fleet, rules: Rules) -> dict[str, Isolation]:
+def isolated_hosts(fleet: Fleet, traits: Traits) -> dict[str, Isolation]:
     """The hosts that answered us, but that no probe leaves or reaches while others get through."""
     lost: dict[str, list[Finding]] = {}
-    for probe in _probes(fleet, rules, quiet=False):
-        if _is_lost(probe, rules, fleet):
+    for probe in _probes(fleet, traits, quiet=False):
+        if _is_lost(probe, traits, fleet):
             lost.setdefault(probe.subject.host, []).append(probe)
             lost.setdefault(probe.subject.peer, []).append(probe)
-    neighbours = _neighbours(fleet, rules) if lost else {}
+    neighbours = _neighbours(fleet, traits) if lost else {}
     if not neighbours:
         return {}
-    silent = {host for host in lost for gate in rules.gates if fleet.failed(gate, host)}
+    silent = {host for host in lost for check in traits.needs_confirmation if fleet.failed(check, host)}
     candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in silent}
     return {host: _isolation(host, probes) for host, probes in candidates.items() if _count_hosts(probes) > _MIN_HOSTS}
 
@@ -96,11 +96,11 @@ def _isolation(host: str, probes: list[Finding]) -> Isolation:
     return Isolation(tuple(probe for probe in probes if probe.check == probes[0].check), both_ways=len(directions) == 2)
 
 
-def _neighbours(fleet: Fleet, rules: Rules) -> dict[str, list[str]]:
+def _neighbours(fleet: Fleet, traits: Traits) -> dict[str, list[str]]:
     """The hosts that each host reached or was reached by."""
     neighbours: dict[str, list[str]] = {}
-    for probe in _probes(fleet, rules):
-        if not _is_lost(probe, rules, fleet):
+    for probe in _probes(fleet, traits):
+        if not _is_lost(probe, traits, fleet):
             neighbours.setdefault(probe.subject.host, []).append(probe.subject.peer)
             neighbours.setdefault(probe.subject.peer, []).append(probe.subject.host)
     return neighbours
@@ -117,34 +117,34 @@ def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pa
     return min(len(tried & hosts), len(tried - hosts)) >= _MIN_HOSTS
 
 
-def _locations(hosts: set[str], rules: Rules, labels: Labels) -> Iterator[tuple[str, frozenset[str]]]:
+def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset[str]]]:
     """(name of the boundary, hosts inside) for each location. The most significant labels and the smallest groups come first."""
-    for label in rules.places:
+    for label in LOCATION_LABELS:
         members = hosts_by_label(hosts, label, labels)
         for _size, value in sorted((len(inside), value) for value, inside in members.items() if value):
             yield t("title.between", one=value, other=other_side(value, members)), frozenset(members[value])
 
 
-def _probes(fleet: Fleet, rules: Rules, quiet: bool = True) -> Iterator[Finding]:
+def _probes(fleet: Fleet, traits: Traits, quiet: bool = True) -> Iterator[Finding]:
     """Completed probes from one host to another."""
-    for check in rules.across:
+    for check in traits.shows_partition:
         for finding in fleet.of_check(check, quiet):
             has_peer = finding.subject.peer not in ("", finding.subject.host)
             if has_peer and finding.status in EVALUATED:
                 yield finding
 
 
-def _is_lost(finding: Finding, rules: Rules, fleet: Fleet) -> bool:
-    return finding.status in FAILED and agrees(finding, rules.across[finding.check], fleet)
+def _is_lost(finding: Finding, traits: Traits, fleet: Fleet) -> bool:
+    return finding.status in FAILED and agrees(finding, traits.shows_partition[finding.check], fleet)
 
 
-def _failures_across(hosts: frozenset[str], fleet: Fleet, rules: Rules) -> Iterator[Finding]:
-    """Failures between the two sides, in edges.yml order. A server's report counts if its peers are on both sides."""
-    for check in rules.across:
+def _failures_across(hosts: frozenset[str], fleet: Fleet, traits: Traits) -> Iterator[Finding]:
+    """Failures between the two sides, the clearest first. A server's report counts if its peers are on both sides."""
+    for check in traits.shows_partition:
         evaluated = fleet.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)
         for finding in fleet.of_check(check, quiet=False):
             subject = finding.subject
             crosses = (subject.host in hosts) != (subject.peer in hosts) if subject.peer else is_on_both_sides
-            if crosses and _is_lost(finding, rules, fleet):
+            if crosses and _is_lost(finding, traits, fleet):
                 yield finding

@@ -5,7 +5,7 @@
   1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
                                  an unusual value (a clue) explains what is left; a log message only warns beside another failure
   2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
-                                 or that is a gate (edges.yml) which others do not confirm
+                                 or that needs a confirmation and has none
   3. which roots are one fault   partitions.py, grouping.py, multipath.py
   4. what one shared object lost the roots that together took a quorum down are one cause
   5. what follows from each      everything that can be reached, nested under the cause with the edge that explains it;
@@ -29,13 +29,14 @@ from ..model import LAYERS, Cause, Certainty, Finding, PossibleCause, Symptom
 from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
-from .edges import Edges, Rules
+from .edges import Edges
 from .fleet import FAILED, Fleet, QuietOf, is_historic
 from .graph import Graph, failed, order
 from .grouping import FindingGroup, Labels, findings_of, group_by_suspects, group_roots, is_widespread, merge, without
 from .joins import ports_of
 from .multipath import merge_scattered
 from .partitions import isolated_hosts, partitions
+from .traits import Traits
 from .unevaluated import suspects
 
 NOT_EVALUATED = frozenset({"unknown", "error"})
@@ -59,7 +60,7 @@ def name(findings: Iterable[Finding], edges: Edges, labels: Labels | None = None
     """The causes to show, the most urgent first.
 
     findings  all of a run, in any order: passed and unknown ones affect grouping and certainty
-    edges     load_edges()
+    edges     from read_edges()
     labels    host → label → value, for what several hosts share (rack, kernel, role, …)
     """
     return list(find(findings, edges, labels).causes)
@@ -72,18 +73,19 @@ def find(
 
     effects  the checks that show only an effect
     """
-    return _Analysis(_demote_logs(tuple(findings), edges.rules), edges, labels or {}, quiet, effects).root_causes()
+    return _Analysis(_demote_logs(tuple(findings), edges.traits), edges, labels or {}, quiet, effects).root_causes()
 
 
-def _demote_logs(findings: Sequence[Finding], rules: Rules) -> Sequence[Finding]:
+def _demote_logs(findings: Sequence[Finding], traits: Traits) -> Sequence[Finding]:
     """Turn repeated log messages into warnings if another check has failed, because they may only be its echo."""
 
     def is_other_failure(finding: Finding) -> bool:
-        is_eligible = finding.check not in rules.logs and finding.check not in rules.gates
+        is_eligible = finding.check not in traits.from_log and finding.check not in traits.needs_confirmation
         return finding.status == "fail" and is_eligible and not finding.waiver and not is_historic(finding)
 
     def may_be_echo(finding: Finding) -> bool:
-        return finding.status == "fail" and finding.check in rules.logs and finding.values.get("signature") not in rules.logged_faults
+        names_own_fault = finding.values.get("signature") in traits.logged_faults
+        return finding.status == "fail" and finding.check in traits.from_log and not names_own_fault
 
     if not any(map(is_other_failure, findings)):
         return findings
@@ -95,16 +97,16 @@ class _Analysis:
 
     def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None, effects: Collection[str]) -> None:
         self.edges = edges
-        self.rules = edges.rules
+        self.traits = edges.traits
         self.labels = labels
-        self.effects = set(effects).difference(self.rules.seen_directly)
-        self.fleet = Fleet(findings, self.rules.members, self.rules.hosts, labels, self.rules.served_by, quiet)
-        self.observers = {check: observers(gate, self.fleet) for check, gate in self.rules.gates.items()}
+        self.effects = set(effects).difference(self.traits.seen_directly)
+        self.fleet = Fleet(findings, self.traits.members_from, self.traits.other_hosts, labels, self.traits.served_by, quiet)
+        self.observers = {check: observers(rule, self.fleet) for check, rule in self.traits.needs_confirmation.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
         self.nodes = self.graph.nodes
-        self.partitions = partitions(self.fleet, self.rules, labels)
+        self.partitions = partitions(self.fleet, self.traits, labels)
         self._add_partitions()
-        self.isolated = isolated_hosts(self.fleet, self.rules)
+        self.isolated = isolated_hosts(self.fleet, self.traits)
         self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
 
@@ -123,11 +125,11 @@ class _Analysis:
         groups = self._group_partitions()
         groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
-        groups += group_roots(other_roots, self.fleet, self.rules, self.labels, client_checks)
+        groups += group_roots(other_roots, self.fleet, self.traits, self.labels, client_checks)
         waived = [group for group in groups if group.findings[0].waiver]
         shown = without(groups, waived)
-        shown = merge_scattered(shown, self.fleet, self.rules, self.labels)
-        for check in self.rules.sets:
+        shown = merge_scattered(shown, self.fleet, self.traits, self.labels)
+        for check in self.traits.outage:
             shown = self._merge_set(check, shown)
         shown = group_by_suspects(shown, self._suspects_of)
         return RootCauses(causes=self._ranked(shown), waived=self._ranked(waived), unconfirmed=tuple(self.unconfirmed))
@@ -140,17 +142,18 @@ class _Analysis:
     def _is_doubtful(self, finding: Finding) -> bool:
         """Whether the finding may hide a cause."""
         if finding.status in NOT_EVALUATED:
-            return finding.check not in self.rules.circumstantial
+            return finding.check not in self.traits.circumstantial
         return self._is_unconfirmed(finding)
 
     def _is_unconfirmed(self, finding: Finding) -> bool:
-        """Whether this is an unconfirmed failure of a gate check."""
-        if finding.check not in self.rules.gates or finding.status not in FAILED:
+        """Whether this is a failure that needs a confirmation and has none."""
+        if finding.check not in self.traits.needs_confirmation or finding.status not in FAILED:
             return False
         return finding.status == "warn" or self._confirmation(finding) is None
 
     def _confirmation(self, finding: Finding) -> Certainty | None:
-        return confirmation(self.rules.gates[finding.check], finding.subject.host, self.fleet, self.observers[finding.check])
+        rule = self.traits.needs_confirmation[finding.check]
+        return confirmation(rule, finding.subject.host, self.fleet, self.observers[finding.check])
 
     def _add_partitions(self) -> None:
         if not self.partitions:
@@ -177,7 +180,7 @@ class _Analysis:
 
     def _isolated_ends(self, finding: Finding) -> list[str]:
         """The hosts that are cut off and without which this finding cannot pass."""
-        if finding.check not in self.rules.need_network:
+        if finding.check not in self.traits.needs_network:
             return []
         return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
 
@@ -193,7 +196,7 @@ class _Analysis:
         for finding in self.nodes:
             troubled_hosts.update(self.fleet.centres(finding))
         clues = []
-        for check in self.rules.circumstantial:
+        for check in self.traits.circumstantial:
             clues += self._clues_of(check, troubled_hosts)
         clues.sort(key=order)
         self.graph.add_clues(clues, unexplained, self.edges)
@@ -288,7 +291,7 @@ class _Analysis:
     def _cause(self, group: FindingGroup) -> Cause:
         symptoms = self._symptoms_of(group)
         possible_causes = self._suspects_of(group)
-        title = titles.title(group, self.rules, self.observers)
+        title = titles.title(group, self.traits, self.observers)
         if self.clue_ids.issuperset(map(id, group.findings)):
             title = t("title.clue", title=title)
         return Cause(
@@ -297,7 +300,7 @@ class _Analysis:
             symptoms=symptoms,
             certainty="possible" if possible_causes else self._certainty(group, symptoms),
             suspects=tuple(possible_causes),
-            remedy=titles.remedy(group, self.rules),
+            remedy=titles.remedy(group, self.traits),
             folded=group.rule,
             group=group.shared,
         )
@@ -310,16 +313,13 @@ class _Analysis:
     def _is_inferred(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
         if self.suspects[id(root)] or root.check in self.effects:
             return True
-        if root.check in self.rules.gates:
+        if root.check in self.traits.needs_confirmation:
             return self._confirmation(root) != "direct evidence"
         return id(root) in self.clue_ids or self._is_unproven(root, symptoms)
 
     def _is_unproven(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
         """Whether the cause is potentially harmful but has no observed effect."""
-        proof = self.rules.candidates.get(root.check)
-        if proof is None or symptoms:
-            return False
-        return root.values.get(proof) is not True
+        return root.check in self.traits.predicted and not symptoms
 
     def _urgency(self, cause: Cause) -> tuple[object, ...]:
         """A sort key that puts the most urgent cause first."""

@@ -9,14 +9,14 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ..model import Finding
 from ..texts import catalogue, t
-from .edges import Rules
 from .grouping import FindingGroup
+from .traits import Traits
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
 
 
-def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
+def title(group: FindingGroup, traits: Traits, observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
     """One sentence for an operator.
 
     observers  check that is a gate → host → the hosts that cannot reach it
@@ -25,13 +25,13 @@ def title(group: FindingGroup, rules: Rules, observers: Mapping[str, Mapping[str
     message = first.message.rstrip(".")
     other_messages = len({finding.message for finding in group.findings}) - 1
     match group.rule:
-        case "" if first.check in rules.gates:
+        case "" if first.check in traits.needs_confirmation:
             witnesses = sorted(observers.get(first.check, {}).get(first.subject.host, ()))
-            return rules.gates[first.check].title.format(host=first.subject.host, witnesses=listed(witnesses))
+            return traits.needs_confirmation[first.check].title.format(host=first.subject.host, witnesses=listed(witnesses))
         case "":
             return _with_host(first)
         case "set":
-            return _title_of_set(group, rules)
+            return _title_of_set(group, traits)
         case "suspect":
             return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
         case "all" | "datum" | "isolated" | "multipath" | "partition":
@@ -86,13 +86,13 @@ def _hosts_and_shared(group: FindingGroup) -> str:
     return f"{hosts} ({group.shared})"
 
 
-def remedy(group: FindingGroup, rules: Rules) -> str:
+def remedy(group: FindingGroup, traits: Traits) -> str:
     """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
     if group.rule in ("isolated", "multipath", "partition"):
         return t(f"title.fix_{group.rule}", shared=group.shared)
     if group.rule == "datum":
         first = group.findings[0]
-        return t("title.fix_datum", datum=group.shared, place=rules.data[first.check], fix=first.remedy)
+        return t("title.fix_datum", datum=group.shared, place=traits.configured_in[first.check], fix=first.remedy)
     if group.rule == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     by_remedy: dict[str, list[Finding]] = {}
@@ -185,8 +185,8 @@ def _with_host(finding: Finding, host: str = "") -> str:
     return f"{where}: {message}"
 
 
-def _title_of_set(group: FindingGroup, rules: Rules) -> str:
-    wording = rules.sets[group.shared]
+def _title_of_set(group: FindingGroup, traits: Traits) -> str:
+    wording = traits.outage[group.shared]
     example = _with_host(group.findings[0])
     if len(group.findings) == 1:
         return example

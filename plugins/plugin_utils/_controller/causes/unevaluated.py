@@ -3,7 +3,7 @@
 """Find unevaluated checks that could explain a root. Such a root is reported as a possible cause.
 
 An unevaluated finding is assumed to have failed, and its missing values to meet every condition. It is ruled out if something passed
-that would have failed with it: an effect of an `always` edge, or another check on the same host (rules.refuted_by in edges.yml).
+that would have failed with it: an effect of an `always` edge, or another check on the same host (`ruled_out_by`).
 
 A failed finding is also a suspect if only an unreadable value of the root prevents the link. PRIVATE to the collection.
 """
@@ -115,7 +115,7 @@ class _Passing:
     """Passing findings, loaded only when needed to rule out a suspect."""
 
     def __init__(self, edges: Edges, fleet: Fleet) -> None:
-        self._refuted_by = edges.rules.refuted_by
+        self._ruled_out_by = edges.traits.ruled_out_by
         self._fleet = fleet
         self._effects: dict[tuple[str, str], set[Key]] = {}
 
@@ -125,7 +125,7 @@ class _Passing:
         if not host:
             return False
         links = set(links_of(finding))
-        for check in self._refuted_by.get(finding.check, ()):
+        for check in self._ruled_out_by.get(finding.check, ()):
             for other in self._fleet.on_host(check, host):
                 is_same_link = not links or links.intersection(links_of(other))
                 if other.status in PASSED and is_same_link:

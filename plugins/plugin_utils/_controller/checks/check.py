@@ -52,6 +52,7 @@ class Check:
     proof_fields  the fields of an entry that its proof needs
     limits      thresholds with the values that hold when nobody sets another
     place       file and line, for messages to its author
+    definition  the check as it stands in its file, with the keys that other steps read: edges, traits, label and proof
     """
 
     id: str
@@ -78,6 +79,7 @@ class Check:
     proof_fields: tuple[str, ...] = ()
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
+    definition: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def of_fleet(self) -> bool:
@@ -113,6 +115,11 @@ class Check:
         if self.log:
             names.add("last_words")
         return frozenset(names)
+
+    @cached_property
+    def fields_used(self) -> frozenset[str]:
+        """At least the names that its expressions, texts and proof use."""
+        return frozenset(re.findall(r"\w+", self._text)).union(self.proof_fields)
 
     @property
     def _text(self) -> str:

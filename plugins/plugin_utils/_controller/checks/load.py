@@ -29,6 +29,12 @@ _FILE_SCHEMA = Path(__file__).resolve().parent / "check-file.schema.json"
 
 # Checks about the run itself are evaluated by the role that reports.
 _ROLE_OF_WORD = {"meta": "report"}
+# The layers of MidoNet's Troubleshooting Guide, where the agent and all that it needs are "simulation". Other roles are "underlay".
+_LAYER_OF_ROLE: dict[str, Layer] = {
+    "overlay": "overlay",
+    **dict.fromkeys(("zookeeper", "cassandra", "nsdb", "agent", "api"), "simulation"),
+    **dict.fromkeys(("bgp", "topology", "vm"), "topology"),
+}
 _CONDITIONS: tuple[tuple[Status, str], ...] = (
     ("fail", "fails_when"),
     ("warn", "warns_when"),
@@ -45,17 +51,23 @@ class _LoaderWithLines(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: 
 
 
 def _construct_mapping(loader: _LoaderWithLines, node: yaml.MappingNode) -> dict[Any, Any]:
-    key_nodes = [key_node for key_node, _value_node in node.value]
-    keys = [loader.construct_object(key_node) for key_node in key_nodes]
-    for key, key_node in zip(keys, key_nodes, strict=True):
+    data: dict[Any, Any] = {}
+    for key_node, value_node in node.value:
+        key = _construct(loader, key_node)
         if not isinstance(key, (str, int, float, bool)):
             raise yaml.MarkedYAMLError(problem="keys must be strings", problem_mark=key_node.start_mark)
-        if keys.count(key) > 1:
+        if key in data:
             raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
-    values = [loader.construct_object(value_node, deep=True) for _key_node, value_node in node.value]
-    data: dict[Any, Any] = dict(zip(keys, values, strict=True))
+        data[key] = _construct(loader, value_node)
     data[None] = node.start_mark.line + 1
     return data
+
+
+def _construct(loader: _LoaderWithLines, node: yaml.Node) -> Any:
+    """Most nodes are strings, for which PyYAML's general method is slow."""
+    if isinstance(node, yaml.ScalarNode) and node.tag == yaml.resolver.BaseResolver.DEFAULT_SCALAR_TAG:
+        return node.value
+    return loader.construct_object(node, deep=True)
 
 
 _LoaderWithLines.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _construct_mapping)
@@ -152,8 +164,8 @@ def _as_number(value: Any) -> float | None:
     return int(number) if number.is_integer() else number
 
 
-def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | None = None) -> list[Check]:
-    """Every check of the files, in their order, compiled.
+def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | None = None, loaded: Iterable[Check] = ()) -> list[Check]:
+    """The checks that are already loaded, and every check of the files, in their order, compiled.
 
     schemas: of the "facts" of one host and of the "fleet"; those of the collection by default.
     Thresholds are those of the roles' defaults beside a file, of the file itself, and of the files read before.
@@ -163,8 +175,8 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     files = [Path(path) for path in paths]
     shapes = {name: Shape(schema) for name, schema in (schemas or known_schemas()).items()}
     limits = _default_limits(files)
-    checks: list[Check] = []
-    places: dict[str, str] = {}
+    checks = list(loaded)
+    places = {check.id: check.place for check in checks}
     for path in files:
         for check in _load_file(path, shapes, limits):
             if check.id in places:
@@ -226,11 +238,12 @@ class _Compiler:
             raise self._error("skip_when", "must be used with skip_reason")
         statuses = [status for status, _unused in verdicts]
         word = str(raw["id"]).split(".", 1)[0]
+        role = raw.get("role", _ROLE_OF_WORD.get(word, word))
         return Check(
             id=raw["id"],
-            role=raw.get("role", _ROLE_OF_WORD.get(word, word)),
+            role=role,
             asserts=" ".join(str(raw["asserts"]).split()),
-            layer=cast(Layer, raw["layer"]),
+            layer=raw.get("layer", _LAYER_OF_ROLE.get(role, "underlay")),
             subjects=self.path,
             naming=self._naming(),
             guide=tuple(raw.get("guide", ())),
@@ -251,6 +264,7 @@ class _Compiler:
             proof_fields=tuple(re.findall(r"{(\w+)}", raw.get("proof", {}).get("run", ""))),
             limits=self.scope.limits,
             place=self.place,
+            definition=raw,
         )
 
     def _error(self, key: str, what: str, column: int = 0, text: str = "") -> CheckError:

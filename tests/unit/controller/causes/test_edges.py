@@ -1,150 +1,130 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The file of edges: its form, what it names, what it has of the catalogue."""
+"""The edges and traits that checks declare: those of the roles, and those of an operator's file."""
 
 from __future__ import annotations
 
-import copy
-import graphlib
-from functools import cache
+import json
+import re
+from dataclasses import fields
 from pathlib import Path
-from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import (
-    EdgeError,
-    checks_named,
-    load_edges,
-    values_read,
-)
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.edges import SHIPPED, validate
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.traits import Traits
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, problem
 
-DOCUMENT: dict[str, Any] = yaml.safe_load(SHIPPED.read_text(encoding="utf-8"))
-ROOT = Path(__file__).resolve().parents[4]
-CATALOGUE = [
-    (cause, effect, join)
-    for line in Path(__file__).with_name("catalogue_edges.txt").read_text(encoding="utf-8").splitlines()
-    if not line.startswith("#")
-    for cause, join, *effects in [line.split()]
-    for effect in effects
-]
-
-# Where the file says something else than the catalogue; docs/decisions/causes-edges.md has the reasons.
-OTHER_JOIN = {
-    ("underlay.link.errors", "bgp.session.stable"): "same",
-    ("overlay.datapath.bound_ports", "overlay.flow.output_port"): "same",  # a port that is gone has only a number
-    ("underlay.mtu.headroom", "underlay.mtu.path"): "pair",
-    ("underlay.firewall.ports", "cassandra.ring"): "all",
-    ("cassandra.process", "cassandra.ring"): "all",
-    ("api.http", "api.auth"): "same",
-    ("zookeeper.connections", "nsdb.zookeeper.session"): "pair",
-}
-NOT_DRAWN = {
-    ("underlay.ping.quality", "bgp.session.stable"),
-    ("underlay.link.carrier", "underlay.link.bond"),
-    ("underlay.link.bond", "underlay.link.speed"),
-    ("underlay.resource.memory", "underlay.kernel.messages"),
-    ("bgp.session", "bgp.routes.advertised"),
-    ("agent.process.wdog", "agent.process.uptime"),
-    ("agent.log.level", "overlay.datapath.lost"),
-    *(("underlay.name.resolves", effect) for effect in ("cassandra.process", "zookeeper.quorum", "api.http", "api.auth")),
-    ("agent.trace.left_on", "underlay.resource.disk"),
-    # ZooKeeper 3.4.8 and 3.8.0 answer ruok without a majority, too.
-    ("zookeeper.quorum", "zookeeper.ruok"),
-}
+SCHEMA = json.loads((COLLECTION / "plugins/plugin_utils/_controller/checks/check-file.schema.json").read_text())
+OWN_CHECK = """\
+checks:
+  - id: site.mtu
+    asserts: Links support jumbo frames.
+    subjects: facts.links
+    subject: {kind: link, name: name}
+    fails_when: mtu < 9000
+    message: "{name} has an MTU of {mtu}"
+"""
 
 
-@cache
-def shipped_checks() -> dict[str, str]:
-    """Check id → the text of the role's file that has it."""
-    found = {}
-    for path in sorted(ROOT.glob("roles/*/checks.yml")):
-        text = path.read_text(encoding="utf-8")
-        document = yaml.safe_load(text) or {}
-        for check in document.get("checks", ()) if isinstance(document, dict) else document:
-            found[check["id"]] = yaml.safe_dump(check)
-    return found
+def load(tmp_path: Path, *lines: str) -> Edges:
+    path = tmp_path / "site.yml"
+    path.write_text(OWN_CHECK + "".join(f"    {line}\n" for line in lines))
+    _checks, edges = pipeline.with_own_checks([path])
+    return edges
 
 
-def test_the_shipped_file_keeps_its_schema() -> None:
-    assert validate(DOCUMENT) == []
+def explains(keys: str) -> str:
+    return f"explains: [{{because: It does., {keys}}}]"
 
 
-def test_no_check_explains_another_in_a_circle() -> None:
-    graph: dict[str, set[str]] = {}
-    for edge in load_edges():
-        graph.setdefault(edge.effect, set()).add(edge.cause)
-    graphlib.TopologicalSorter(graph).prepare()
+def when(condition: str) -> str:
+    return explains(f"checks: [api.http], join: same, when: [{condition}]")
 
 
-def test_all_edges_of_the_catalogue_between_built_checks_are_there() -> None:
-    edges = load_edges()
-    built = {edge.cause for edge in edges} | {edge.effect for edge in edges}
-    have = {(edge.cause, edge.effect, edge.join.replace("centre", "same")) for edge in edges}  # centre includes the host itself
-    wanted = {
-        (cause, effect, OTHER_JOIN.get((cause, effect), join))
-        for cause, effect, join in CATALOGUE
-        if cause in built and effect in built and (cause, effect) not in NOT_DRAWN
-    }
-    assert wanted - have == set()
-    assert len(CATALOGUE) == 448
+def test_the_roles_declare_each_edge_at_its_cause_with_a_whole_sentence() -> None:
+    assert [check.id for check in pipeline.collection_checks() if "explained_by" in check.definition] == []
+    assert [edge.because for edge in pipeline.collection_edges() if not re.fullmatch(r"[A-Z].*\.", edge.because)] == []
 
 
-def test_an_edge_that_the_catalogue_lacks_says_where_it_comes_from() -> None:
-    known = {(cause, effect) for cause, effect, _ in CATALOGUE}
-    for edge in load_edges():
-        if (edge.cause, edge.effect) not in known:
-            assert edge.source or edge.stands_in_for, f"{edge.cause} → {edge.effect}"
+def test_mechanisms_are_valid_and_shared() -> None:
+    entries = [entry for check in pipeline.collection_checks() for entry in check.definition.get("explains", ())]
+    for name, parts in mechanisms().items():
+        assert sum(name in entry.get("through", ()) for entry in entries) > 1, name
+        for part in parts:
+            assert problem({**part, "because": "Given by the check."}, SCHEMA["$defs"]["effects"], SCHEMA) is None
 
 
-def test_edges_and_rules_name_checks_that_exist() -> None:
-    checks = shipped_checks()
-    assert checks_named(load_edges()) - set(checks) == set()
+def test_the_schema_and_the_guide_have_every_join_and_trait() -> None:
+    guide = (Path(__file__).parents[4] / "docs/add-an-edge.md").read_text()
+    traits = {field.name for field in fields(Traits)} - {"logged_faults"}
+    assert SCHEMA["$defs"]["join"]["enum"] == list(JOINS)
+    assert traits <= SCHEMA["$defs"]["check"]["properties"].keys()
+    assert [word for word in (*JOINS, *traits) if not re.search(f"`{word}[`:]", guide)] == []
 
 
-def test_a_stand_in_goes_when_the_check_comes() -> None:
-    checks = shipped_checks()
-    for edge in load_edges():
-        assert not set(edge.stands_in_for) & set(checks), f"{edge.cause} → {edge.effect} stands in for a check that exists"
-
-
-def test_checks_give_the_values_that_edges_ask_for() -> None:
-    checks = shipped_checks()
-    missing = {(check, name) for check, name in values_read(load_edges()) if check in checks and name not in checks[check]}
-    assert missing == set()
+def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: Path) -> None:
+    edges = load(
+        tmp_path,
+        "explains: [{checks: [underlay.mtu.path], join: pair, because: Too small., when: [{cause: mtu, in: [1500]}]}]",
+        "explained_by: [{checks: [underlay.link.bond], join: same, because: A member is missing., from_warning: true}]",
+        "ruled_out_by: [underlay.mtu.path]",
+        "shows_partition: {rank: 1.5}",
+    )
+    own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges[len(pipeline.collection_edges()) :]]
+    assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
+    assert edges.traits.ruled_out_by["site.mtu"] == ["underlay.mtu.path"]
+    assert list(edges.traits.shows_partition)[:3] == ["underlay.ping.peer", "site.mtu", "overlay.tunnel.delivery"]
+    assert "site.mtu" not in pipeline.collection_edges().traits.ruled_out_by
 
 
 @pytest.mark.parametrize(
-    ("change", "problem"),
+    ("line", "expected"),
     [
-        (lambda entry: entry.update(join="rack"), "rack"),
-        (lambda entry: entry.update(wen=[]), "wen"),
-        (lambda entry: entry.update(always="sometimes"), "always"),
-        (lambda entry: entry.pop("because"), "because"),
-        (lambda entry: entry.update(explains=["overlay"]), "overlay"),
-        (lambda entry: entry.update(when=[{"effect": "result", "in": []}]), "when"),
-        (lambda entry: entry.update(when=[{"effect": "result", "equals": 1}]), "when"),
-        (lambda entry: entry.update(explains=["underlay.link.carrier"]), "cannot explain itself"),
-        (lambda entry: entry.update(when=[{"any": [{"cause": "a", "in": [1]}, {"effect": "a", "in": [1]}]}]), "one side"),
+        ("explains: [api.http]", "explains[1]: is text, not a mapping"),
+        ("explains: [{checks: [api.http], join: same}]", 'explains[1]: "because" is missing'),
+        (explains("checks: [api.http]"), 'explains[1]: "join" is missing'),
+        (explains("join: same"), 'explains[1]: "checks" is missing'),
+        (explains("checks: [api.htp], join: same"), 'explains[1]: there is no check "api.htp" (did you mean "api.http"?)'),
+        (explains("checks: [api.http], join: center"), '(did you mean "centre"?)'),
+        (explains("checks: [api.http], join: same, wen: []"), 'unknown key "wen" (did you mean "when"?)'),
+        (explains("checks: [site.mtu], join: same"), "a check cannot explain itself"),
+        (explains("through: [timeout]"), 'there is no mechanism "timeout" (did you mean "timeouts"?)'),
+        (explains("through: [timeouts], join: same"), '"through" replaces "checks" and "join"'),
+        (when("{cause: speed, at_least: 1}"), 'findings of site.mtu have no value "speed"'),
+        (when("{effect: mtu, in: [1]}"), 'findings of api.http have no value "mtu"'),
+        (when("{match: mtu}"), 'findings of api.http have no value "mtu"'),
+        (when("{cause: mtu}"), "a condition needs one of cause, effect and one of in, not_in"),
+        (when("{cause: mtu, in: []}"), "when[1].in: is empty"),
+        (when("{failed: api.auth}"), '"failed" needs "where"'),
+        (when("{failed: api.aut, where: cause.host}"), 'there is no check "api.aut"'),
+        (when("{any: [{cause: mtu, in: [1]}, {effect: status, in: [fail]}]}"), "must look at one side"),
+        ("explained_by: [{checks: [no.such], join: same, because: So.}]", 'explained_by[1]: there is no check "no.such"'),
+        ("ruled_out_by: [no.such]", 'ruled_out_by: there is no check "no.such"'),
+        ("settings: [speed]", 'settings: findings of site.mtu have no value "speed"'),
+        ("conclusive: sometimes", "conclusive: is text, not true or false"),
+        ("needs_confirmation: {witnesses: {}, at_least: 1, confirmed_by: api.http, title: '{0.a}'}", "only {host} and {witnesses}"),
     ],
 )
-def test_a_wrong_file_is_refused_in_one_line(change: Any, problem: str, tmp_path: Path) -> None:
-    document = copy.deepcopy(DOCUMENT)
-    change(document["edges"]["underlay.link.carrier"][0])
-    path = tmp_path / "edges.yml"
-    path.write_text(yaml.safe_dump(document), encoding="utf-8")
-    with pytest.raises(EdgeError) as caught:
-        load_edges(path)
-    assert problem in str(caught.value)
+def test_a_mistake_is_refused_in_one_line_with_its_place(line: str, expected: str, tmp_path: Path) -> None:
+    with pytest.raises(FileError) as caught:
+        load(tmp_path, line)
+    assert str(caught.value).startswith(f"{tmp_path / 'site.yml'}:2: site.mtu: ")
+    assert expected in str(caught.value)
     assert "\n" not in str(caught.value)
-    assert str(path) in str(caught.value)
 
 
-@pytest.mark.parametrize("text", ["", "a: [", "edges: 1", "- 1", "\x00"])
-def test_nonsense_is_refused_in_one_line(text: str, tmp_path: Path) -> None:
-    path = tmp_path / "edges.yml"
-    path.write_text(text, encoding="utf-8")
-    with pytest.raises(EdgeError) as caught:
-        load_edges(path)
-    assert "\n" not in str(caught.value)
+def test_a_cycle_through_the_collection_s_edges_is_refused(tmp_path: Path) -> None:
+    back = "explained_by: [{checks: [zookeeper.mode], join: same, because: So.}]"
+    with pytest.raises(FileError, match=r"site.yml:2: site.mtu: checks explain each other in a cycle: .*zookeeper.disk -> "):
+        load(tmp_path, explains("checks: [zookeeper.disk], join: same"), back)
+
+
+@pytest.mark.parametrize(("line", "layer"), [("", "underlay"), ("role: bgp", "topology"), ("layer: overlay", "overlay")])
+def test_the_layer_follows_from_the_role_unless_it_is_given(line: str, layer: str, tmp_path: Path) -> None:
+    path = tmp_path / "site.yml"
+    path.write_text(f"{OWN_CHECK}    {line}\n")
+    checks, _edges = pipeline.with_own_checks([path])
+    assert checks[-1].layer == layer

@@ -10,13 +10,14 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find, load_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
 from broken_fleet import healthy, ruin, selected
 
 FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
 STATUSES = ("fail", "warn", "info", "unknown")
-EDGES = load_edges()
+EDGES = collection_edges()
 
 
 def broken(fault: dict[str, Any], base: list[Finding] | None = None) -> list[Finding]:

@@ -13,14 +13,15 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import load_edges, name
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import name
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
 from simulator import healthy
 
 ROOT = Path(__file__).resolve().parents[4]
 
 Hosts = dict[str, dict[tuple[str, int], Any]]
-EDGES = load_edges()
+EDGES = collection_edges()
 
 
 def recorded(name: str) -> str:

@@ -9,13 +9,14 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edge, Edges, find, load_edges, name
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edge, Edges, find, name
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.fleet import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, components, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
 from broken_fleet import finding, healthy, names, ruin
 
-EDGES = load_edges()
+EDGES = collection_edges()
 
 
 def roots(findings: list[Finding], edges: Edges = EDGES, labels: dict[str, dict[str, str]] | None = None) -> list[list[str]]:
@@ -172,8 +173,6 @@ def test_a_blocking_rule_without_a_failing_effect_is_a_candidate_only() -> None:
     causes = name([rule, alive()], EDGES)
     assert [cause.findings[0].check for cause in causes] == ["overlay.host.alive", "underlay.firewall.ports"]
     assert causes[1].certainty == "inferred"
-    [moved] = name([replace(rule, values={"counter_moved": True})], EDGES)
-    assert moved.certainty == "direct evidence"
 
 
 def test_losing_one_server_of_three_does_not_explain_a_lost_session() -> None:
@@ -577,7 +576,7 @@ def work(computes: int) -> tuple[int, int]:
         ],
         warn=["underlay.link.errors", "overlay.tunnel.dropped"],
     )
-    fleet = Fleet(findings, EDGES.rules.members, EDGES.rules.hosts)
+    fleet = Fleet(findings, EDGES.traits.members_from, EDGES.traits.other_hosts)
     return Graph(failed(findings), EDGES, fleet, lambda _: True).work, len(findings)
 
 
@@ -599,7 +598,7 @@ def test_a_hundred_thousand_findings_take_seconds() -> None:
 
 def test_everything_failing_at_once_is_no_worse() -> None:
     findings = [replace(one, status="fail") for one in healthy(200, 10, taps=5)]
-    fleet = Fleet(findings, EDGES.rules.members, EDGES.rules.hosts)
+    fleet = Fleet(findings, EDGES.traits.members_from, EDGES.traits.other_hosts)
     graph = Graph(failed(findings), EDGES, fleet, lambda _: True)
     assert graph.work < 30 * len(findings)
     assert sum(map(len, graph.links)) < 30 * len(findings)

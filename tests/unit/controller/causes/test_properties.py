@@ -7,14 +7,15 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find, load_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.pipeline import collection_edges
 from broken_fleet import finding
 from hypothesis import given
 from hypothesis import strategies as st
 
-EDGES = load_edges()
+EDGES = collection_edges()
 CHECKS = sorted({edge.cause for edge in EDGES} | {edge.effect for edge in EDGES})
 HOSTS = ["", "compute1", "compute2", "gw1", "zk1", "zk2"]
 LABELS = {"compute1": {"rack": "r1"}, "compute2": {"rack": "r1"}, "gw1": {"rack": "r2"}, "zk1": {"rack": "r2"}, "zk2": {"rack": "r1"}}
@@ -59,7 +60,7 @@ def test_a_root_has_failed_is_told_once_and_is_nobodys_symptom(findings: list[Fi
     named = [id(one) for cause in naming.causes for one in cause.findings]
     assert len(named) == len(set(named))
     failures = [one for one in findings if one.status in ("fail", "warn")]
-    demoted = [replace(one, status="warn") for one in failures if one.check in EDGES.rules.logs]
+    demoted = [replace(one, status="warn") for one in failures if one.check in EDGES.traits.from_log]
     assert all(root in failures or root in demoted for cause in naming.causes for root in cause.findings)
     assert not set(named) & {id(symptom.finding) for cause in naming.causes for symptom in cause.symptoms}
 

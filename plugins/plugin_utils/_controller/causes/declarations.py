@@ -1,0 +1,212 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the edges and traits that checks declare, and reject those that could never apply.
+
+The schema of check files has validated their form. This module validates what they refer to. PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import graphlib
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Any, Protocol, get_args
+
+import yaml
+
+from ..schema import FileError, did_you_mean
+from .conditions import DERIVED_VALUES, AnyOf, Condition, HostCondition, Match, Operator, Side, Test
+from .edges import Edge, Edges
+from .traits import Traits, checks_named, read_traits, values_named
+
+_SIDES: tuple[Side, ...] = get_args(Side)
+_OPERATORS: tuple[Operator, ...] = get_args(Operator)
+
+Entry = Mapping[str, Any]
+
+
+class EdgeError(FileError):
+    """An edge or a trait cannot be used. The message is one line for its author: file, check, key, what."""
+
+
+class DeclaredCheck(Protocol):
+    """A check, as far as this package needs it."""
+
+    @property
+    def id(self) -> str: ...
+
+    @property
+    def place(self) -> str:
+        """File and line."""
+
+    @property
+    def definition(self) -> Mapping[str, Any]:
+        """The check as it stands in its file."""
+
+    @property
+    def fields_used(self) -> Collection[str]:
+        """The names that its expressions and texts use. Only these become values of its findings."""
+
+
+Checks = Mapping[str, DeclaredCheck]
+
+
+def read_edges(checks: Sequence[DeclaredCheck], logged_faults: Collection[str] = ()) -> Edges:
+    """The edges and traits of these checks. The edges of one cause keep their order, which decides the reason that the report shows.
+
+    logged_faults  the IDs of the log messages that name a fault of their own
+    Raises EdgeError for an unknown check or mechanism, a value that a finding never has, and a cycle.
+    """
+    by_id = {check.id: check for check in checks}
+    traits = read_traits((check.definition for check in checks), logged_faults)
+    edges: list[Edge] = []
+    for check in checks:
+        try:
+            edges += _edges_of(check, by_id)
+            _validate_traits(check.id, traits, by_id)
+        except EdgeError as error:
+            raise EdgeError(f"{check.place}: {check.id}: {error}") from None
+    _reject_cycle(edges, checks)
+    return Edges(edges, traits)
+
+
+@cache
+def mechanisms() -> dict[str, list[Entry]]:
+    """The effects that many causes share, by the name that `through` uses."""
+    text = Path(__file__).with_name("mechanisms.yml").read_text("utf-8")
+    return dict(yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+
+
+def _edges_of(check: DeclaredCheck, checks: Checks) -> Iterator[Edge]:
+    for key in ("explains", "explained_by"):
+        for number, entry in enumerate(check.definition.get(key, ()), 1):
+            try:
+                for expanded in _expand_mechanisms(entry):
+                    yield from _edges_of_entry(check.id, expanded, checks, is_cause=key == "explains")
+            except EdgeError as error:
+                raise EdgeError(f"{key}[{number}]: {error}") from None
+
+
+def _expand_mechanisms(entry: Entry) -> list[Entry]:
+    """The entry itself, or one for each part of the mechanisms that it names."""
+    if "through" not in entry:
+        for key in ("checks", "join"):
+            if key not in entry:
+                raise EdgeError(f'"{key}" is missing')
+        return [entry]
+    if "checks" in entry or "join" in entry:
+        raise EdgeError('"through" replaces "checks" and "join"; use one or the other')
+    expanded: list[Entry] = []
+    for name in entry["through"]:
+        if name not in mechanisms():
+            raise EdgeError(f'there is no mechanism "{name}"{did_you_mean(name, mechanisms())}')
+        for part in mechanisms()[name]:
+            conditions = [*entry.get("when", ()), *part.get("when", ())]
+            expanded.append({"from_warning": True, **entry, **part, "when": conditions})
+    return expanded
+
+
+def _edges_of_entry(own: str, entry: Entry, checks: Checks, is_cause: bool) -> Iterator[Edge]:
+    """One edge between the check that has the entry and each check that the entry lists."""
+    clauses = [_clause(clause, checks) for clause in entry.get("when", ())]
+    matches = tuple(clause for clause in clauses if isinstance(clause, Match))
+    conditions = [clause for clause in clauses if not isinstance(clause, Match)]
+    on_cause = tuple(condition for condition in conditions if condition.side == "cause")
+    on_effect = tuple(condition for condition in conditions if condition.side == "effect")
+    for other in entry["checks"]:
+        if other == own:
+            raise EdgeError("a check cannot explain itself")
+        _require_check(other, checks)
+        cause, effect = (own, other) if is_cause else (other, own)
+        _require_values(checks[cause], _values_needed(on_cause + matches))
+        _require_values(checks[effect], _values_needed(on_effect + matches))
+        yield Edge(
+            cause=cause,
+            effect=effect,
+            join=entry["join"],
+            because=entry["because"],
+            on_cause=on_cause,
+            on_effect=on_effect,
+            matches=matches,
+            always=entry.get("always", False),
+            from_warning=entry.get("from_warning", False),
+        )
+
+
+def _clause(clause: Entry, checks: Checks) -> Condition | Match:
+    """One element of `when`."""
+    keys = set(clause)
+    if keys - {"or_missing"} == {"match"}:
+        return Match(clause["match"], clause.get("or_missing", False))
+    if keys == {"any"}:
+        tests = tuple(map(_test, clause["any"]))
+        if len({test.side for test in tests}) != 1:
+            raise EdgeError('the tests of one "any" must look at one side, cause or effect')
+        return AnyOf(tests[0].side, tests)
+    if keys == {"unanimous"}:
+        side, _dot, end = clause["unanimous"].partition(".")
+        return HostCondition(side, end, "unanimous")
+    for asks in ("failed", "member"):
+        if asks in keys:
+            if keys != {asks, "where"}:
+                raise EdgeError(f'"{asks}" needs "where" and nothing else, as in {{{asks}: {clause[asks]}, where: cause.host}}')
+            _require_check(clause[asks], checks)
+            side, _dot, end = clause["where"].partition(".")
+            return HostCondition(side, end, asks, clause[asks])
+    return _test(clause)
+
+
+def _test(clause: Entry) -> Test:
+    sides = [side for side in _SIDES if side in clause]
+    operators = [operator for operator in _OPERATORS if operator in clause]
+    other_keys = set(clause) - {*sides, *operators, "or_missing"}
+    if len(sides) != 1 or len(operators) != 1 or other_keys:
+        raise EdgeError(f"a condition needs one of cause, effect and one of {', '.join(_OPERATORS)}; it has {', '.join(clause) or 'none'}")
+    [side] = sides
+    [operator] = operators
+    operand = clause[operator]
+    if isinstance(operand, list):
+        operand = tuple(operand)
+    return Test(side, clause[side], operator, operand, clause.get("or_missing", False))
+
+
+def _values_needed(clauses: Iterable[Condition | Match]) -> list[str]:
+    """The values without which these clauses cannot hold."""
+    return [clause.name for clause in clauses if isinstance(clause, Test | Match) and not clause.or_missing]
+
+
+def _validate_traits(check: str, traits: Traits, checks: Checks) -> None:
+    trait = ""
+    try:
+        for trait, other in checks_named(traits, check):  # noqa: B007 (the error names it)
+            _require_check(other, checks)
+        for trait, owner, name in values_named(traits, check):  # noqa: B007
+            _require_values(checks[owner], [name])
+    except EdgeError as error:
+        raise EdgeError(f"{trait}: {error}") from None
+
+
+def _require_check(check: str, checks: Checks) -> None:
+    if check not in checks:
+        raise EdgeError(f'there is no check "{check}"{did_you_mean(check, checks)}')
+
+
+def _require_values(check: DeclaredCheck, names: Iterable[str]) -> None:
+    for name in names:
+        if name not in DERIVED_VALUES and not all(part in check.fields_used for part in name.split(".")):
+            raise EdgeError(f'findings of {check.id} have no value "{name}", because its conditions and texts do not use that field')
+
+
+def _reject_cycle(edges: Iterable[Edge], checks: Sequence[DeclaredCheck]) -> None:
+    causes_of: dict[str, list[str]] = defaultdict(list)
+    for edge in edges:
+        causes_of[edge.effect].append(edge.cause)
+    try:
+        graphlib.TopologicalSorter(causes_of).prepare()
+    except graphlib.CycleError as error:
+        _message, cycle = error.args
+        # An operator's checks come last, and are the ones to correct.
+        last = next(check for check in reversed(checks) if check.id in cycle)
+        raise EdgeError(f"{last.place}: {last.id}: checks explain each other in a cycle: {' -> '.join(cycle)}") from None

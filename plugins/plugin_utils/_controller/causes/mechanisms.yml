@@ -1,0 +1,82 @@
+---
+# Many faults do harm through the same few mechanisms. Each one lists its effects once, and a check refers to it with
+# `explains: [{through: [NAME], because: …}]`. The conditions here add to those of the check. docs/add-an-edge.md describes the keys.
+
+# The host answers late or not at all.
+timeouts:
+  - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
+    join: centre
+    when: [{effect: result, in: [timeout, unreachable], or_missing: true}]
+  - checks: [nsdb.zookeeper.session, nsdb.events.expired, zookeeper.peer_ports, zookeeper.latency, zookeeper.outstanding, cassandra.ring]
+    join: same
+  - checks: [agent.process.uptime]
+    join: same
+    when: [&session_expired {effect: last_exit_code, in: [29]}]
+  - checks: [agent.process.midolman]
+    join: same
+    when: [{effect: session_lost, in: [true]}]
+  - checks: [zookeeper.log.errors, cassandra.log.errors]
+    join: pair
+    when: [{effect: signature, in: [zookeeper_peer_unreachable, cassandra_messages_dropped]}]
+# Some other hosts cannot exchange packets with it.
+isolation:
+  - checks: [underlay.ping.peer, underlay.neigh.peers, overlay.tunnel.delivery]
+    join: centre
+  - checks: [cassandra.ring]    # it alone sees the other nodes as down
+    join: all
+    when: [{member: cassandra.process, where: cause.host}, {effect: down_views, in: [1]}]
+  - checks: [zookeeper.peer_ports]
+    join: all
+    when: [{member: zookeeper.process, where: cause.host}, {effect: closed_count, in: [1]}]
+packet_loss:
+  - checks: [underlay.ping.quality, underlay.ping.server, overlay.tunnel.dropped, overlay.tunnel.errors]
+    join: centre
+  # Outages with a rhythm have a reason of their own.
+  - checks: [underlay.watch.host]
+    join: same
+    when: [{effect: period_s, in: [0]}]
+  - checks: [underlay.watch.path]
+    join: centre
+uplink_loss:
+  - checks: [bgp.session, bgp.session.stable]
+    join: same
+    when:
+      - {cause: used_for, contains_any: [uplink]}
+      - effect: down_reason
+        in: &hold_time [the peer heard nothing from this host within the hold time, nothing came from the peer within the hold time, BFD lost the peer]
+        or_missing: true
+lost_keepalives:
+  - checks: [bgp.session]
+    join: same
+    when: [{effect: down_reason, in: *hold_time}]
+  - checks: [bgp.session.stable]
+    join: same
+expired_sessions:
+  - checks: [nsdb.events.expired, nsdb.zookeeper.session]
+    join: all
+  - checks: [agent.process.uptime]
+    join: all
+    when: [*session_expired]
+  - checks: [agent.process.midolman]
+    join: all
+    when: [{effect: session_lost, in: [true]}]
+no_local_answer:
+  - checks: [zookeeper.ruok]
+    join: same
+    when: [{effect: ruok, in: [silent, timeout]}]
+  - checks: [api.http]
+    join: same
+    when: [{effect: answers, in: [false]}]
+  - checks: [cassandra.native_port]
+    join: same
+    when: [{effect: native_transport, in: [true], or_missing: true}]
+# Its services do not get to run.
+stall:
+  - checks: [overlay.datapath.lost]
+    join: same
+  - checks: [agent.process.uptime]    # killed by its watchdog
+    join: same
+    when: [{effect: last_exit_code, in: [137], or_missing: true}]
+  - checks: [zookeeper.log.errors]
+    join: same
+    when: [{effect: signature, in: [zookeeper_slow_disk]}]
