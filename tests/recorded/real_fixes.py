@@ -42,7 +42,7 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         traffic = Traffic(trace.Service(_TCP, port))
         answer = reachability.ask(topology, question(topology, *(trace.find(topology.facts, end) for end in ends), traffic))
         decision = answer.journey.decision if answer.journey else None
-        return [] if answer.verdict is reachability.Verdict.REACHES else [(answer.summary, decision.fix if decision else "")]
+        return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
 

@@ -13,9 +13,9 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
-    Fate,
+    Disposition,
+    DropReason,
     Outcome,
-    Reason,
     State,
     StepKind,
     World,
@@ -27,7 +27,7 @@ CASES = {case["id"]: case for case in RECORDING["packets"]}
 ETHER_TYPES = {"ipv4": IPV4, "arp": ARP, "ipv6": IPV6}
 TUNNEL_MTU = 1450  # of the recording's agent, which caps what DHCP announces
 # The recording's words for reasons, where they are not ours.
-REASONS = {"ipv6 at a router": Reason.NOT_IPV4}
+REASONS = {"ipv6 at a router": DropReason.NOT_IPV4}
 
 Headers = dict[str, Any]
 
@@ -115,14 +115,14 @@ def by_port(delivered: list[Headers]) -> list[Headers]:
 
 
 def simulated(outcome: Outcome, real: Headers) -> Headers:
-    """Fate, headers and deciding rule, in the form of expected()."""
+    """Disposition, headers and deciding rule, in the form of expected()."""
     # A DHCP answer that a disabled port loses was recorded as a drop.
-    is_lost_answer = outcome.fate is Fate.ANSWERED and outcome.answer and outcome.answer.fate is Fate.DROPPED
+    is_lost_answer = outcome.disposition is Disposition.ANSWERED and outcome.answer and outcome.answer.disposition is Disposition.DROPPED
     last = outcome.answer if is_lost_answer and outcome.answer and real["outcome"] == "dropped" else outcome
     ending = last.endings[0]
-    is_single_drop = last.fate is Fate.DROPPED and not real.get("flooded")
+    is_single_drop = last.disposition is Disposition.DROPPED and not real.get("flooded")
     return {
-        "outcome": last.fate.value,
+        "outcome": last.disposition.value,
         "delivered": deliveries(outcome, real["delivered"]),
         "answers": deliveries(outcome.answer, real["answers"]),
         "rule": ending.rule["id"] if ending.rule and is_single_drop else None,
@@ -155,10 +155,10 @@ def test_oracle_leaves_open_only_what_the_agent_chose(case):
     real = case["real"]
     outcomes = outcomes_of(case)
     depends_on_cache = all(any(condition.startswith("the agent ") for condition in outcome.conditions) for outcome in outcomes)
-    if len({outcome.fate for outcome in outcomes}) > 1 and not depends_on_cache:
+    if len({outcome.disposition for outcome in outcomes}) > 1 and not depends_on_cache:
         assert real.get("one_of_equal_routes") or real.get("one_of_pool_members")
     if real["outcome"] == "dropped":
-        assert all(outcome.conditions for outcome in outcomes if outcome.fate is Fate.DELIVERED)
+        assert all(outcome.conditions for outcome in outcomes if outcome.disposition is Disposition.DELIVERED)
 
 
 @pytest.mark.skipif(recorded_cloud.ORACLE != recorded_cloud.RECORDED, reason="other recordings have other words for reasons")
@@ -167,9 +167,9 @@ def test_each_step_is_the_agents(case):
     real = case["real"]
     outcome = closest(case)
     if real["outcome"] == "dropped":
-        last = outcome.answer if outcome.fate is Fate.ANSWERED else outcome
+        last = outcome.answer if outcome.disposition is Disposition.ANSWERED else outcome
         reason = real["dropped"]["reason"]
-        assert last.endings[0].reason is (REASONS.get(reason) or Reason(reason))
+        assert last.endings[0].reason is (REASONS.get(reason) or DropReason(reason))
     if real["rules_matched"] and not real.get("flooded"):
         assert [step.rule["id"] for step in outcome.steps if step.rule] == real["rules_matched"]
         words = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}

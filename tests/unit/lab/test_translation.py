@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
 from formats import rest
 from lab.fleet import load
 from recorded_cloud import listings, rules, topology_of, uuid
@@ -96,5 +96,5 @@ def test_the_simulation_agrees_with_what_the_lab_enforces(
         Question(sender, reachability.outside()),
         Question(sender, reachability.DHCP),
     ]
-    expected = [Verdict.REACHES if passes else Verdict.BLOCKED for passes in (ssh, ping, from_outside, True, True)]
+    expected = [Reachability.REACHES if passes else Reachability.BLOCKED for passes in (ssh, ping, from_outside, True, True)]
     assert [reachability.ask(topology, question).verdict for question in questions] == expected

@@ -22,7 +22,7 @@ from .makers import with_makers
 from .record_dir import prune
 
 
-class Verdict(NamedTuple):
+class RunResult(NamedTuple):
     """How the run ends. exceeded: with exit code 2; line: its last line."""
 
     outcome: str
@@ -42,7 +42,7 @@ class ActionModule(FleetAction):
         self.say("\n" + text.rstrip("\n") + "\n")
         if note:
             self.note(note)
-        verdict = Verdict(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
+        verdict = RunResult(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
         if record.manifest.get("recheck"):
             try:
                 verdict = after_recheck(verdict, self._report_fixes(record), record.manifest["judged_by"])
@@ -88,11 +88,11 @@ class ActionModule(FleetAction):
         return changed
 
 
-def after_recheck(verdict: Verdict, changed: Changes, rules: Mapping[str, Any]) -> Verdict:
+def after_recheck(verdict: RunResult, changed: Changes, rules: Mapping[str, Any]) -> RunResult:
     """A recheck that could not check a cause is incomplete, however healthy the rest is."""
     if verdict.outcome == HEALTHY and changed.has_unchecked:
         is_exceeded = exceeded(INCOMPLETE, rules.get("threshold", "fail"), bool(rules.get("accept_incomplete")))
-        verdict = Verdict(INCOMPLETE, is_exceeded, t("outcome.incomplete"))
+        verdict = RunResult(INCOMPLETE, is_exceeded, t("outcome.incomplete"))
     return verdict._replace(line=f"{changed.summary} ({verdict.line})")
 
 
@@ -112,7 +112,7 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
         yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: Verdict) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     return {
         "midonet_outcome": verdict.outcome,

@@ -13,7 +13,7 @@ from .. import trace
 from ..topology import reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.index import VirtualTopology
-from ..topology.reachability import Decider, Question, Verdict
+from ..topology.reachability import Decider, Question, Reachability
 from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
 from ..trace.expected import Traffic, question
 from . import options as public
@@ -143,14 +143,14 @@ def _find(facts: Topology, name: str) -> trace.End:
 def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dict[str, Any]:
     answers = sorted((_answer(topology, decider, one) for one in asked.questions), key=lambda answer: answer["source"])
 
-    def sources(verdicts: Sequence[Verdict]) -> list[str]:
-        return [answer["source"] for answer in answers if Verdict(answer["verdict"]) in verdicts]
+    def sources(verdicts: Sequence[Reachability]) -> list[str]:
+        return [answer["source"] for answer in answers if Reachability(answer["verdict"]) in verdicts]
 
     return {
         **asked.given,
-        "reaching": sources([Verdict.REACHES]),
-        "blocked": sources([Verdict.BLOCKED]),
-        "undecided": sources([Verdict.DEPENDS, Verdict.UNKNOWN]),
+        "reaching": sources([Reachability.REACHES]),
+        "blocked": sources([Reachability.BLOCKED]),
+        "undecided": sources([Reachability.DEPENDS, Reachability.UNKNOWN]),
         "answers": answers,
     }
 
@@ -158,7 +158,7 @@ def _answered(topology: VirtualTopology, decider: Decider, asked: _Asked) -> dic
 def _answer(topology: VirtualTopology, decider: Decider, asked: Question) -> dict[str, Any]:
     answer = reachability.ask(topology, asked, decider=decider)
     narration = reachability.narrate(topology, answer.journey)
-    decision = answer.journey.decision if answer.verdict is not Verdict.UNKNOWN else None
+    decision = answer.journey.decision if answer.verdict is not Reachability.UNKNOWN else None
     return {
         "source": asked.source.label,
         "port": asked.source.port,

@@ -24,7 +24,7 @@ from .joins import Key, cause_keys, effect_keys
 KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
-class Step(NamedTuple):
+class Effect(NamedTuple):
     """A finding reached from a root, and the edge that led to it."""
 
     node: int
@@ -110,7 +110,7 @@ class Graph:
             self._link(edge, causes[edge.cause], effects[edge.effect], edge.from_warning)
         self.explained += [not self.links[node] for node in added]
 
-    def reach(self, sources: Iterable[int]) -> list[Step]:
+    def reach(self, sources: Iterable[int]) -> list[Effect]:
         """All symptoms of these findings, nearest first, each with the first edge that reached it."""
         seen = set(sources)
         seen_hubs: set[int] = set()
@@ -126,7 +126,7 @@ class Graph:
                     if effect not in seen:
                         seen.add(effect)
                         queue.append(effect)
-                        steps.append(Step(effect, hub.edge))
+                        steps.append(Effect(effect, hub.edge))
         return steps
 
     def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:

@@ -14,8 +14,7 @@ from ..network.prefixes import is_ipv4
 from ..network.service import Service
 from ..topology import reachability
 from ..topology.index import VirtualTopology
-from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question
-from ..topology.reachability import Verdict as Expected
+from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
 from ..topology.reachability.way import REQUESTS_PER_QUESTION, Params
 from .endpoints.resolve import End, find
 
@@ -52,16 +51,16 @@ class Simulation:
     @property
     def decision(self) -> Decision | None:
         """What stops the traffic, or may; None if it gets there and back, or was not simulated."""
-        return self.answer.journey.decision if self.answer.verdict in (Expected.BLOCKED, Expected.DEPENDS) else None
+        return self.answer.journey.decision if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
 
     @property
     def reaches(self) -> bool:
-        return self.answer.verdict is Expected.REACHES
+        return self.answer.verdict is Reachability.REACHES
 
     @property
     def is_certain(self) -> bool:
         """Whether every way that the packets can take ends alike."""
-        return self.answer.verdict in (Expected.REACHES, Expected.BLOCKED)
+        return self.answer.verdict in (Reachability.REACHES, Reachability.BLOCKED)
 
     @property
     def loses_reply(self) -> bool:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.accept_rules import accept_command
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import Packet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
-VXLAN = Packet("udp", 6677)
+VXLAN = FirstPacket("udp", 6677)
 RACKS = ["10.0.2.0/24", "10.0.1.0/24"]
 
 
@@ -14,7 +14,7 @@ RACKS = ["10.0.2.0/24", "10.0.1.0/24"]
     ("chain", "packet", "networks", "command"),
     [
         ("raw PREROUTING", VXLAN, RACKS, "iptables -t raw -I PREROUTING -s 10.0.1.0/24,10.0.2.0/24 -p udp --dport 6677 -j ACCEPT"),
-        ("inet site in", Packet("gre"), RACKS[:1], "nft 'insert rule inet site in ip saddr { 10.0.2.0/24 } ip protocol gre accept'"),
+        ("inet site in", FirstPacket("gre"), RACKS[:1], "nft 'insert rule inet site in ip saddr { 10.0.2.0/24 } ip protocol gre accept'"),
         ("INPUT", VXLAN, [], None),
         ("INPUT", VXLAN, [f"10.0.{rack}.0/24" for rack in range(7)], None),
         ("inet firewalld filter_INPUT", VXLAN, RACKS, None),
@@ -22,5 +22,5 @@ RACKS = ["10.0.2.0/24", "10.0.1.0/24"]
         ("", VXLAN, RACKS, None),
     ],
 )
-def test_accept_command(chain: str, packet: Packet, networks: list[str], command: str | None) -> None:
+def test_accept_command(chain: str, packet: FirstPacket, networks: list[str], command: str | None) -> None:
     assert accept_command(chain, packet, networks) == command

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import iptables_list, iptables_save, nft
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import verdict_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import Packet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
-TUNNEL = Packet("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
-CLIENT = Packet("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")
+TUNNEL = FirstPacket("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
+CLIENT = FirstPacket("tcp", 2181, "172.16.0.12", "172.16.0.11", "eth1")
 NETWORKS = [("172.16.0.0/24", "eth1"), ("172.17.0.0/16", "docker0")]
 
 

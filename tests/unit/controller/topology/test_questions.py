@@ -9,7 +9,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
 from recorded_cloud import rules, uuid
 
@@ -46,7 +46,7 @@ def ask(topology: VirtualTopology, source: str, destination: str, service: Servi
 )
 def test_what_the_healthy_cloud_allows(source, destination, service):
     answer = ask(recorded_cloud.topology(), source, destination, service)
-    assert answer.verdict is Verdict.REACHES
+    assert answer.verdict is Reachability.REACHES
     assert all(journey.decision is None for journey in answer.journeys)
 
 
@@ -91,7 +91,7 @@ def test_the_deciding_object(variant, source, destination, service, subject, is_
     topology = recorded_cloud.topology(variant)
     answer = ask(topology, source, destination, service)
     decision = answer.journey.decision
-    assert answer.verdict is Verdict.BLOCKED
+    assert answer.verdict is Reachability.BLOCKED
     assert str(decision.subject).startswith(subject)
     assert decision.is_fault is is_fault
     assert fix in decision.fix
@@ -101,7 +101,7 @@ def test_the_deciding_object(variant, source, destination, service, subject, is_
 
 def test_agents_disagree_about_a_deleted_chain():
     answer = ask(recorded_cloud.topology("chain-deleted"), "tool1", "vpn1")
-    assert answer.verdict is Verdict.DEPENDS
+    assert answer.verdict is Reachability.DEPENDS
     assert "if the agent started after the chain was deleted: security group web has lost a chain" in answer.summary
 
 
@@ -109,7 +109,7 @@ def test_a_deleted_chain_is_noticed_without_the_rules_of_the_ports_that_use_it()
     bodies = recorded_cloud.listings("chain-deleted")
     for name in ("web1", "web2", "lb"):
         del bodies[f"/chains/{recorded_cloud.topology().ports[uuid(f'port:{name}')]['out_filter']}/rules"]
-    assert ask(recorded_cloud.topology_of(bodies), "tool1", "vpn1").verdict is Verdict.DEPENDS
+    assert ask(recorded_cloud.topology_of(bodies), "tool1", "vpn1").verdict is Reachability.DEPENDS
 
 
 def test_steps_show_each_rewrite():
@@ -137,7 +137,7 @@ def test_a_reply_from_another_address_does_not_count():
     for chain in ("OS_FLOAT_SNAT_EXACT_", "OS_FLOAT_SNAT_"):
         rules(bodies, chain + uuid("router:r-alpha")).clear()
     answer = ask(recorded_cloud.topology_of(bodies), "outside", "web1", HTTP)
-    assert answer.verdict is Verdict.BLOCKED
+    assert answer.verdict is Reachability.BLOCKED
     assert "the reply is lost, because floating IP 203.0.113.21 of port web1 has no SNAT rule" in answer.summary
 
 
@@ -146,9 +146,9 @@ def test_metadata_without_the_agents_proxy_needs_the_dhcp_port():
     next(port for port in bodies["/ports"] if port["id"] == uuid("port:dhcp:alpha-web"))["hostId"] = None
     bodies[f"/bridges/{uuid('net:alpha-web')}/dhcp"][0]["opt121Routes"] = []
     topology = recorded_cloud.topology_of(bodies)
-    assert ask(topology, "web1", "metadata", world=World(agent_metadata=True)).verdict is Verdict.REACHES
-    assert ask(topology, "web1", "metadata", world=World(agent_metadata=False)).verdict is Verdict.BLOCKED
-    assert ask(topology, "web1", "metadata").verdict is Verdict.DEPENDS
+    assert ask(topology, "web1", "metadata", world=World(agent_metadata=True)).verdict is Reachability.REACHES
+    assert ask(topology, "web1", "metadata", world=World(agent_metadata=False)).verdict is Reachability.BLOCKED
+    assert ask(topology, "web1", "metadata").verdict is Reachability.DEPENDS
 
 
 INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
@@ -190,7 +190,7 @@ def test_what_cannot_be_simulated_is_never_allowed(damage):
     bodies = recorded_cloud.listings()
     damage(bodies)
     answer = ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES)
-    assert answer.verdict is Verdict.UNKNOWN
+    assert answer.verdict is Reachability.UNKNOWN
     assert "was not simulated: " in answer.summary
 
 
@@ -198,7 +198,7 @@ def test_a_loop_of_jumps_ends():
     bodies = recorded_cloud.listings()
     ingress = rules(bodies, INGRESS)
     ingress.insert(0, {"id": "1", "type": "jump", "position": 0, "jumpChainId": ingress[0]["chainId"]})
-    assert ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).verdict is Verdict.REACHES
+    assert ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).verdict is Reachability.REACHES
 
 
 def test_a_loop_of_routes_ends():
@@ -206,7 +206,7 @@ def test_a_loop_of_routes_ends():
     edge = bodies[f"/routers/{uuid('router:edge')}/routes"]
     edge.append({**edge[0], "dstNetworkAddr": "192.0.2.0", "nextHopGateway": "203.0.113.10"})
     answer = ask(recorded_cloud.topology_of(bodies), "web1", "outside")
-    assert answer.verdict is Verdict.BLOCKED
+    assert answer.verdict is Reachability.BLOCKED
     assert "circles" in answer.summary
 
 

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
 
 FOLDER = recorded_cloud.RECORDED.with_name("neutron-faults-5.6.0")
 BACK = ["batch1", "store1"]
@@ -51,7 +51,7 @@ def test_the_healthy_cloud_has_no_problem():
     ],
 )
 def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, vms, fix, query):
-    assert ask(recorded_cloud.topology("healthy", FOLDER), *question).verdict is Verdict.REACHES
+    assert ask(recorded_cloud.topology("healthy", FOLDER), *question).verdict is Reachability.REACHES
     topology = recorded_cloud.topology(variant, FOLDER)
     [problem] = hurting(topology)
     assert (problem.kind, vm_names(topology, problem)) == (Kind.NOT_MADE, vms)
@@ -82,4 +82,4 @@ def test_a_filter_without_its_last_drop_is_too_open():
     topology = recorded_cloud.topology_of(bodies)
     [problem] = hurting(topology)
     assert (problem.kind, vm_names(topology, problem)) == (Kind.TOO_OPEN, ["store1"])
-    assert ask(topology, "batch1", "store1", 23).verdict is Verdict.REACHES
+    assert ask(topology, "batch1", "store1", 23).verdict is Reachability.REACHES

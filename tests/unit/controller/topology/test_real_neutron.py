@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.index import VirtualTopology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, question
 
 PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
@@ -72,12 +72,12 @@ def test_connections_end_as_with_the_real_agent():
 @pytest.mark.parametrize(
     ("source", "destination", "service", "verdict", "words"),
     [
-        ("dual1", "dhcp", "icmp", Verdict.BLOCKED, "has an IPv6 subnet (2001:db8:4::/64)"),
-        ("10.0.1.16", "dhcp", "icmp", Verdict.REACHES, "twoip"),
-        ("dflt1", "10.0.1.50", "tcp/80", Verdict.REACHES, ""),
-        ("dflt1", "10.0.1.50", "icmp", Verdict.BLOCKED, "and no pings"),
-        ("pub1", "10.0.1.50", "tcp/80", Verdict.BLOCKED, "goes to uplink"),
-        ("external", "203.0.113.11", "udp/500", Verdict.UNKNOWN, "is not modelled"),  # the VPN's own traffic
+        ("dual1", "dhcp", "icmp", Reachability.BLOCKED, "has an IPv6 subnet (2001:db8:4::/64)"),
+        ("10.0.1.16", "dhcp", "icmp", Reachability.REACHES, "twoip"),
+        ("dflt1", "10.0.1.50", "tcp/80", Reachability.REACHES, ""),
+        ("dflt1", "10.0.1.50", "icmp", Reachability.BLOCKED, "and no pings"),
+        ("pub1", "10.0.1.50", "tcp/80", Reachability.BLOCKED, "goes to uplink"),
+        ("external", "203.0.113.11", "udp/500", Reachability.UNKNOWN, "is not modelled"),  # the VPN's own traffic
     ],
 )
 def test_odd_ends(source, destination, service, verdict, words):

@@ -16,7 +16,7 @@ from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
 from ..underlay.packet_filter import verdict_of
-from ..underlay.packet_matches import Packet, is_within
+from ..underlay.packet_matches import FirstPacket, is_within
 from ..underlay.routing import egress
 
 
@@ -103,12 +103,12 @@ def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
     vm_address = str(network[network.num_addresses // 2])
     inner_link = routes[0]["link"] or ""
     outer_link = egress(host, "").link
-    outbound = Packet("", source=vm_address, link=inner_link, forwarded_by=outer_link)
-    inbound = Packet("", destination=vm_address, link=outer_link, forwarded_by=inner_link)
+    outbound = FirstPacket("", source=vm_address, link=inner_link, forwarded_by=outer_link)
+    inbound = FirstPacket("", destination=vm_address, link=outer_link, forwarded_by=inner_link)
     return _stopping_rule(host, outbound), _stopping_rule(host, inbound)
 
 
-def _stopping_rule(host: Host, packet: Packet) -> str:
+def _stopping_rule(host: Host, packet: FirstPacket) -> str:
     firewall = host.facts["firewall"]
     if firewall is None:
         return ""

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 
 from ...network import ip
 from ..index import Fleet
-from .packet_matches import Packet
+from .packet_matches import FirstPacket
 
 _MOST_NETWORKS = 6  # more do not make a command that anybody reads before pasting it
 # "CHAIN" or "TABLE CHAIN" of iptables, "FAMILY TABLE CHAIN" of nftables. The names come from a host and go into a shell.
@@ -29,7 +29,7 @@ def networks_with(fleet: Fleet, addresses: Iterable[str]) -> set[str]:
     return networks
 
 
-def accept_command(chain: str, packet: Packet, networks: Collection[str]) -> str | None:
+def accept_command(chain: str, packet: FirstPacket, networks: Collection[str]) -> str | None:
     """An iptables or nft command that puts an accept rule first in the chain; None if no safe one is known.
 
     networks  where incoming packets may come from. A port is never opened to everybody.
@@ -45,7 +45,7 @@ def accept_command(chain: str, packet: Packet, networks: Collection[str]) -> str
     return _iptables_command(table, name, packet, sources)
 
 
-def _iptables_command(table: list[str], chain: str, packet: Packet, sources: list[str]) -> str:
+def _iptables_command(table: list[str], chain: str, packet: FirstPacket, sources: list[str]) -> str:
     words = ["iptables"]
     if table:
         words += ["-t", *table]
@@ -58,7 +58,7 @@ def _iptables_command(table: list[str], chain: str, packet: Packet, sources: lis
     return " ".join([*words, "-j", "ACCEPT"])
 
 
-def _nft_command(chain: str, packet: Packet, sources: list[str]) -> str:
+def _nft_command(chain: str, packet: FirstPacket, sources: list[str]) -> str:
     words = ["insert", "rule", chain]
     if sources:
         words.append(f"ip saddr {{ {', '.join(sources)} }}")

@@ -15,9 +15,9 @@ from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from .accept_rules import accept_command, networks_with
 from .observed_traffic import Traffic
-from .packet_filter import Verdict, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
-from .packet_matches import Packet, is_within
-from .required_traffic import Service, client_services, networks_of, server_services, tunnel_services
+from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
+from .packet_matches import FirstPacket, is_within
+from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
 
 
 class FirewallPort(HostEntry):
@@ -47,8 +47,8 @@ class FirewallFacts(TypedDict):
 class _Trial(NamedTuple):
     """A packet that was tried on the rules."""
 
-    packet: Packet
-    verdict: Verdict
+    packet: FirstPacket
+    verdict: FilterResult
     clients: list[str] | None = None  # the senders that it stands for; None for all
 
 
@@ -110,7 +110,7 @@ class _HostFirewall:
         self.filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
         self.filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
 
-    def evaluate(self, service: Service) -> FirewallPort:
+    def evaluate(self, service: RequiredTraffic) -> FirewallPort:
         """The verdict on a service's traffic: the worst one, if the rules distinguish between its senders."""
         unknown = _without_verdict(self._host, service)
         if self._rules is None or self._why_unknown:
@@ -132,7 +132,7 @@ class _HostFirewall:
             worst["accept_command"] = accept_command(chain, service.packet, self._client_networks(service))
         return worst
 
-    def _client_networks(self, service: Service) -> set[str]:
+    def _client_networks(self, service: RequiredTraffic) -> set[str]:
         """Where a service's packets come from; empty if that is only a guess."""
         if service.senders_guessed:
             return set()
@@ -159,7 +159,7 @@ class _HostFirewall:
             "measured": measured,
         }
 
-    def _doubt(self, service: Service, port: FirewallPort) -> str:
+    def _doubt(self, service: RequiredTraffic, port: FirewallPort) -> str:
         """Why a verdict other than accept cannot be trusted; empty if it can."""
         host = self._host
         if port["verdict"] == "accept":
@@ -198,7 +198,7 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     return None
 
 
-def _without_verdict(host: Host, service: Service) -> FirewallPort:
+def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
     return {
         "host": host.name,
         "service": service.name,
@@ -218,7 +218,7 @@ def _without_verdict(host: Host, service: Service) -> FirewallPort:
     }
 
 
-def _try_known_senders(firewall: Firewall, service: Service, networks: list[tuple[str, str]]) -> list[_Trial]:
+def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_Trial]:
     """One trial for each class of sender that the rules distinguish."""
     if not service.senders:
         return [_Trial(service.packet, verdict_of(firewall, service.packet, networks))]
@@ -241,7 +241,7 @@ def _sender_classes(firewall: Firewall, senders: Mapping[str, str]) -> list[list
     return list(classes.values())
 
 
-def _try_guessed_senders(firewall: Firewall, service: Service, networks: list[tuple[str, str]]) -> _Trial:
+def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _Trial:
     """The verdict for a service with no known clients.
 
     Rules that block networks outside the fleet are ignored. A rule that allows a specific network or interface is treated as deliberate.
@@ -261,7 +261,7 @@ def _try_guessed_senders(firewall: Firewall, service: Service, networks: list[tu
     return stopped
 
 
-def _packets_that_may_be_allowed(firewall: Firewall, packet: Packet, networks: list[tuple[str, str]]) -> Iterator[Packet]:
+def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networks: list[tuple[str, str]]) -> Iterator[FirstPacket]:
     """The packet from each network that a rule names, and by each of the host's interfaces."""
     for network in source_networks(firewall):
         first_address = re.split("[/-]", network)[0]

@@ -12,7 +12,7 @@ from ..entry import HostEntry, Lists, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from .packet_matches import Packet, is_within
+from .packet_matches import FirstPacket, is_within
 from .required_traffic import tunnel_packet
 
 
@@ -61,14 +61,14 @@ def _actions(sender: Host, receiver: Host, endpoints: Mapping[str, Endpoint]) ->
     return {_action(policies, "out", sent), _action(policies, "in", sent.reversed())}
 
 
-def _action(policies: list[Policy], direction: str, packet: Packet) -> str:
+def _action(policies: list[Policy], direction: str, packet: FirstPacket) -> str:
     selecting = [policy for policy in policies if policy["direction"] == direction and _selects(policy, packet)]
     if not selecting:
         return "bypass"
     return min(selecting, key=lambda policy: policy["priority"])["action"]
 
 
-def _selects(policy: Policy, packet: Packet) -> bool:
+def _selects(policy: Policy, packet: FirstPacket) -> bool:
     if policy["narrowed"] or policy["protocol"] not in (None, packet.protocol) or policy["port"] not in (None, packet.port):
         return False
     return bool(is_within(packet.source, policy["source"]) and is_within(packet.destination, policy["destination"]))

@@ -17,7 +17,7 @@ from .....module_utils._host.facts.firewall import Firewall, Nftables
 from .....module_utils._host.parsers._packet_filter import Chain, Match, Rule
 from ..entry import Facts
 from ..hosts import Host
-from .packet_matches import CONCATENATION, Packet, fields_of, is_within, rule_matches, set_mark
+from .packet_matches import CONCATENATION, FirstPacket, fields_of, is_within, rule_matches, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "undecidable"]
 # Of the packets of one kind; some are above a limit.
@@ -36,7 +36,7 @@ _MOST_JUMPS = 32  # the kernel refuses loops, evidence may not
 _MOST_MARKS = 16
 
 
-class Verdict(NamedTuple):
+class FilterResult(NamedTuple):
     """The outcome, with the deciding rule or chain policy and its packet count."""
 
     outcome: Outcome
@@ -45,33 +45,33 @@ class Verdict(NamedTuple):
     stops: str = ""  # drop or reject, even if the match is undecidable
 
 
-class _Decision(NamedTuple):
+class _ChainResult(NamedTuple):
     """A chain's verdict on a packet."""
 
     outcome: Outcome
     rule: str
     packets: int | None  # that the rule has matched
-    packet: Packet
+    packet: FirstPacket
 
 
 @dataclass(slots=True)
 class _Branches:
     """Everything that may have become of a packet at some point in a chain."""
 
-    decisions: list[_Decision] = field(default_factory=list)
-    continuing: set[Packet] = field(default_factory=set)  # to the next rule
-    returned: set[Packet] = field(default_factory=set)  # to the calling chain, or to the policy
+    decisions: list[_ChainResult] = field(default_factory=list)
+    continuing: set[FirstPacket] = field(default_factory=set)  # to the next rule
+    returned: set[FirstPacket] = field(default_factory=set)  # to the calling chain, or to the policy
 
 
-def verdict_of(firewall: Firewall, packet: Packet, networks: Sequence[tuple[str, str]] = ()) -> Verdict:
+def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple[str, str]] = ()) -> FilterResult:
     """The firewall's verdict on a packet. `networks` lists the host's networks and interfaces, for packets forwarded by DNAT."""
     chains = list(_chains(firewall))
     if not any(chain["hook"] in _HOOKS_OF_A_FIREWALL for chain in chains):
-        return Verdict("accept", "no firewall is loaded")
+        return FilterResult("accept", "no firewall is loaded")
     traversal = _Traversal(_rules_by_chain(firewall), networks)
     surviving = {packet}
-    stops: list[_Decision] = []
-    accepted = Verdict("accept", "no rule matches")
+    stops: list[_ChainResult] = []
+    accepted = FilterResult("accept", "no rule matches")
     for chain in _base_chains(chains, packet.outgoing):
         decisions = traversal.run_base_chain(chain, surviving)
         accepts = [decision for decision in decisions if decision.outcome == "accept"]
@@ -79,30 +79,30 @@ def verdict_of(firewall: Firewall, packet: Packet, networks: Sequence[tuple[str,
         surviving = {decision.packet for decision in accepts}
         if not surviving:
             return _certain_stop(stops)
-        accepted = Verdict("accept", accepts[0].rule, accepts[0].packets)
+        accepted = FilterResult("accept", accepts[0].rule, accepts[0].packets)
     return _possible_stop(stops) or accepted
 
 
-def _certain_stop(stops: list[_Decision]) -> Verdict:
+def _certain_stop(stops: list[_ChainResult]) -> FilterResult:
     """Every branch stops the packet. The last rule is the one that does so unconditionally."""
     last = next((stop for stop in reversed(stops) if stop.packets != 0), stops[-1])
-    return Verdict(last.outcome, last.rule, last.packets, stops=last.outcome)
+    return FilterResult(last.outcome, last.rule, last.packets, stops=last.outcome)
 
 
-def _possible_stop(stops: list[_Decision]) -> Verdict | None:
+def _possible_stop(stops: list[_ChainResult]) -> FilterResult | None:
     """Only some branches stop the packet. Assume that an undecidable rule does not match if it has never matched a packet."""
     for stop in stops:
         if stop.packets != 0:
-            return Verdict("undecidable", stop.rule, stop.packets, stops=stop.outcome)
+            return FilterResult("undecidable", stop.rule, stop.packets, stops=stop.outcome)
     return None
 
 
 def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
     """The rule that may stop a packet to or from the host, and whether it certainly does.
 
-    `packet` has the fields of a Packet. The rule is empty if there is none.
+    `packet` has the fields of a FirstPacket. The rule is empty if there is none.
     """
-    verdict = verdict_of(cast(Firewall, firewall), Packet(**packet))
+    verdict = verdict_of(cast(Firewall, firewall), FirstPacket(**packet))
     if not verdict.stops:
         return "", False
     return verdict.rule, verdict.outcome == verdict.stops
@@ -135,7 +135,7 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     if not firewall:
         return "none"
     link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), "")
-    ping = Packet("icmp", source=source, destination=address, link=link or "", state=state)
+    ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state)
     outcome = verdict_of(firewall, ping).outcome
     if outcome in ("drop", "reject"):
         return "all"
@@ -145,14 +145,14 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     return "none"
 
 
-def _limits_rate(rule: Rule, packet: Packet) -> bool:
+def _limits_rate(rule: Rule, packet: FirstPacket) -> bool:
     only_logs = rule["target"] in (None, "LOG", "NFLOG")
     if only_logs or not _RATE_LIMIT.search(rule["text"]):
         return False
     return rule_matches(rule, packet) is not False
 
 
-def is_aimed_at(firewall: Firewall, rule_text: str, packet: Packet) -> bool:
+def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket) -> bool:
     """Whether a rule names the packet's own service, and picks among its packets by something other than a list of addresses."""
     rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
     if rule is None or _ADDRESS_LIST.search(rule_text):
@@ -233,7 +233,7 @@ def _base_chains(chains: list[Chain], outgoing: bool) -> list[Chain]:
     return sorted(hooked, key=lambda chain: (hooks.index(chain["hook"]), chain["priority"] or 0))
 
 
-def _applies_to(chain: Chain, packet: Packet) -> bool:
+def _applies_to(chain: Chain, packet: FirstPacket) -> bool:
     is_forwarded = packet.forwarded_by is not None
     if chain["hook"] == "input" and is_forwarded:
         return False
@@ -248,9 +248,9 @@ class _Traversal:
     def __init__(self, rules_by_chain: dict[str, list[Rule]], networks: Sequence[tuple[str, str]]) -> None:
         self._rules_by_chain = rules_by_chain
         self._networks = networks
-        self._results: dict[tuple[str, Packet], _Branches] = {}
+        self._results: dict[tuple[str, FirstPacket], _Branches] = {}
 
-    def run_base_chain(self, chain: Chain, packets: set[Packet]) -> list[_Decision]:
+    def run_base_chain(self, chain: Chain, packets: set[FirstPacket]) -> list[_ChainResult]:
         """The decisions of a chain's rules and policy. A packet that the chain does not apply to is accepted."""
         policy = chain["policy"] or "ACCEPT"
         policy_outcome = _STOPPING_TARGETS.get(policy, "accept")
@@ -258,14 +258,14 @@ class _Traversal:
         decisions = []
         for packet in packets:
             if not _applies_to(chain, packet):
-                decisions.append(_Decision("accept", "", None, packet))
+                decisions.append(_ChainResult("accept", "", None, packet))
                 continue
             branches = self._run_chain(chain["name"], packet, _MOST_JUMPS)
             decisions += branches.decisions
-            decisions += [_Decision(policy_outcome, policy_text, chain["packets"], undecided) for undecided in branches.returned]
+            decisions += [_ChainResult(policy_outcome, policy_text, chain["packets"], undecided) for undecided in branches.returned]
         return decisions
 
-    def _run_chain(self, name: str, packet: Packet, jumps_left: int) -> _Branches:
+    def _run_chain(self, name: str, packet: FirstPacket, jumps_left: int) -> _Branches:
         """Run a packet through a chain's rules. If it reaches the end, it counts as returned."""
         if (name, packet) in self._results:
             return self._results[name, packet]
@@ -292,28 +292,28 @@ class _Traversal:
         if len(branches.continuing) > _MOST_MARKS:
             branches.continuing = {packet._replace(mark=None) for packet in branches.continuing}
 
-    def _apply_target(self, rule: Rule, packet: Packet, branches: _Branches, jumps_left: int) -> None:
+    def _apply_target(self, rule: Rule, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
         """Add what a matching rule does with a packet to the branches."""
         target = rule["target"] or ""
         text = rule["text"] or target
         if target in _STOPPING_TARGETS:
-            branches.decisions.append(_Decision(_STOPPING_TARGETS[target], text, rule["packets"], packet))
+            branches.decisions.append(_ChainResult(_STOPPING_TARGETS[target], text, rule["packets"], packet))
         elif target in self._rules_by_chain:
             self._jump(target, rule["goto"], packet, branches, jumps_left)
         elif target == "RETURN":
             branches.returned.add(packet)
         elif target in _PASSING_TARGETS:
-            branches.decisions.append(_Decision("accept", text, rule["packets"], packet))
+            branches.decisions.append(_ChainResult("accept", text, rule["packets"], packet))
         elif target in ("DNAT", "REDIRECT"):
             redirected = self._redirect(packet, rule["option"] or "")
-            branches.decisions.append(_Decision("accept", text, rule["packets"], redirected))
+            branches.decisions.append(_ChainResult("accept", text, rule["packets"], redirected))
         else:
             branches.continuing.add(_mangle(rule, packet))
 
-    def _jump(self, chain: str, is_goto: bool, packet: Packet, branches: _Branches, jumps_left: int) -> None:
+    def _jump(self, chain: str, is_goto: bool, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
         if jumps_left == 0:
             text = f"chains are nested too deeply at {chain}"
-            branches.decisions += [_Decision("drop", text, None, packet), _Decision("accept", text, None, packet)]
+            branches.decisions += [_ChainResult("drop", text, None, packet), _ChainResult("accept", text, None, packet)]
             return
         called = self._run_chain(chain, packet, jumps_left - 1)
         branches.decisions += called.decisions
@@ -322,7 +322,7 @@ class _Traversal:
         else:
             branches.continuing |= called.returned
 
-    def _redirect(self, packet: Packet, new_destination: str) -> Packet:
+    def _redirect(self, packet: FirstPacket, new_destination: str) -> FirstPacket:
         """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
         address, port = _split_destination(new_destination)
         packet = packet._replace(state="DNAT")
@@ -344,7 +344,7 @@ def _split_destination(destination: str) -> tuple[str, str]:
     return address, port
 
 
-def _mangle(rule: Rule, packet: Packet) -> Packet:
+def _mangle(rule: Rule, packet: FirstPacket) -> FirstPacket:
     """The packet after a rule that lets it continue."""
     target = rule["target"]
     if target == "MARK":

@@ -25,7 +25,7 @@ _ECHO_REQUEST = ("any", "8", "8/0", "echo-request", "ping")
 _ECHO_REPLY = ("any", "0", "0/0", "echo-reply", "pong")
 
 
-class Packet(NamedTuple):
+class FirstPacket(NamedTuple):
     """The first packet of a connection, whole and unmarked: from another host to this one, or the other way round.
 
     An empty source, destination or link is not known.
@@ -41,9 +41,9 @@ class Packet(NamedTuple):
     state: str = "NEW"
     forwarded_by: str | None = None  # the interface by which it leaves again after DNAT
 
-    def reversed(self) -> Packet:
+    def reversed(self) -> FirstPacket:
         """The corresponding packet in the other direction."""
-        return Packet(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
+        return FirstPacket(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
 class _Range(NamedTuple):
@@ -57,7 +57,7 @@ _EPHEMERAL_PORTS = _Range(32768, 60999)
 _EMPTY_RANGE = _Range(1, 0)
 
 
-def rule_matches(rule: Rule, packet: Packet) -> bool | None:
+def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
     """Whether all conditions of a rule hold for a packet."""
     return all_of([_holds(match, packet) for match in rule["matches"]])
 
@@ -66,7 +66,7 @@ def fields_of(match: Match) -> list[str]:
     return (match["field"] or "").split(CONCATENATION)
 
 
-def _holds(match: Match, packet: Packet) -> bool | None:
+def _holds(match: Match, packet: FirstPacket) -> bool | None:
     fields = fields_of(match)
     if not all(field in _MATCHERS for field in fields):
         return None
@@ -78,7 +78,7 @@ def _holds(match: Match, packet: Packet) -> bool | None:
     return negate(holds) if match["negated"] else holds
 
 
-def _match_concatenation(fields: list[str], value: str, packet: Packet) -> bool | None:
+def _match_concatenation(fields: list[str], value: str, packet: FirstPacket) -> bool | None:
     parts = value.split(CONCATENATION)
     return all_of(_MATCHERS[field](part, packet) for field, part in zip(fields, parts, strict=False))
 
@@ -119,11 +119,11 @@ def _match_address(value: str, address: str) -> bool | None:
     return False if value.startswith("127.") else None
 
 
-def _match_source_type(value: str, packet: Packet) -> bool:
+def _match_source_type(value: str, packet: FirstPacket) -> bool:
     return _match_address_type(value, is_local=packet.outgoing)
 
 
-def _match_destination_type(value: str, packet: Packet) -> bool:
+def _match_destination_type(value: str, packet: FirstPacket) -> bool:
     return _match_address_type(value, is_local=not packet.outgoing and packet.forwarded_by is None)
 
 
@@ -135,13 +135,13 @@ def _match_address_type(value: str, is_local: bool) -> bool:
 # --- interfaces
 
 
-def _match_in_link(value: str, packet: Packet) -> bool | None:
+def _match_in_link(value: str, packet: FirstPacket) -> bool | None:
     if packet.outgoing:
         return False
     return _match_link(value, packet.link)
 
 
-def _match_out_link(value: str, packet: Packet) -> bool | None:
+def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
     if packet.outgoing:
         return _match_link(value, packet.link)
     if packet.forwarded_by is None:
@@ -160,7 +160,7 @@ def _match_link(value: str, link: str) -> bool | None:
     return link == value
 
 
-def _match_bridge_port(value: str, _packet: Packet) -> bool | None:
+def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
     if value == "+" or value.startswith(_GUEST_PORTS):
         return False
     return None
@@ -179,12 +179,12 @@ def _port_range(value: str) -> tuple[int, int]:
     return port, port
 
 
-def _match_port(value: str, packet: Packet) -> bool:
+def _match_port(value: str, packet: FirstPacket) -> bool:
     first, last = _port_range(value)
     return packet.port is not None and first <= packet.port <= last
 
 
-def _match_source_port(value: str, packet: Packet) -> bool | None:
+def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
     """The sender is a client, and so uses some ephemeral port."""
     first, last = _port_range(value)
     if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
@@ -194,7 +194,7 @@ def _match_source_port(value: str, packet: Packet) -> bool | None:
     return None
 
 
-def _match_tcp_flags(value: str, packet: Packet) -> bool | None:
+def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
     """The packet has only SYN set. Values look like "syn" or "SYN/FIN,SYN,RST,ACK"."""
     if packet.protocol != "tcp":
         return False
@@ -209,12 +209,12 @@ def _match_tcp_flags(value: str, packet: Packet) -> bool | None:
     return flags_under_mask == wanted_flags
 
 
-def _match_state(value: str, packet: Packet) -> bool:
+def _match_state(value: str, packet: FirstPacket) -> bool:
     state = value.upper()
     return state == packet.state or (state == "NEW" and packet.state == "DNAT")
 
 
-def _match_icmp_type(value: str, packet: Packet) -> bool:
+def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
     names = _ECHO_REQUEST if packet.state == "NEW" else _ECHO_REPLY
     return packet.protocol == "icmp" and value in names
 
@@ -232,7 +232,7 @@ def set_mark(mark: int | None, option: str) -> int | None:
     return (mark & ~mask) ^ value
 
 
-def _match_mark(value: str, packet: Packet) -> bool | None:
+def _match_mark(value: str, packet: FirstPacket) -> bool | None:
     wanted, mask = _value_and_mask(value)
     if wanted is None or packet.mark is None:
         return None
@@ -250,7 +250,7 @@ def _value_and_mask(text: str) -> tuple[int | None, int]:
         return None, _ALL_BITS
 
 
-_MATCHERS: dict[str, Callable[[str, Packet], bool | None]] = {
+_MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "protocol": lambda value, packet: value == packet.protocol,
     "source": lambda value, packet: _match_address(value, packet.source),
     "destination": lambda value, packet: _match_address(value, packet.destination),

@@ -17,7 +17,7 @@ from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, zookeeper_port
 from .observed_traffic import Traffic
-from .packet_matches import Packet
+from .packet_matches import FirstPacket
 from .routing import egress
 
 _AGENT_GROUPS = ("compute", "gateway")
@@ -32,7 +32,7 @@ _CLIENT_GROUPS = {
 
 
 @dataclass(slots=True)
-class Service:
+class RequiredTraffic:
     """Traffic that a host must receive or send, and its peers.
 
     packet            the packet of a typical client; without a source, from anywhere
@@ -43,7 +43,7 @@ class Service:
     """
 
     name: str
-    packet: Packet
+    packet: FirstPacket
     senders: Mapping[str, str] = field(default_factory=dict)
     senders_guessed: bool = False
     clients: Sequence[str] = ()
@@ -70,7 +70,7 @@ def networks_of(host: Host) -> Iterator[tuple[str, str]]:
 # --- tunnels
 
 
-def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Iterator[Service]:
+def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Iterator[RequiredTraffic]:
     """The tunnel packets that an agent receives and sends. peers: the hosts that it probes."""
     if host.name in endpoints:
         yield from _both_ways(_zone_tunnel(fleet, host, endpoints, peers))
@@ -79,21 +79,21 @@ def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint],
         yield from _both_ways(tunnel)
 
 
-def _both_ways(received: Service) -> tuple[Service, Service]:
-    sent = Service(received.name, received.packet.reversed(), doubt=received.doubt)
+def _both_ways(received: RequiredTraffic) -> tuple[RequiredTraffic, RequiredTraffic]:
+    sent = RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
     return received, sent
 
 
-def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Service:
+def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> RequiredTraffic:
     """To the host's address in the zone, by the zone's protocol."""
     endpoint = endpoints[host.name]
     senders = {peer: str(endpoints[peer]["address"]) for peer in peers if peer in endpoints}
     first_sender = next(iter(senders.values()), "")
     packet = tunnel_packet(host, endpoint["zone_type"], first_sender, str(endpoint["address"]), endpoint["link"] or "")
-    return Service("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
+    return RequiredTraffic("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
 
 
-def _guessed_tunnels(fleet: Fleet, host: Host) -> list[Service]:
+def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     """Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed."""
     zone_types = {str(zone["type"]).lower() for zone in tunnels.overlay_zones(fleet).values()}
     if len(zone_types) != 1:
@@ -106,7 +106,7 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[Service]:
         doubt = f"its tunnel protocol is unknown: {reason}"
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
     packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
-    return [Service("tunnel", packet, senders, senders_guessed=True, doubt=doubt) for packet in packets]
+    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, doubt=doubt) for packet in packets]
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
@@ -115,11 +115,11 @@ def _why_zones_are_incomplete(fleet: Fleet) -> str:
     return fleet.topology_reason
 
 
-def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> Packet:
+def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> FirstPacket:
     """A packet of the zone's tunnel protocol, as the host sends and expects it."""
     if zone_type == "gre":
-        return Packet("gre", None, source, destination, link)
-    return Packet("udp", agents.tunnel_udp_port(host), source, destination, link)
+        return FirstPacket("gre", None, source, destination, link)
+    return FirstPacket("udp", agents.tunnel_udp_port(host), source, destination, link)
 
 
 def _has_traffic(port: Port | None) -> bool:
@@ -129,7 +129,7 @@ def _has_traffic(port: Port | None) -> bool:
 # --- connections to the host's servers
 
 
-def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[Service]:
+def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[RequiredTraffic]:
     """The services that a host's roles listen on, with configured or default ports."""
     if host.is_in("zookeeper"):
         yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic)
@@ -138,12 +138,12 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[Serv
         yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic)
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
-        yield Service("api", Packet("tcp", api_port(host)), senders, senders_guessed=True)
+        yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True)
     if host.is_in("compute") and metadata.is_enabled(host):
-        yield Service("metadata", Packet("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
+        yield RequiredTraffic("metadata", FirstPacket("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
 
 
-def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic) -> Service:
+def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic) -> RequiredTraffic:
     """ZooKeeper or Cassandra, with the hosts that tried to connect as senders."""
     packet = _client_packet(fleet, host, _configured_addresses(fleet, name), _CLIENT_GROUPS[name])._replace(port=port)
     senders = {}
@@ -153,10 +153,10 @@ def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traff
         source = egress(fleet.by_name[client], packet.destination).source
         if source:
             senders[client] = source
-    return Service(name, packet, senders)
+    return RequiredTraffic(name, packet, senders)
 
 
-def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[Service]:
+def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
     """The connections from the other ZooKeeper servers."""
     servers = host.zookeeper_config["servers"] or ()
     if len(servers) <= 1:
@@ -165,8 +165,8 @@ def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[Service]:
     ports = ensemble_ports(host)
     addresses = [server["host"] or "" for server in servers]
     clients = addresses if all(map(is_address, addresses)) else ()
-    yield Service("zookeeper_peers", packet._replace(port=ports.peer), clients=clients)
-    yield Service("zookeeper_election", packet._replace(port=ports.election), clients=clients)
+    yield RequiredTraffic("zookeeper_peers", packet._replace(port=ports.peer), clients=clients)
+    yield RequiredTraffic("zookeeper_election", packet._replace(port=ports.election), clients=clients)
 
 
 def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
@@ -175,7 +175,7 @@ def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
     return set(map(host_of, servers))
 
 
-def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], client_groups: tuple[str, ...]) -> Packet:
+def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], client_groups: tuple[str, ...]) -> FirstPacket:
     """A client's packet, sent to the address in its configuration if that is known.
 
     Otherwise, assume any client on one of the host's networks and an unknown interface.
@@ -183,15 +183,15 @@ def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], cli
     networks = [network for network, _link in networks_of(host)]
     listening = next((assigned for assigned in host.addresses if assigned["address"] in configured_addresses), None)
     if listening is None:
-        return Packet("tcp", source=_local_client(fleet, host, client_groups, networks))
+        return FirstPacket("tcp", source=_local_client(fleet, host, client_groups, networks))
     address = listening["address"]
     networks = [network for network in networks if network.startswith(f"{address}/")]
     source = _local_client(fleet, host, client_groups, networks) or _remote_client(fleet, host, client_groups)
-    return Packet("tcp", source=source, destination=address, link=listening["link"] or "")
+    return FirstPacket("tcp", source=source, destination=address, link=listening["link"] or "")
 
 
 def _candidate_senders(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> dict[str, str]:
-    """An address of some other host of the groups in each network of this one, as Service.senders."""
+    """An address of some other host of the groups in each network of this one, as RequiredTraffic.senders."""
     addresses = (_local_client(fleet, host, groups, [network]) for network, _link in networks_of(host))
     return {address: address for address in addresses if address}
 
@@ -222,21 +222,21 @@ def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
 # --- connections from the host's agent
 
 
-def client_services(host: Host, one_per_port: bool) -> Iterator[list[Service]]:
+def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTraffic]]:
     """The agent's outgoing connections: by service and port, the first packet to each configured server.
 
     one_per_port   leave out further servers with the same port, because the firewall treats them all alike
     """
     for name, default_port in DEFAULT_CLIENT_PORTS.items():
-        by_port: dict[int, list[Service]] = {}
+        by_port: dict[int, list[RequiredTraffic]] = {}
         for server in host.servers(name):
             address, port = _split_server(server, default_port)
             if one_per_port and port in by_port:
                 continue
             source, link = egress(host, address)
             destination = address if is_address(address) else ""
-            packet = Packet("tcp", port, source, destination, link, outgoing=True)
-            by_port.setdefault(port, []).append(Service(name, packet))
+            packet = FirstPacket("tcp", port, source, destination, link, outgoing=True)
+            by_port.setdefault(port, []).append(RequiredTraffic(name, packet))
         yield from by_port.values()
 
 

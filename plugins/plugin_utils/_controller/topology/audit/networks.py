@@ -14,7 +14,7 @@ from ..explain.names import Named
 from ..explain.remedies import midonet_cli, remedy, resend, route_addition
 from ..index import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, VirtualTopology, is_neutrons_own
 from ..links import subnet_of
-from ..simulation import Fate, Reason, simulate
+from ..simulation import Disposition, DropReason, simulate
 from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem
 
@@ -220,7 +220,7 @@ def _cannot_send(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator[P
     ping = Packet(mac, mac, address, address, ICMP, ECHO_REQUEST)
     for probe in (arp, ping):
         ending = simulate(topology, port["id"], probe)[-1].endings[0]
-        if ending.fate is not Fate.DROPPED or ending.reason is not Reason.RULE or ending.rule is None:
+        if ending.disposition is not Disposition.DROPPED or ending.reason is not DropReason.RULE or ending.rule is None:
             continue
         role, _owner = topology.chain_owner(ending.rule["chain"])
         if probe is arp or role == "OS_PORT_ANTI_SPOOF":

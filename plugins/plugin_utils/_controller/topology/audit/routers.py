@@ -17,7 +17,7 @@ from ..explain.names import Named
 from ..explain.remedies import Command, add_route, associate_again, midonet_cli, remedy, routes_query, rules_query
 from ..index import FloatingAddress, NeutronPort, Port, Route, Router, Rule, VirtualTopology
 from ..links import is_uplink, subnet_of
-from ..simulation import Fate, Reason, balancer, simulate
+from ..simulation import Disposition, DropReason, balancer, simulate
 from ..simulation.nat import is_static
 from ..simulation.router import is_plugged
 from .cloud import Cloud, Kind, Problem
@@ -319,7 +319,7 @@ def _foreign_drops(topology: VirtualTopology, port: Port, packet: Packet) -> Ite
     """The rule with which a router drops a probe, unless it is a firewall's. This finds what no comparison above looks for."""
     outcome = simulate(topology, port["id"], packet)[-1]
     ending = outcome.endings[0]
-    if ending.fate is Fate.DROPPED and ending.reason is Reason.RULE and ending.rule and ending.device == port["device"]:
+    if ending.disposition is Disposition.DROPPED and ending.reason is DropReason.RULE and ending.rule and ending.device == port["device"]:
         role, _owner = topology.chain_owner(ending.rule["chain"])
         if ending.rule["chain"] in topology.chain_names and not role.startswith("OS_FW_"):
             yield drops.explain(topology, ending, outcome.steps)

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ...network.prefixes import network as ip_network
 from ..index import Rule, VirtualTopology, is_bound
 from ..links import external_network, is_uplink
-from ..simulation import Ending, Reason, Step, StepKind
+from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import names, security_groups
 from .names import Named
@@ -36,18 +36,18 @@ class Decision:
 
 # For the reasons that need nothing but the device. {device} is its name, {detail} the ending's.
 _PLAIN = {
-    Reason.TOO_MANY_DEVICES: "the packet circles at {device} until it has entered twelve devices",
-    Reason.MULTICAST_SOURCE: "{device} drops frames from a multicast address",
-    Reason.SAME_PORT: "{device} has the destination's MAC address on the sender's own port",
-    Reason.NO_OTHER_PORT: "{device} has no other bound port",
-    Reason.NOT_IPV4: "{device} routes only untagged IPv4",
-    Reason.WRONG_MAC: "the frame is not addressed to the port of {device}",
-    Reason.ARP_IGNORED: "{device} does not answer this ARP request",
-    Reason.FOR_ROUTER: "{destination} belongs to {device}, which answers only pings",
-    Reason.TTL: "the packet's TTL runs out at {device}",
-    Reason.NEXT_HOP_OFF_LINK: "{device} routes the packet to {detail}, which is outside the subnet of its port",
-    Reason.NO_ARP_ANSWER: "{device} asks for {detail} by ARP, and no active port has that address",
-    Reason.MISSING_CHAIN: "agents that have started since chain {detail} was deleted cannot load {device}",
+    DropReason.TOO_MANY_DEVICES: "the packet circles at {device} until it has entered twelve devices",
+    DropReason.MULTICAST_SOURCE: "{device} drops frames from a multicast address",
+    DropReason.SAME_PORT: "{device} has the destination's MAC address on the sender's own port",
+    DropReason.NO_OTHER_PORT: "{device} has no other bound port",
+    DropReason.NOT_IPV4: "{device} routes only untagged IPv4",
+    DropReason.WRONG_MAC: "the frame is not addressed to the port of {device}",
+    DropReason.ARP_IGNORED: "{device} does not answer this ARP request",
+    DropReason.FOR_ROUTER: "{destination} belongs to {device}, which answers only pings",
+    DropReason.TTL: "the packet's TTL runs out at {device}",
+    DropReason.NEXT_HOP_OFF_LINK: "{device} routes the packet to {detail}, which is outside the subnet of its port",
+    DropReason.NO_ARP_ANSWER: "{device} asks for {detail} by ARP, and no active port has that address",
+    DropReason.MISSING_CHAIN: "agents that have started since chain {detail} was deleted cannot load {device}",
 }
 
 
@@ -55,7 +55,7 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
     """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py."""
     reason = ending.reason
     device = names.device(topology, ending.device)
-    if reason is Reason.PORT_DOWN:
+    if reason is DropReason.PORT_DOWN:
         return disabled_port(topology, str(ending.port))
     if leads_nowhere(topology, ending):
         port = names.port(topology, str(ending.port))
@@ -63,13 +63,13 @@ def explain(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) ->
         return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
     if ending.rule is not None:
         return _rule(topology, ending, ending.rule)
-    if reason in (Reason.BRIDGE_DOWN, Reason.ROUTER_DOWN):
+    if reason in (DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN):
         return disabled_device(topology, ending.device)
-    if reason is Reason.NO_POOL_MEMBER:
+    if reason is DropReason.NO_POOL_MEMBER:
         return empty_pool(ending.detail, f"{ending.packet.destination}:{ending.packet.destination_port}")
-    if reason is Reason.DHCP_BESIDE_IPV6:
+    if reason is DropReason.DHCP_BESIDE_IPV6:
         return dhcp_beside_ipv6(topology, ending.device)
-    if reason is Reason.FOR_ROUTER and device.kind == "load balancer":
+    if reason is DropReason.FOR_ROUTER and device.kind == "load balancer":
         return Decision(device, f"{ending.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
     if reason in _PLAIN:
         return Decision(device, _PLAIN[reason].format(device=device, detail=ending.detail, destination=ending.packet.destination))
@@ -81,7 +81,7 @@ def leads_nowhere(topology: VirtualTopology, ending: Ending) -> bool:
     port = topology.ports.get(ending.port or "")
     if port is None or is_bound(port) or port["peer"]:
         return False
-    return ending.reason is Reason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule["chain"] == port["out_filter"])
+    return ending.reason is DropReason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule["chain"] == port["out_filter"])
 
 
 def _route(topology: VirtualTopology, ending: Ending, steps: Sequence[Step]) -> Decision:

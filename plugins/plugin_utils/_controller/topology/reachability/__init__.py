@@ -22,7 +22,7 @@ from __future__ import annotations
 from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ...network.service import PING, Service
 from .decision import Decider, Decision
-from .journey import Answer, Journey, Verdict, ask
+from .journey import Answer, Reachability, RoundTrip, ask
 from .narration import Line, Narration, narrate
 from .question import Question, vm
 from .way import further_params, way_params
@@ -35,12 +35,12 @@ __all__ = [
     "Decider",
     "Decision",
     "Endpoint",
-    "Journey",
     "Line",
     "Narration",
     "Question",
+    "Reachability",
+    "RoundTrip",
     "Service",
-    "Verdict",
     "address",
     "ask",
     "further_params",

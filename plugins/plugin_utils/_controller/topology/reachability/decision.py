@@ -18,20 +18,20 @@ from ..explain.drops import Decision
 from ..explain.remedies import Command, add_route, remedy
 from ..index import GroupRule, VirtualTopology
 from ..links import device_of, external_network, floating_ips, is_uplink, neighbours, subnet_of
-from ..simulation import Ending, Outcome, Reason, Step, StepKind
+from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 
 __all__ = ["Decider", "Decision"]
 
 # These are often the effect of a missing route, NAT rule or table entry.
 _INDIRECT = (
-    Reason.NO_ROUTE,
-    Reason.TOO_MANY_DEVICES,
-    Reason.TTL,
-    Reason.NO_ARP_ANSWER,
-    Reason.FOR_ROUTER,
-    Reason.SAME_PORT,
-    Reason.WRONG_MAC,
-    Reason.NO_OTHER_PORT,
+    DropReason.NO_ROUTE,
+    DropReason.TOO_MANY_DEVICES,
+    DropReason.TTL,
+    DropReason.NO_ARP_ANSWER,
+    DropReason.FOR_ROUTER,
+    DropReason.SAME_PORT,
+    DropReason.WRONG_MAC,
+    DropReason.NO_OTHER_PORT,
 )
 _FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN)
 
@@ -46,27 +46,27 @@ class Decider:
     def _problems(self) -> list[Problem]:
         return audit.problems(self._topology)
 
-    def dropped(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+    def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
         """Why a packet was dropped. outcomes: the journey so far, ending with that packet's. goal: where it was meant to arrive."""
         topology = self._topology
         plain = drops.explain(topology, ending, outcomes[-1].steps)
-        if ending.reason is Reason.MISSING_CHAIN:
+        if ending.reason is DropReason.MISSING_CHAIN:
             subject, fix = lost_chain(topology, ending.detail, ending.device)
             return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
         if drops.leads_nowhere(topology, ending):
-            return self.on_the_way(outcomes) or plain
+            return self.find_problem_on_path(outcomes) or plain
         if ending.rule is not None and drops.is_default_deny(topology, ending.rule):
-            return self._denied(ending, outcomes, goal) or plain
+            return self._explain_default_deny(ending, outcomes, goal) or plain
         if ending.reason in _INDIRECT or (ending.rule is not None and drops.guards_snat(topology, ending.rule)):
-            return self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal) or plain
+            return self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal) or plain
         return plain
 
-    def astray(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
+    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
         """Why a packet arrives elsewhere than at its goal, or with other addresses than expected."""
-        explained = self.on_the_way(outcomes) or self._no_floating_ip(outcomes, goal)
+        explained = self.find_problem_on_path(outcomes) or self._no_floating_ip(outcomes, goal)
         return explained or self._detached(outcomes[-1], goal, what_happens) or what_happens
 
-    def on_the_way(self, outcomes: Sequence[Outcome]) -> Decision | None:
+    def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
         """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""
         steps = [step for outcome in outcomes for step in outcome.steps]
         places = {"", *(step.device for step in steps), *(step.port for step in steps)}
@@ -75,16 +75,16 @@ class Decider:
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
         return _as_decision(met[0]) if met else None
 
-    def wrong_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
+    def explain_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
         """The fault by which a VM is given this next hop."""
         faults = (problem for problem in self._problems if problem.kind in _FAULTS and port_id in problem.vms)
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
-    def _denied(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def _explain_default_deny(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
         """The fault by which a packet falls through to the last drop of a port's filter."""
         is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
         if not is_at_end:
-            return self.on_the_way(outcomes)
+            return self.find_problem_on_path(outcomes)
         is_reply = len(outcomes) > 1  # which needs no rule of a security group
         lost = lost_reply_rule(self._topology, str(ending.port), str(ending.rule["chain"])) if is_reply and ending.rule else None
         return _as_decision(lost) if lost else self._unenforced_rule(ending)

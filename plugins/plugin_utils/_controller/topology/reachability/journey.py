@@ -18,7 +18,7 @@ from ..explain.names import Named
 from ..explain.remedies import remedy
 from ..index import NotSimulated, Port, VirtualTopology, is_bound, may_use
 from ..links import device_of, is_uplink, nearest_uplinks, subnet_of
-from ..simulation import Ending, Fate, Outcome, Reason, State, StepKind, World, dhcp, simulate
+from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .decision import Decider, Decision
 from .next_hop import next_hop
@@ -28,7 +28,7 @@ _CLIENT_PORT = 49152
 _OUTSIDE_MAC = "02:00:00:00:00:01"
 
 
-class Verdict(Enum):
+class Reachability(Enum):
     REACHES = "reaches"  # the request arrives, and the reply comes back
     BLOCKED = "blocked"
     DEPENDS = "depends"  # some journeys reach and some do not; only of an Answer
@@ -36,7 +36,7 @@ class Verdict(Enum):
 
 
 @dataclass(frozen=True)
-class Journey:
+class RoundTrip:
     """One possible course of a request and its reply.
 
     request    the ARP request instead, if the journey ends there; None if nothing could be sent
@@ -46,7 +46,7 @@ class Journey:
     unread     the API path without which it is unknown
     """
 
-    verdict: Verdict
+    verdict: Reachability
     request: Outcome | None = None
     reply: Outcome | None = None
     arrival: Ending | None = None
@@ -59,33 +59,33 @@ class Journey:
 class Answer:
     """journey: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
 
-    verdict: Verdict
+    verdict: Reachability
     summary: str
-    journey: Journey
-    journeys: tuple[Journey, ...]
+    journey: RoundTrip
+    journeys: tuple[RoundTrip, ...]
 
 
 def ask(topology: VirtualTopology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
-    exchange = _Exchange(topology, question, world or World(), decider or Decider(topology))
+    conversation = _Conversation(topology, question, world or World(), decider or Decider(topology))
     try:
-        journeys = tuple(exchange.journeys())
+        journeys = tuple(conversation.journeys())
     except NotSimulated as error:
         journeys = (replace(_unknown(str(error)), unread=error.unread),)
     except MalformedAddress as error:
         journeys = (_unknown(f"{str(error)[:60]!r} is not an address"),)
-    order = (Verdict.BLOCKED, Verdict.UNKNOWN, Verdict.REACHES)
+    order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
     shown = min(journeys, key=lambda journey: order.index(journey.verdict))
-    is_mixed = shown.verdict is Verdict.BLOCKED and any(journey.verdict is not Verdict.BLOCKED for journey in journeys)
-    verdict = Verdict.DEPENDS if is_mixed else shown.verdict
+    is_mixed = shown.verdict is Reachability.BLOCKED and any(journey.verdict is not Reachability.BLOCKED for journey in journeys)
+    verdict = Reachability.DEPENDS if is_mixed else shown.verdict
     return Answer(verdict, _summary(question, verdict, shown), shown, journeys)
 
 
-def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> Journey:
-    return Journey(Verdict.UNKNOWN, request, reply, decision=Decision(Named("simulation", "", ""), why))
+def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
+    return RoundTrip(Reachability.UNKNOWN, request, reply, decision=Decision(Named("simulation", "", ""), why))
 
 
-def _summary(question: Question, verdict: Verdict, shown: Journey) -> str:
+def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str:
     source, destination, service = question
     goal = destination.label
     if destination.kind not in ("dhcp", "metadata"):
@@ -93,33 +93,33 @@ def _summary(question: Question, verdict: Verdict, shown: Journey) -> str:
         goal += f" on {protocol}/{service.port}" if service.port else f" with {protocol}"
     if shown.decision is None:
         return f"the virtual topology lets {source.label} reach {goal}"
-    if verdict is Verdict.UNKNOWN:
+    if verdict is Reachability.UNKNOWN:
         return f"whether {source.label} can reach {goal} was not simulated: {shown.decision.text}"
     leg = "the reply is lost, because " if shown.reply else ""
-    if verdict is Verdict.DEPENDS:
+    if verdict is Reachability.DEPENDS:
         return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.decision.text}"
     return f"{source.label} cannot reach {goal}: {leg}{shown.decision.text}"
 
 
 @dataclass(frozen=True)
-class _Exchange:
+class _Conversation:
     topology: VirtualTopology
     question: Question
     world: World
     decider: Decider
 
-    def journeys(self) -> Iterator[Journey]:
+    def journeys(self) -> Iterator[RoundTrip]:
         source, destination, _service = self.question
         if source.kind == "outside":
-            yield from self._from_outside()
+            yield from self._send_from_outside()
         elif source.kind != "vm":
             raise NotSimulated("the source must be a VM or the outside")
         elif source.mac and destination.kind == "dhcp":
-            yield from self._to_dhcp(source.mac)
+            yield from self._send_dhcp_discover(source.mac)
         elif source.mac is None or source.address is None:
             raise NotSimulated(f"the API does not tell the MAC and IPv4 address of {source.label}")
         else:
-            yield from self._from_vm(source.mac, source.address)
+            yield from self._send_from_vm(source.mac, source.address)
 
     def _packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
         destination = destination_address(self.topology, self.question)
@@ -136,7 +136,7 @@ class _Exchange:
 
     # Sending
 
-    def _from_outside(self) -> Iterator[Journey]:
+    def _send_from_outside(self) -> Iterator[RoundTrip]:
         source, destination, _service = self.question
         uplinks = nearest_uplinks(self.topology, device_of(self.topology, destination))
         if not uplinks:
@@ -145,13 +145,13 @@ class _Exchange:
         if not active:
             router = names.device(self.topology, str(uplinks[0]["device"]))
             decision = Decision(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
-            yield Journey(Verdict.BLOCKED, decision=decision)
+            yield RoundTrip(Reachability.BLOCKED, decision=decision)
         for uplink in active:
             packet = self._packet(_OUTSIDE_MAC, str(uplink["mac"]), str(source.address))
             entry = (f"it enters by {names.port(self.topology, uplink['id'])}",) if len(active) > 1 else ()
-            yield from self._request(uplink["id"], packet, entry)
+            yield from self._send_request(uplink["id"], packet, entry)
 
-    def _from_vm(self, mac: str, address: str) -> Iterator[Journey]:
+    def _send_from_vm(self, mac: str, address: str) -> Iterator[RoundTrip]:
         source = self.question.source
         packet = self._packet(mac, BROADCAST_MAC, address)
         neighbour = next_hop(self.topology, source, packet.destination)
@@ -162,23 +162,23 @@ class _Exchange:
             if subnet:
                 fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet["id"])
                 fix += after_subnet_update(self.topology, network.id)
-            yield Journey(Verdict.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
+            yield RoundTrip(Reachability.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
-            neighbour_mac = self._resolved(arp, neighbour)
+            neighbour_mac = self._learned_mac(arp, neighbour)
             if neighbour_mac is None:
-                yield self._unresolved(arp, neighbour)
+                yield self._conclude_unanswered_arp(arp, neighbour)
             else:
-                yield from self._request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions)
+                yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions)
 
-    def _resolved(self, arp: Outcome, neighbour: str) -> str | None:
+    def _learned_mac(self, arp: Outcome, neighbour: str) -> str | None:
         """The MAC address that the sender learns: from MidoNet, or from the VM that has the address."""
-        if arp.fate is Fate.ANSWERED:
+        if arp.disposition is Disposition.ANSWERED:
             return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC
         goal = self.question.destination
         for ending in arp.endings:
             port = self.topology.neutron_ports.get(ending.port or "")
-            if ending.fate is Fate.DROPPED:
+            if ending.disposition is Disposition.DROPPED:
                 continue
             if ending.port == goal.port and neighbour == goal.address:
                 return goal.mac
@@ -186,37 +186,37 @@ class _Exchange:
                 return port["mac"]
         return None
 
-    def _unresolved(self, arp: Outcome, neighbour: str) -> Journey:
+    def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
         goal = self.question.destination
-        was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.endings[0].reason is Reason.NO_OTHER_PORT
+        was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.endings[0].reason is DropReason.NO_OTHER_PORT
         is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.endings])
         if not was_flooded or is_for_goal:
-            return self._failed(arp, None, arp.conditions)
+            return self._conclude_failure(arp, None, arp.conditions)
         if any(ending.port and ending.port not in self.topology.neutron_ports for ending in arp.endings):
             return _unknown(f"the API does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
-        return Journey(Verdict.BLOCKED, arp, decision=self.decider.on_the_way([arp]) or nobody, conditions=arp.conditions)
+        return RoundTrip(Reachability.BLOCKED, arp, decision=self.decider.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)
 
-    def _to_dhcp(self, mac: str) -> Iterator[Journey]:
+    def _send_dhcp_discover(self, mac: str) -> Iterator[RoundTrip]:
         source = self.question.source
         discover = Packet(mac, BROADCAST_MAC, "0.0.0.0", BROADCAST_ADDRESS, UDP, dhcp.CLIENT_PORT, dhcp.SERVER_PORT, dhcp="discover")
         for request in self._simulate(source.port, discover):
             was_flooded = any(step.kind is StepKind.FLOOD for step in request.steps)
-            if request.fate is Fate.ANSWERED:
-                yield self._offered(request)
+            if request.disposition is Disposition.ANSWERED:
+                yield self._check_offer(request)
             elif was_flooded:
                 network = names.device(self.topology, request.steps[0].device)
                 unanswered = Decision(network, f"{network} has no enabled DHCP entry for {mac}")
-                yield Journey(Verdict.BLOCKED, request, decision=self.decider.on_the_way([request]) or unanswered)
+                yield RoundTrip(Reachability.BLOCKED, request, decision=self.decider.find_problem_on_path([request]) or unanswered)
             else:
-                yield self._failed(request, None, request.conditions)
+                yield self._conclude_failure(request, None, request.conditions)
 
-    def _offered(self, request: Outcome) -> Journey:
+    def _check_offer(self, request: Outcome) -> RoundTrip:
         source = self.question.source
         offer = request.answer
-        if offer is None or offer.fate is not Fate.DELIVERED:
-            return self._failed(request, offer, request.conditions)
+        if offer is None or offer.disposition is not Disposition.DELIVERED:
+            return self._conclude_failure(request, offer, request.conditions)
         settings = offer.endings[0].packet.dhcp_answer
         neutron_port = self.topology.neutron_ports.get(str(source.port))
         own_addresses = (neutron_port["addresses"] or ()) if neutron_port else [source.address]
@@ -224,25 +224,25 @@ class _Exchange:
             port = names.port(self.topology, str(source.port))
             fix = restore_leases(self.topology, [port.id])
             decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
-            return Journey(Verdict.BLOCKED, request, decision=decision)
-        return Journey(Verdict.REACHES, request, offer, conditions=request.conditions)
+            return RoundTrip(Reachability.BLOCKED, request, decision=decision)
+        return RoundTrip(Reachability.REACHES, request, offer, conditions=request.conditions)
 
     # Arriving and replying
 
-    def _request(self, port_id: str, packet: Packet, before: Sequence[str]) -> Iterator[Journey]:
+    def _send_request(self, port_id: str, packet: Packet, before: Sequence[str]) -> Iterator[RoundTrip]:
         for request in self._simulate(port_id, packet):
             conditions = _joined(before, request.conditions)
             if conditions is None:
                 continue
             arrival = self._arrival(request, self.question.destination)
-            if request.fate is Fate.ANSWERED and request.answer is None:  # the agent's own metadata proxy
-                yield Journey(Verdict.REACHES, request, conditions=conditions)
-            elif request.fate is Fate.ANSWERED and request.answer and self.question.destination.kind != "vm":
-                yield self._returned(request, request.answer, None, conditions)
+            if request.disposition is Disposition.ANSWERED and request.answer is None:  # the agent's own metadata proxy
+                yield RoundTrip(Reachability.REACHES, request, conditions=conditions)
+            elif request.disposition is Disposition.ANSWERED and request.answer and self.question.destination.kind != "vm":
+                yield self._check_reply(request, request.answer, None, conditions)
             elif arrival is None:
-                yield self._failed(request, None, conditions)
+                yield self._conclude_failure(request, None, conditions)
             else:
-                yield from self._reply(request, arrival, conditions)
+                yield from self._send_reply(request, arrival, conditions)
 
     def _arrival(self, outcome: Outcome, goal: Endpoint) -> Ending | None:
         """The delivery at which a packet reaches an end."""
@@ -271,16 +271,16 @@ class _Exchange:
             return False
         return packet.destination_mac not in (neutron_port["mac"], UNKNOWN_MAC, BROADCAST_MAC)
 
-    def _reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[Journey]:
+    def _send_reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
         decision = self._why_silent(port, arrival.packet)
         if decision:
-            yield Journey(Verdict.BLOCKED, request, None, arrival, decision, tuple(before))
+            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, decision, tuple(before))
             return
         for reply in self._simulate(port["id"], self._reply_packet(port, arrival.packet), request.state):
             conditions = _joined(before, reply.conditions)
             if conditions is not None:
-                yield self._returned(request, reply, arrival, conditions)
+                yield self._check_reply(request, reply, arrival, conditions)
 
     def _why_silent(self, port: Port, request: Packet) -> Decision | None:
         """Why the receiver cannot send its reply."""
@@ -291,7 +291,7 @@ class _Exchange:
         neighbour = None if port["kind"] == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
-        return self.decider.wrong_next_hop(port["id"], str(neighbour))
+        return self.decider.explain_next_hop(port["id"], str(neighbour))
 
     def _next_hop_back(self, port: Port, request: Packet) -> str | None:
         return next_hop(self.topology, Endpoint("vm", "", request.destination, port["id"]), request.source)
@@ -309,17 +309,18 @@ class _Exchange:
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
-    def _returned(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> Journey:
+    def _check_reply(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The sender accepts a reply only from the address and port that it sent to."""
         source = self.question.source
         back = self._arrival(reply, source)
         if back is None:
-            return replace(self._failed(request, reply, conditions), arrival=arrival)
+            return replace(self._conclude_failure(request, reply, conditions), arrival=arrival)
         if back.packet.flow == request.steps[0].packet.flow.reversed():
-            return Journey(Verdict.REACHES, request, reply, arrival, None, conditions)
+            return RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions)
         subject = names.device(self.topology, back.device)
         mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
-        return Journey(Verdict.BLOCKED, request, reply, arrival, self.decider.astray([request, reply], source, mismatch), conditions)
+        decision = self.decider.explain_misdelivery([request, reply], source, mismatch)
+        return RoundTrip(Reachability.BLOCKED, request, reply, arrival, decision, conditions)
 
     def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
         """Whether the goal's network floods a packet, which leaves out the goal's port because that is not bound."""
@@ -328,27 +329,27 @@ class _Exchange:
             return False
         return any(step.kind is StepKind.FLOOD and step.device == port["device"] for step in outcome.steps)
 
-    def _failed(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> Journey:
+    def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The journey whose last packet did not reach its end."""
         outcomes = [request, reply] if reply else [request]
         goal = self.question.source if reply else self.question.destination
         endings = outcomes[-1].endings
         ending = next((ending for ending in endings if goal.port and ending.port == goal.port), endings[0])
         if self._misses_unbound(outcomes[-1], goal):
-            ending = Ending(Fate.DROPPED, ending.packet, ending.device, goal.port, Reason.PORT_UNPLUGGED)
-        if ending.fate is Fate.NOT_SIMULATED:
+            ending = Ending(Disposition.DROPPED, ending.packet, ending.device, goal.port, DropReason.PORT_UNPLUGGED)
+        if ending.disposition is Disposition.NOT_SIMULATED:
             return replace(_unknown(ending.detail, request, reply), conditions=conditions, unread=ending.unread)
-        if ending.fate is Fate.DROPPED:
-            decision = self.decider.dropped(ending, outcomes, goal)
+        if ending.disposition is Disposition.DROPPED:
+            decision = self.decider.explain_drop(ending, outcomes, goal)
         elif ending.port and ending.port == goal.port:
             port = names.port(self.topology, ending.port)
             ignored = Decision(port, f"the frame reaches {port} addressed to {ending.packet.destination_mac}, which is not its MAC address")
-            decision = self.decider.on_the_way(outcomes) or ignored
+            decision = self.decider.find_problem_on_path(outcomes) or ignored
         else:
             place = names.port(self.topology, ending.port) if ending.port else names.device(self.topology, ending.device)
             elsewhere = Decision(place, f"the packet ({names.headers(ending.packet)}) goes to {place} instead")
-            decision = self.decider.astray(outcomes, goal, elsewhere)
-        return Journey(Verdict.BLOCKED, request, reply, None, decision, conditions)
+            decision = self.decider.explain_misdelivery(outcomes, goal, elsewhere)
+        return RoundTrip(Reachability.BLOCKED, request, reply, None, decision, conditions)
 
 
 def _joined(before: Sequence[str], more: Sequence[str]) -> tuple[str, ...] | None:

@@ -11,10 +11,10 @@ from ...network.packet import DhcpAnswer
 from ..explain import names
 from ..explain.names import Named
 from ..index import Rule, VirtualTopology
-from ..simulation import Ending, Fate, Outcome, Step, StepKind
+from ..simulation import Disposition, Ending, Outcome, Step, StepKind
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
-from .journey import Journey
+from .journey import RoundTrip
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,7 @@ class Narration:
     reply: list[Line]
 
 
-def narrate(topology: VirtualTopology, journey: Journey) -> Narration:
+def narrate(topology: VirtualTopology, journey: RoundTrip) -> Narration:
     """If the journey is blocked or unknown, its last line stops and gives the decision."""
     request = _lines(topology, journey.request, journey.arrival)
     reply = _lines(topology, journey.reply, None)
@@ -112,11 +112,11 @@ def _ending_lines(topology: VirtualTopology, ending: Ending) -> Iterator[Line]:
     device = names.device(topology, ending.device)
     if ending.packet.dhcp_answer:
         yield Line(device, _offer(ending.packet.dhcp_answer))
-    if ending.fate is Fate.DELIVERED:
+    if ending.disposition is Disposition.DELIVERED:
         port = names.port(topology, str(ending.port))
         host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id]['host_id'])}"
         yield Line(device, f"is delivered to {port}{host}", names.headers(ending.packet))
-    elif ending.fate is Fate.ANSWERED:
+    elif ending.disposition is Disposition.ANSWERED:
         yield Line(device, "the agent hands it to its metadata proxy" if ending.detail else "MidoNet answers it itself")
 
 

@@ -5,8 +5,8 @@
     outcomes = simulate(VirtualTopology(facts["topology"]), port_id, packet)
 
 A pure function: it needs no traffic and no host. Where the result is not determined, there are several outcomes, each with its conditions.
-What is not modelled, or was not read, ends as Fate.NOT_SIMULATED. docs/simulation.md describes the behaviour; the tests hold it to a real
-agent. For questions in the operator's terms ("can web reach db?"), see the package reachability.
+What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/simulation.md describes the behaviour; the tests compare it
+with a real agent. For questions in the operator's terms ("can web reach db?"), see the package reachability.
 
 simulator   all outcomes of a packet, and of the answers that MidoNet makes itself
 ports       into and out of a port; bridge, router and dhcp: the devices
@@ -16,15 +16,15 @@ walk        the state of one packet on its way; outcome: what is returned
 
 from __future__ import annotations
 
-from .outcome import Ending, Fate, Outcome, Reason, State, Step, StepKind
+from .outcome import Disposition, DropReason, Ending, Outcome, State, Step, StepKind
 from .simulator import simulate
 from .walk import World
 
 __all__ = [
+    "Disposition",
+    "DropReason",
     "Ending",
-    "Fate",
     "Outcome",
-    "Reason",
     "State",
     "Step",
     "StepKind",

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ...network.packet import TCP
 from ..index import BalancerPart, VirtualTopology
 from . import nat
-from .outcome import Reason, StepKind
+from .outcome import DropReason, StepKind
 from .walk import Walk
 
 
@@ -23,9 +23,9 @@ def balance(walk: Walk, balancer: str | None) -> bool:
     pool = str(vips[0]["pool"])
     members = members_up(walk.topology, pool)
     if not members:
-        walk.drop(Reason.NO_POOL_MEMBER, detail=pool)
+        walk.drop(DropReason.NO_POOL_MEMBER, detail=pool)
     member = walk.choose(members, lambda member: f"the load balancer picks {member['address']}")
-    nat.dynamic_dnat(walk, balancer, str(member["address"]), member["port"] or 0)
+    nat.apply_dynamic_dnat(walk, balancer, str(member["address"]), member["port"] or 0)
     walk.note(StepKind.BALANCE)
     return True
 

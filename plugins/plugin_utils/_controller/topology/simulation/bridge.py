@@ -6,22 +6,22 @@ from __future__ import annotations
 
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, is_multicast_mac
 from ..index import Bridge, NotSimulated, Port, is_bound
-from .chains import dropping_rule
-from .outcome import Reason, StepKind
+from .chains import run_filters
+from .outcome import DropReason, StepKind
 from .walk import Walk
 
 
 def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
     """The ports by which the packet leaves. Raises Stop if it is dropped or answered."""
     if is_multicast_mac(walk.packet.source_mac):
-        walk.drop(Reason.MULTICAST_SOURCE)
+        walk.drop(DropReason.MULTICAST_SOURCE)
     if bridge["admin_up"] is False:
-        walk.drop(Reason.BRIDGE_DOWN)
+        walk.drop(DropReason.BRIDGE_DOWN)
     walk.remember(macs={**walk.state.macs, (bridge["id"], walk.packet.source_mac): in_port["id"]})
     _filter(walk, bridge["in_filter"])
     walk.out_port = _port_for_destination(walk, in_port)
     if walk.out_port == in_port:
-        walk.drop(Reason.SAME_PORT)
+        walk.drop(DropReason.SAME_PORT)
     _filter(walk, bridge["out_filter"])
     return [walk.out_port] if walk.out_port else _flood(walk, in_port)
 
@@ -36,9 +36,9 @@ def known_mac(walk: Walk, bridge: str, address: str) -> str | None:
 
 def _filter(walk: Walk, chain: str | None) -> None:
     """Tagged frames skip a bridge's chains. A bridge has no address to reject from, so it only drops."""
-    rule = dropping_rule(walk, [chain]) if walk.packet.vlan is None else None
+    rule = run_filters(walk, [chain]) if walk.packet.vlan is None else None
     if rule is not None:
-        walk.drop(Reason.RULE, rule)
+        walk.drop(DropReason.RULE, rule)
 
 
 def _router_port(walk: Walk, bridge: str, field: str, value: str) -> Port | None:
@@ -49,7 +49,7 @@ def _port_for_destination(walk: Walk, in_port: Port) -> Port | None:
     """None: flood."""
     packet = walk.packet
     if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
-        return _port_for_arp(walk, in_port)
+        return _handle_arp(walk, in_port)
     if is_multicast_mac(packet.destination_mac):
         return None
     router_port = _router_port(walk, walk.device, "mac", packet.destination_mac)
@@ -73,7 +73,7 @@ def _listed_port(walk: Walk, mac: str) -> str | None:
         raise
 
 
-def _port_for_arp(walk: Walk, in_port: Port) -> Port | None:
+def _handle_arp(walk: Walk, in_port: Port) -> Port | None:
     packet = walk.packet
     if packet.protocol == ARP_REQUEST:
         mac = known_mac(walk, walk.device, packet.destination)
@@ -95,7 +95,7 @@ def _flood(walk: Walk, in_port: Port) -> list[Port]:
         raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")
     others = [port for port in ports if is_bound(port) and port != in_port]
     if not others:
-        walk.drop(Reason.NO_OTHER_PORT)
+        walk.drop(DropReason.NO_OTHER_PORT)
     walk.note(StepKind.FLOOD)
     return others
 

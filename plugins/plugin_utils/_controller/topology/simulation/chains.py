@@ -17,7 +17,7 @@ _PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")
 _DEEPEST_JUMP = 100  # far beyond any real topology, and well within Python's stack
 
 
-def dropping_rule(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
+def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
     """Run the filters of one place. Returns the rule that drops or rejects the packet; None if each filter accepts it."""
     for chain in filter(None, chains):
         deciding = _run(walk, chain, entered=set(), depth=0)

@@ -9,7 +9,7 @@ from dataclasses import replace
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
 from ...network.prefixes import network
 from ..index import Lease, Port, Subnet, is_bound
-from .outcome import Fate, Reason
+from .outcome import Disposition, DropReason
 from .walk import Stop, Walk
 
 CLIENT_PORT = 68
@@ -29,7 +29,7 @@ def answer_metadata(walk: Walk, port: Port) -> None:
     if serves_metadata is None:
         serves_metadata = walk.either(*METADATA_SETTINGS)
     if serves_metadata:
-        raise Stop(walk.ending(Fate.ANSWERED, detail="metadata"))
+        raise Stop(walk.ending(Disposition.ANSWERED, detail="metadata"))
 
 
 def answer_dhcp(walk: Walk, port: Port) -> None:
@@ -42,7 +42,7 @@ def answer_dhcp(walk: Walk, port: Port) -> None:
     walk.load(walk.device)
     # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
     if walk.topology.ipv6_subnets(walk.device):
-        walk.drop(Reason.DHCP_BESIDE_IPV6)
+        walk.drop(DropReason.DHCP_BESIDE_IPV6)
     for subnet in walk.topology.subnets(walk.device):
         lease = walk.topology.leases(subnet).get(request.source_mac)
         if lease is None or not lease["address"]:

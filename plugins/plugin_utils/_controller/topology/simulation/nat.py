@@ -28,16 +28,16 @@ def apply(walk: Walk, rule: Rule) -> bool:
     if not rule["targets"]:
         raise NotSimulated(f"NAT rule {rule['id']} has no target")
     if is_static(rule):
-        rewrite = _static_dnat if rule["type"] == "dnat" else _static_snat
+        rewrite = _apply_static_dnat if rule["type"] == "dnat" else _apply_static_snat
         rewrite(walk, rule, _first_address(rule["targets"][0]))
         return True
     if not _supports_dynamic_nat(walk.packet):
         return False
     address, ports = _choose_target(walk, rule)
     if rule["type"] == "dnat":
-        dynamic_dnat(walk, walk.device, address, walk.choose(ports, "DNAT picks port {}".format))
+        apply_dynamic_dnat(walk, walk.device, address, walk.choose(ports, "DNAT picks port {}".format))
     else:
-        _dynamic_snat(walk, address, ports)
+        _apply_dynamic_snat(walk, address, ports)
     return True
 
 
@@ -59,7 +59,7 @@ def _supports_dynamic_nat(packet: Packet) -> bool:
     return packet.is_trackable
 
 
-def _static_dnat(walk: Walk, rule: Rule, address: str) -> None:
+def _apply_static_dnat(walk: Walk, rule: Rule, address: str) -> None:
     """A rule that matches on the quoted packet rewrites only that."""
     if not rule["quoted_source"] and not rule["quoted_destination"]:
         walk.rewrite(destination=address)
@@ -70,7 +70,7 @@ def _static_dnat(walk: Walk, rule: Rule, address: str) -> None:
         _rewrite_quoted(walk, "source", rule["destination"], address)
 
 
-def _static_snat(walk: Walk, rule: Rule, address: str) -> None:
+def _apply_static_snat(walk: Walk, rule: Rule, address: str) -> None:
     walk.rewrite(source=address)
     _rewrite_quoted(walk, "destination", rule["source"], address)
 
@@ -88,7 +88,7 @@ def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
     return replace(packet, destination=end.address, destination_port=packet.destination_port if packet.is_icmp else end.port)
 
 
-def dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
+def apply_dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
     """device: the owner of the binding, which is a load balancer or the current device."""
     original = Binding(walk.packet.destination, walk.packet.destination_port)
     walk.packet = _with_end(walk.packet, "destination", Binding(address, port))
@@ -96,7 +96,7 @@ def dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
     _bind(walk, NatKey("rev_dnat", device, walk.packet.flow.reversed()), original)
 
 
-def _dynamic_snat(walk: Walk, address: str, ports: range) -> None:
+def _apply_dynamic_snat(walk: Walk, address: str, ports: range) -> None:
     original = Binding(walk.packet.source, walk.packet.source_port)
     walk.packet = _with_end(walk.packet, "source", Binding(address, walk.world.snat_port or ports[0]))
     if walk.world.snat_port is None and not walk.packet.is_icmp:

@@ -39,14 +39,14 @@ class Step:
     route: Route | None = None
 
 
-class Fate(Enum):
+class Disposition(Enum):
     DELIVERED = "delivered"  # to the host of a bound port
     ANSWERED = "answered"  # by MidoNet itself
     DROPPED = "dropped"
     NOT_SIMULATED = "not simulated"
 
 
-class Reason(Enum):
+class DropReason(Enum):
     """Why a packet is dropped."""
 
     RULE = "rule"
@@ -83,11 +83,11 @@ class Ending:
     unread  the API path without which it could not be simulated
     """
 
-    fate: Fate
+    disposition: Disposition
     packet: Packet
     device: str
     port: str | None = None
-    reason: Reason | None = None
+    reason: DropReason | None = None
     rule: Rule | None = None
     detail: str = ""
     unread: str = ""
@@ -139,10 +139,11 @@ class Outcome:
 
     @property
     def deliveries(self) -> list[Ending]:
-        return [ending for ending in self.endings if ending.fate is Fate.DELIVERED]
+        return [ending for ending in self.endings if ending.disposition is Disposition.DELIVERED]
 
     @property
-    def fate(self) -> Fate:
+    def disposition(self) -> Disposition:
         """Of a flooded packet: delivered if any copy is, and dropped only if all are."""
-        fates = {ending.fate for ending in self.endings}
-        return next(fate for fate in (Fate.DELIVERED, Fate.ANSWERED, Fate.NOT_SIMULATED, Fate.DROPPED) if fate in fates)
+        found = {ending.disposition for ending in self.endings}
+        precedence = (Disposition.DELIVERED, Disposition.ANSWERED, Disposition.NOT_SIMULATED, Disposition.DROPPED)
+        return next(disposition for disposition in precedence if disposition in found)

@@ -12,23 +12,23 @@ from ...network.packet import IPV6, PROHIBITED
 from ...network.prefixes import MalformedAddress
 from ..index import NotSimulated, Port, is_bound
 from . import bridge, router
-from .chains import dropping_rule
-from .outcome import Ending, Fate, Reason, StepKind
+from .chains import run_filters
+from .outcome import Disposition, DropReason, Ending, StepKind
 from .walk import Stop, Walk
 
 _MOST_DEVICES = 12
 
 
-def endings_of(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
+def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
     """Run a part of the walk, and turn whatever stops it into an ending."""
     try:
         return go()
     except Stop as stop:
         return [stop.ending]
     except NotSimulated as error:
-        return [replace(walk.ending(Fate.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
+        return [replace(walk.ending(Disposition.NOT_SIMULATED, detail=str(error)), unread=error.unread)]
     except MalformedAddress as error:
-        return [walk.ending(Fate.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
+        return [walk.ending(Disposition.NOT_SIMULATED, detail=f"a listing has {str(error)[:60]!r} in place of an address")]
 
 
 def enter(walk: Walk, port: Port) -> list[Ending]:
@@ -39,7 +39,7 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     walk.out_port = None
     walk.destination_rewritten = False
     if port["kind"] == "router" and walk.packet.ether_type == IPV6:
-        walk.drop(Reason.NOT_IPV4)
+        walk.drop(DropReason.NOT_IPV4)
     walk.load(walk.device)
     _filter(walk, port, port["in_filter"])
     walk.passing = None
@@ -49,7 +49,7 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     packet = walk.packet
     for out_port in out_ports:
         walk.packet = packet
-        endings += endings_of(walk, partial(leave, walk, out_port))
+        endings += run_to_end(walk, partial(leave, walk, out_port))
     return endings
 
 
@@ -63,9 +63,9 @@ def leave(walk: Walk, port: Port) -> list[Ending]:
     _filter(walk, port, port["out_filter"])
     if is_bound(port):
         _track_connection(walk)
-        return [walk.ending(Fate.DELIVERED)]
+        return [walk.ending(Disposition.DELIVERED)]
     if not port["peer"]:
-        walk.drop(Reason.PORT_UNPLUGGED)
+        walk.drop(DropReason.PORT_UNPLUGGED)
     return enter(walk, walk.topology.port(port["peer"]))
 
 
@@ -75,7 +75,7 @@ def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
     walk.passed.add(port["id"])
     walk.note(kind)
     if walk.devices_entered >= _MOST_DEVICES:
-        walk.drop(Reason.TOO_MANY_DEVICES)
+        walk.drop(DropReason.TOO_MANY_DEVICES)
     if port["redirects"] or (port["vlan"] and port["peer"]):
         raise NotSimulated(f"port {port['id']} has a VLAN, a service insertion or a peered router, which are not modelled")
 
@@ -83,13 +83,13 @@ def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
 def _filter(walk: Walk, port: Port, chain: str | None) -> None:
     if port["admin_up"] is False:
         _reject(walk, port)
-        walk.drop(Reason.PORT_DOWN)
-    rule = dropping_rule(walk, [chain])
+        walk.drop(DropReason.PORT_DOWN)
+    rule = run_filters(walk, [chain])
     if rule is None:
         return
     if rule["type"] == "reject":
         _reject(walk, port)
-    walk.drop(Reason.RULE, rule)
+    walk.drop(DropReason.RULE, rule)
 
 
 def _reject(walk: Walk, port: Port) -> None:

@@ -21,8 +21,8 @@ from ...network.packet import (
 from ...network.prefixes import contains, network
 from ..index import NotSimulated, Port, Route, Router, Rule, VirtualTopology, is_active, is_bound, may_use
 from . import balancer, bridge
-from .chains import dropping_rule
-from .outcome import Reason, StepKind
+from .chains import run_filters
+from .outcome import DropReason, StepKind
 from .walk import Walk
 
 # Stands for the MAC address of a neighbour outside the cloud, which no listing has.
@@ -37,13 +37,13 @@ def forward(walk: Walk, router: Router, in_port: Port) -> Port:
     if not balancer.balance(walk, router["load_balancer"]):
         _filter_inbound(walk, router)
     route = _look_up(walk)
-    out_port = _port_of_route(walk, route, in_port)
+    out_port = _follow_route(walk, route, in_port)
     _count_down_ttl(walk, in_port, out_port)
     if walk.packet.destination in own_addresses(walk.topology, out_port):
-        walk.drop(Reason.FOR_ROUTER)
+        walk.drop(DropReason.FOR_ROUTER)
     walk.out_port = out_port
     if not balancer.restore_vip(walk, router["load_balancer"]):
-        _drop_if(walk, dropping_rule(walk, router["out_filters"]))
+        _drop_if(walk, run_filters(walk, router["out_filters"]))
     _address_to_next_hop(walk, route, out_port)
     return out_port
 
@@ -52,10 +52,10 @@ def send(walk: Walk, router: Router) -> Port:
     """The port by which a ping reply of the router itself leaves. It passes the outbound chains only, and keeps its TTL."""
     route = _look_up(walk)
     if route["type"] != "normal":
-        walk.drop(Reason.NO_ROUTE)
+        walk.drop(DropReason.NO_ROUTE)
     walk.out_port = walk.topology.port(route["port"])
     _address_to_next_hop(walk, route, walk.out_port)
-    _drop_if(walk, dropping_rule(walk, router["out_filters"]))
+    _drop_if(walk, run_filters(walk, router["out_filters"]))
     return walk.out_port
 
 
@@ -70,14 +70,14 @@ def _admit(walk: Walk, router: Router, in_port: Port) -> None:
     """Only IPv4 that is addressed to the port's MAC address is routed."""
     packet = walk.packet
     if packet.vlan is not None or packet.ether_type not in (IPV4, ARP):
-        walk.drop(Reason.NOT_IPV4)
+        walk.drop(DropReason.NOT_IPV4)
     if router["admin_up"] is False:
         walk.send_error(PROHIBITED, packet)
-        walk.drop(Reason.ROUTER_DOWN)
+        walk.drop(DropReason.ROUTER_DOWN)
     if packet.ether_type == ARP and packet.destination_mac in (in_port["mac"], BROADCAST_MAC):
         _answer_arp(walk, in_port)
     if packet.destination_mac != in_port["mac"]:
-        walk.drop(Reason.WRONG_MAC)
+        walk.drop(DropReason.WRONG_MAC)
 
 
 def _answer_arp(walk: Walk, port: Port) -> None:
@@ -85,11 +85,11 @@ def _answer_arp(walk: Walk, port: Port) -> None:
     asks_for_port = packet.protocol == ARP_REQUEST and packet.destination == port["address"]
     if asks_for_port and contains(str(port["network"]), packet.source):
         walk.answer_with(packet.arp_reply(str(port["mac"])), port["id"])
-    walk.drop(Reason.ARP_IGNORED)
+    walk.drop(DropReason.ARP_IGNORED)
 
 
 def _filter_inbound(walk: Walk, router: Router) -> None:
-    rule = dropping_rule(walk, router["in_filters"])
+    rule = run_filters(walk, router["in_filters"])
     if rule is not None and rule["type"] == "drop" and walk.packet.fragment == "first":
         walk.send_error(FRAGMENTATION_NEEDED, walk.before_router)
     _drop_if(walk, rule)
@@ -100,7 +100,7 @@ def _drop_if(walk: Walk, rule: Rule | None) -> None:
         return
     if rule["type"] == "reject":
         walk.send_error(PROHIBITED, walk.before_router)
-    walk.drop(Reason.RULE, rule)
+    walk.drop(DropReason.RULE, rule)
 
 
 def _look_up(walk: Walk) -> Route:
@@ -114,7 +114,7 @@ def _look_up(walk: Walk) -> Route:
     usable = [route for route in fitting if _is_in_table(walk, route)]
     if not usable:
         walk.send_error(NETWORK_UNREACHABLE, walk.before_router)
-        walk.drop(Reason.NO_ROUTE)
+        walk.drop(DropReason.NO_ROUTE)
     best_rank = min(map(_rank, usable))
     best = [route for route in usable if _rank(route) == best_rank]
     route = walk.choose(best, lambda route: f"the flow's hash picks the route via {route['gateway'] or route['port']}")
@@ -142,15 +142,15 @@ def _is_in_table(walk: Walk, route: Route) -> bool:
     return True
 
 
-def _port_of_route(walk: Walk, route: Route, in_port: Port) -> Port:
+def _follow_route(walk: Walk, route: Route, in_port: Port) -> Port:
     """Raises Stop unless the route forwards."""
     if _is_local(walk.topology, route):
         _receive(walk, in_port)
     if route["type"] == "blackhole":
-        walk.drop(Reason.BLACKHOLE_ROUTE)
+        walk.drop(DropReason.BLACKHOLE_ROUTE)
     if route["type"] == "reject":
         walk.send_error(PROHIBITED, walk.before_router)
-        walk.drop(Reason.REJECT_ROUTE)
+        walk.drop(DropReason.REJECT_ROUTE)
     if route["type"] != "normal":
         raise NotSimulated(f"route {route['id']} of type {route['type']} is not modelled")
     return walk.topology.port(route["port"])
@@ -169,7 +169,7 @@ def _receive(walk: Walk, in_port: Port) -> None:
         walk.answer_with(packet.reply(), None)
     if is_bound(in_port) and packet.protocol == TCP and _BGP_PORT in (packet.source_port, packet.destination_port):
         raise NotSimulated("an uplink hands BGP to its daemon, which is not modelled")
-    walk.drop(Reason.FOR_ROUTER)
+    walk.drop(DropReason.FOR_ROUTER)
 
 
 def _count_down_ttl(walk: Walk, in_port: Port, out_port: Port) -> None:
@@ -177,17 +177,17 @@ def _count_down_ttl(walk: Walk, in_port: Port, out_port: Port) -> None:
         return
     if walk.packet.ttl <= 1:
         walk.send_error(TIME_EXCEEDED, walk.before_router)
-        walk.drop(Reason.TTL)
+        walk.drop(DropReason.TTL)
     walk.rewrite(ttl=walk.packet.ttl - 1)
 
 
 def _address_to_next_hop(walk: Walk, route: Route, port: Port) -> None:
     next_hop = route["gateway"] if route["gateway"] not in (None, "0.0.0.0") else walk.packet.destination
-    mac = _mac_of(walk, str(next_hop), port, is_gateway=next_hop == route["gateway"])
+    mac = _resolve_next_hop(walk, str(next_hop), port, is_gateway=next_hop == route["gateway"])
     walk.packet = replace(walk.packet, source_mac=str(port["mac"]), destination_mac=mac)
 
 
-def _mac_of(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
+def _resolve_next_hop(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
     """Without an answer to ARP, the packet is dropped silently."""
     if port["peer"]:
         mac = _mac_behind_link(walk, next_hop, walk.topology.port(port["peer"]))
@@ -195,9 +195,9 @@ def _mac_of(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
         mac = _mac_outside(walk, next_hop, port)
     else:
         walk.send_error(NETWORK_UNREACHABLE if is_gateway else HOST_UNREACHABLE, walk.before_router)
-        walk.drop(Reason.NEXT_HOP_OFF_LINK, detail=next_hop)
+        walk.drop(DropReason.NEXT_HOP_OFF_LINK, detail=next_hop)
     if mac is None:
-        walk.drop(Reason.NO_ARP_ANSWER, detail=next_hop)
+        walk.drop(DropReason.NO_ARP_ANSWER, detail=next_hop)
     return mac
 
 

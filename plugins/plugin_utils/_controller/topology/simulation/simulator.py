@@ -9,12 +9,18 @@ from collections import deque
 from ...network.packet import Packet
 from ..index import VirtualTopology
 from . import dhcp, ports, router
-from .outcome import Ending, Fate, Outcome, Reason, State
-from .walk import Answer, Choices, Walk, World
+from .outcome import Disposition, DropReason, Ending, Outcome, State
+from .walk import Choices, GeneratedPacket, Walk, World
 
 MOST_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error does not find its way back.
-_FORGETTING = (Reason.TTL, Reason.NEXT_HOP_OFF_LINK, Reason.BLACKHOLE_ROUTE, Reason.TOO_MANY_DEVICES, Reason.NO_ARP_ANSWER)
+_FORGETTING = (
+    DropReason.TTL,
+    DropReason.NEXT_HOP_OFF_LINK,
+    DropReason.BLACKHOLE_ROUTE,
+    DropReason.TOO_MANY_DEVICES,
+    DropReason.NO_ARP_ANSWER,
+)
 
 
 def simulate(
@@ -32,15 +38,15 @@ def simulate(
     pending: deque[list[int]] = deque([[]])
     while pending and len(outcomes) < MOST_OUTCOMES:
         walk = Walk(topology, world or World(), Choices(pending.popleft()), state, packet)
-        outcomes.append(_from_host(walk, port_id))
+        outcomes.append(_simulate_from_host(walk, port_id))
         pending += walk.choices.alternatives()
     if pending:
-        rest = Ending(Fate.NOT_SIMULATED, packet, "", detail=f"there are more than {MOST_OUTCOMES} possible outcomes")
+        rest = Ending(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MOST_OUTCOMES} possible outcomes")
         outcomes.append(Outcome((), (rest,), None, (), state))
     return outcomes
 
 
-def _from_host(walk: Walk, port_id: str) -> Outcome:
+def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
     """The direction is decided once for the whole walk, by the headers and the device with which it begins."""
 
     def go() -> list[Ending]:
@@ -53,13 +59,13 @@ def _from_host(walk: Walk, port_id: str) -> Outcome:
         return ports.enter(walk, port)
 
     before = walk.state
-    endings = ports.endings_of(walk, go)
+    endings = ports.run_to_end(walk, go)
     if all(ending.reason in _FORGETTING for ending in endings):
         walk.remember(bindings=before.bindings)
-    return _outcome(walk, endings)
+    return _finish(walk, endings)
 
 
-def _from_midonet(origin: Walk, answer: Answer) -> Outcome:
+def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
     """MidoNet's own packets pass the filters from their first port on. They always count as return traffic."""
     topology = origin.topology
     walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
@@ -69,10 +75,10 @@ def _from_midonet(origin: Walk, answer: Answer) -> Outcome:
         port = topology.port(answer.port) if answer.port else router.send(walk, topology.routers[origin.device])
         return ports.leave(walk, port)
 
-    return _outcome(walk, ports.endings_of(walk, go))
+    return _finish(walk, ports.run_to_end(walk, go))
 
 
-def _outcome(walk: Walk, endings: list[Ending]) -> Outcome:
+def _finish(walk: Walk, endings: list[Ending]) -> Outcome:
     # This ends, because only a request is answered and an error gets no error.
-    answer = _from_midonet(walk, walk.answer) if walk.answer else None
+    answer = _simulate_generated(walk, walk.answer) if walk.answer else None
     return Outcome(tuple(walk.steps), tuple(endings), answer, tuple(walk.conditions), walk.state)

@@ -11,14 +11,14 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ...network.prefixes import network
 from ..index import Port, Route, Rule, VirtualTopology
-from .outcome import Ending, Fate, Reason, State, Step, StepKind
+from .outcome import Disposition, DropReason, Ending, State, Step, StepKind
 
 T = TypeVar("T")
 
 
 @dataclass(frozen=True)
 class World:
-    """What decides a packet's fate and is not in the API.
+    """What decides a packet's outcome and is not in the API.
 
     arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
                     the neighbours of uplinks are assumed to answer, and the outcome names that as a condition.
@@ -35,7 +35,7 @@ class Stop(Exception):
     """The packet goes no further."""
 
     def __init__(self, ending: Ending) -> None:
-        super().__init__(ending.fate.value)
+        super().__init__(ending.disposition.value)
         self.ending = ending
 
 
@@ -59,7 +59,7 @@ class Choices:
         return [[*taken[:depth], option] for depth in open_depths for option in range(1, self._counts[depth])]
 
 
-class Answer(NamedTuple):
+class GeneratedPacket(NamedTuple):
     """A packet that MidoNet makes itself. It leaves by `port`; without one, the router that made it routes it."""
 
     packet: Packet
@@ -93,7 +93,7 @@ class Walk:
     direction_was_asked: bool = False
     before_router: Packet | None = None
     any_ports: range | None = None
-    answer: Answer | None = None
+    answer: GeneratedPacket | None = None
     passed: set[str] = field(default_factory=set)
     steps: list[Step] = field(default_factory=list)
     conditions: list[str] = field(default_factory=list)
@@ -125,15 +125,15 @@ class Walk:
             return this in self.conditions
         return self.choose((this, otherwise), str) == this
 
-    def ending(self, fate: Fate, reason: Reason | None = None, rule: Rule | None = None, detail: str = "") -> Ending:
-        return Ending(fate, self.packet, self.device, self.passing, reason, rule, detail)
+    def ending(self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = "") -> Ending:
+        return Ending(disposition, self.packet, self.device, self.passing, reason, rule, detail)
 
-    def drop(self, reason: Reason, rule: Rule | None = None, detail: str = "") -> NoReturn:
-        raise Stop(self.ending(Fate.DROPPED, reason, rule, detail))
+    def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:
+        raise Stop(self.ending(Disposition.DROPPED, reason, rule, detail))
 
     def answer_with(self, packet: Packet, port: str | None) -> NoReturn:
-        self.answer = Answer(packet, port)
-        raise Stop(self.ending(Fate.ANSWERED))
+        self.answer = GeneratedPacket(packet, port)
+        raise Stop(self.ending(Disposition.ANSWERED))
 
     def send_error(self, error: IcmpError, about: Packet | None) -> None:
         """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one."""
@@ -141,13 +141,13 @@ class Walk:
         if about is None or port is None or not port["address"] or not _may_get_error(about, port):
             return
         packet = Packet(str(port["mac"]), about.source_mac, port["address"], about.source, ICMP, *error, quoted=about)
-        self.answer = Answer(packet, port["id"])
+        self.answer = GeneratedPacket(packet, port["id"])
 
     def load(self, device: str) -> None:
         """An agent loads a device with all its ports and chains, or not at all. One that has loaded it misses a deletion."""
         missing = self.topology.missing_chains(device)
         if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
-            raise Stop(Ending(Fate.DROPPED, self.packet, device, reason=Reason.MISSING_CHAIN, detail=missing[0]))
+            raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
 
 
 def _may_get_error(packet: Packet, port: Port) -> bool:
