@@ -45,6 +45,8 @@ checks:
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
     seen_directly: true
     ruled_out_by: [nsdb.zookeeper.session]
+    # An agent also exits when its network cards make it lose ZooKeeper.
+    depends_on: &agent_process [resources, agent, datapath, kernel, underlay.kernel, link_settings, bonds]
     explains:
       - checks: [agent.log.errors]
         join: same
@@ -95,6 +97,7 @@ checks:
     unknown_reason: the agent started minutes ago, and its log was not read
     proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
     circumstantial: true
+    depends_on: *agent_process
     explains:
       # Seen on a real agent of 2015.06.
       - checks: [overlay.datapath.exists, overlay.datapath.base_ports, overlay.datapath.bound_ports, vm.tap.datapath,
@@ -122,6 +125,7 @@ checks:
       disable it on purpose, set WATCHDOG_DISABLE in /etc/midolman/midolman-env.sh.
     unknown_reason: the process list or midolman-env.sh was not read
     proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
+    depends_on: *agent_process
 
   - id: agent.process.uptime
     label: agents restarting
@@ -149,6 +153,7 @@ checks:
       watchdog or lack of memory, 15 stopped on request.
     unknown_reason: the watchdog's log was not read
     proof: {run: '', output: agent.watchdog_log, line: died}
+    depends_on: *agent_process
     explains:
       - checks: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
         join: same

@@ -1,6 +1,7 @@
 ---
 # The API server: midonet-api in Tomcat, or midonet-cluster.
 proof: {module: midonet_facts -a gather_subset=api}
+impact: server
 checks:
   - id: api.process
     label: API stopped
@@ -22,6 +23,7 @@ checks:
       output: agent.processes
     seen_directly: true
     ruled_out_by: [api.http]
+    depends_on: [resources, api, agent, sockets]
     explains:
       - checks: [api.http]
         join: server

@@ -2,6 +2,8 @@
 # BGP of the gateways, each session in the namespace that the agent made for it. Where by_agent is false, the host has no agent and speaks BGP
 # with its own FRR or Quagga: nothing is compared with NSDB then, and "namespace" is a VRF.
 proof: {module: bgp_info, group: gateway, output: bgp.summary}
+impact: gateway
+depends_on: [resources, network, bgp, agent.log]
 checks:
   - id: bgp.uplink.plugged
     label: inactive uplinks
@@ -105,6 +107,7 @@ checks:
         addresses. VMs that only send are not a fault.
       info: To test it, start a download in a VM and run again.
     proof: {module: datapath_info, output: underlay.ip_link}
+    probes_outside: true
 
   - id: bgp.namespace
     label: BGP namespace mismatches
@@ -432,6 +435,7 @@ checks:
       look_for: the state and last reset of {name}
       line: ^{name}
     group_by: key
+    picture: bgp_sessions
     explains:
       - checks: [bgp.log.errors]
         join: peer
@@ -517,6 +521,7 @@ checks:
       look_for: the number of prefixes from {name}
       line: ^{name}
     group_by: key
+    picture: bgp_prefixes
     explains:
       - checks: [bgp.routes.default]
         join: peer

@@ -1,6 +1,7 @@
 ---
 # Cassandra servers, where the cloud has them (MidoNet keeps flow state there up to 5.2).
 proof: {module: cassandra_info, group: cassandra}
+impact: server
 checks:
   - id: cassandra.process
     label: Cassandra stopped
@@ -26,6 +27,7 @@ checks:
     conclusive: true
     seen_directly: true
     ruled_out_by: [cassandra.native_port]
+    depends_on: [resources, cassandra, agent, sockets]
     explains:
       - checks: [cassandra.native_port]
         join: server
@@ -136,6 +138,7 @@ checks:
     per_path: true
     shows_partition: {rank: 6}
     members_from: cassandra.process
+    picture: ring
     explains:
       - checks: [cassandra.log.errors, agent.log.errors]
         join: all
@@ -169,6 +172,7 @@ checks:
       line: '{message}'
     from_log: true
     shows_partition: {rank: 8, values: {signature: [cassandra_seeds_unreachable, cassandra_messages_dropped]}}
+    depends_on: [resources, cassandra, agent, sockets, firewall]
 
   - id: cassandra.config.cluster
     label: Cassandra misconfigured

@@ -220,6 +220,7 @@ checks:
     proof:
       run: ip -d link show midonet
       look_for: no such device
+    depends_on: &of_datapath [resources, datapath, link, kernel, underlay.ip_link, underlay.kernel, processes]
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -246,6 +247,7 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
+    depends_on: *of_datapath
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -268,6 +270,7 @@ checks:
       interrupts VM traffic. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
     proof: {output: overlay.upcalls, line: '^datapath midonet '}
     ruled_out_by: [overlay.datapath.lost]
+    depends_on: *of_datapath
     explains:
       # Measured in tests/kernel.
       - checks: [overlay.datapath.lost]
@@ -302,6 +305,7 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: Lost, growing from one call to the next
+    depends_on: *of_datapath
 
   - id: overlay.datapath.flows
     label: full flow tables
@@ -318,6 +322,7 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: Flows, near max_flow_count
+    depends_on: *of_datapath
     explains:
       - checks: [overlay.datapath.lost]
         join: same
@@ -341,6 +346,7 @@ checks:
     unknown_reason: the log was not read
     proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
     from_log: true
+    depends_on: *of_datapath
 
   - id: overlay.datapath.bound_ports
     label: ports not in the datapath
@@ -364,6 +370,7 @@ checks:
       run: mm-dpctl datapath --show midonet
       run_legacy: mm-dpctl --show-dp midonet
       look_for: no port {name}
+    depends_on: *of_datapath
     explains:
       - checks: [overlay.flow.output_port]
         join: same
@@ -393,6 +400,7 @@ checks:
       output: agent.settings
       line: vxlan_overlay_udp_port
     settings: [overlay_udp_port]
+    depends_on: &of_tunnels [resources, network, datapath, sockets]
     explains:
       - checks: [underlay.firewall.ports]
         join: same
@@ -425,6 +433,7 @@ checks:
       look_for: errors of {name}, growing from one call to the next
       line: '{name}'
     needs_network: true
+    depends_on: *of_tunnels
 
   - id: overlay.tunnel.dropped
     label: tunnel drops
@@ -450,6 +459,7 @@ checks:
       look_for: drops of {name}, growing from one call to the next
       line: '{name}'
     needs_network: true
+    depends_on: *of_tunnels
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -474,6 +484,7 @@ checks:
       Watch `timeout 30 tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block
       tunnels. VMs that only send are not a fault.
     needs_network: true
+    depends_on: *of_tunnels
 
   - id: overlay.tunnel.delivery
     label: broken tunnels
@@ -515,6 +526,8 @@ checks:
     needs_network: true
     per_path: true
     shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
+    depends_on: *of_tunnels
+    tunnel_map: {fail: lost, pass: fine}
     explains:
       - checks: [overlay.tunnel.traffic]
         join: pair
@@ -543,6 +556,8 @@ checks:
       look_for: large packets on the sender and none on the receiver
     one_way: true
     per_path: true
+    depends_on: *of_tunnels
+    tunnel_map: {fail: narrow, pass: fine}
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -570,6 +585,7 @@ checks:
       run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
       look_for: tunnel packets that carry traffic for a VM on another host
     one_way: true
+    depends_on: *of_tunnels
 
   - id: overlay.tunnel.tested
     label: untested tunnels
@@ -584,6 +600,7 @@ checks:
         text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic or have too many flows to read
       - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others carried no traffic
     remedy: To test a pair (for example {example}), start a ping between VMs on the two hosts and run again.
+    depends_on: *of_tunnels
 
   - id: overlay.flow.output_port
     label: flows to missing ports
@@ -611,3 +628,4 @@ checks:
     info_when: drops.packets >= seconds
     message: "{host} dropped {drops.packets} packets in {seconds:.0f} s, from {drops.ports}"
     remedy: If this traffic should pass, find out why it doesn't with midonet.diagnostics.trace -e midonet_from=TAP -e midonet_to=ADDRESS.
+    note: true

@@ -1,5 +1,6 @@
 ---
 # Checks about the run itself. docs/architecture.md tells the language; check-file.schema.json tells the form.
+impact: server
 checks:
   - id: meta.host.answered
     label: incomplete answers

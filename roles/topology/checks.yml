@@ -24,6 +24,7 @@ checks:
       output: topology.routers
       line: router {key} name
     other_hosts: hosts
+    impact: gateway
     explains:
       - checks: [bgp.session, bgp.routes.advertised]
         join: port
@@ -48,6 +49,7 @@ checks:
       look_for: no route to 0.0.0.0/0
       group: api
     other_hosts: learnt_by
+    impact: gateway
 
   - id: topology.port.admin
     label: disabled ports
@@ -66,6 +68,7 @@ checks:
       group: api
       output: topology.routers
       line: port {key}
+    impact: gateway
     explains:
       - checks: [bgp.uplink.plugged, agent.bindings.port_active]
         join: port

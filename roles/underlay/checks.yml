@@ -1,5 +1,6 @@
 ---
 # The network below the overlay: interfaces, MTU, addresses, routes, firewall, kernel, clock, disks.
+depends_on: [resources, network]
 checks:
   - id: underlay.link.carrier
     label: no carrier
@@ -545,6 +546,7 @@ checks:
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
       section: '{name}'
     per_path: true
+    tunnel_map: {fail: narrow, pass: pinged}
     explains:
       - checks: [underlay.mtu.server]
         join: all
@@ -841,6 +843,7 @@ checks:
     proof: {run: 'ip neigh show {name}', output: underlay.ip_neigh, line: '^{name} .*(FAILED|INCOMPLETE|PERMANENT)'}
     needs_network: true
     configured_in: the tunnel zone, the agents' list of servers or the routes
+    volatile: [state]
     explains:
       - checks: [underlay.ping.peer]
         join: pair
@@ -905,6 +908,8 @@ checks:
     needs_network: true
     per_path: true
     shows_partition: {rank: 1, values: {status: [fail]}}
+    tunnel_map: {fail: lost, pass: pinged}
+    probes_peer: true
     explains:
       - checks: [overlay.tunnel.delivery]
         join: centre
@@ -956,6 +961,7 @@ checks:
       section: '{name}'
       line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
     per_path: {status: [fail]}
+    tunnel_map: {fail: slow, pass: pinged}
     explains:
       - checks: [underlay.kernel.reassembly]
         join: pair
@@ -1818,6 +1824,7 @@ checks:
       run: date -u
       look_for: another time than on the other hosts
       output: underlay.time_daemon
+    picture: clocks
     explains:
       - checks: [cassandra.ring]
         join: same

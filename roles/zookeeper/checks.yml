@@ -1,6 +1,7 @@
 ---
 # ZooKeeper servers, each for itself and as an ensemble.
 proof: {module: zookeeper_info, group: zookeeper, output: zookeeper.srvr}
+impact: server
 checks:
   - id: zookeeper.process
     label: ZooKeeper stopped
@@ -18,6 +19,7 @@ checks:
     conclusive: true
     seen_directly: true
     ruled_out_by: [zookeeper.ruok, zookeeper.mode]
+    depends_on: [resources, zookeeper, agent, sockets]
     explains:
       - checks: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports]
         join: server
@@ -131,6 +133,7 @@ checks:
       look_for: 'no line Mode: leader or Mode: follower'
       line: not currently serving|^Mode
     needs_network: true
+    picture: voters
     explains:
       - checks: [zookeeper.followers]
         join: server
@@ -224,6 +227,7 @@ checks:
       look_for: not currently serving requests
     members_from: zookeeper.process
     outage: {title: ZooKeeper has no quorum, members: are not serving, member: is not serving}
+    picture: quorum
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive]
         join: all

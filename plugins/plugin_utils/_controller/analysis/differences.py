@@ -24,10 +24,11 @@ _WITH_OWN_NAMES = ("host", "links", "addresses", "routes")  # where causes.featu
 
 
 def with_differences(
-    record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], checks: Iterable[Check]
+    record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], checks: Sequence[Check]
 ) -> tuple[Cause, ...]:
     """The causes, with differences added to the first ones if they may only be effects. groups: by host that answered."""
     effects = {check.id for check in checks if check.effect}
+    definitions = {check.id: check.definition for check in checks}
     last_healthy = _last_healthy(record)
     result = list(root_causes)
     for position, cause in enumerate(root_causes[:_COMPARED_CAUSES]):
@@ -35,7 +36,8 @@ def with_differences(
         if not suspects:
             continue
         reader = _FeatureReader(record, last_healthy, _subsystems_to_skip(suspects, groups))
-        effect = cause.findings[0].check
+        definition = definitions.get(cause.findings[0].check, {})
+        effect = causes.Effect(definition.get("depends_on", ()), definition.get("from_log", False))
         differences = causes.differences(suspects, *causes.peers(suspects, groups), reader.current, reader.when_healthy, effect)
         result[position] = replace(cause, differences=differences)
     return tuple(result)

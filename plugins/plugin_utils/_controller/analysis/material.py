@@ -17,7 +17,7 @@ from ..record.findings import CheckResults
 from ..record.record import ANSWERED, ERROR_LOG, Record
 from ..record.untrusted import as_dict, as_list, as_text
 from ..report.confirm import as_given
-from ..report.diagnosis import REACHABILITY, THRESHOLDS, HostSummary, Material
+from ..report.diagnosis import THRESHOLDS, HostSummary, Material
 from ..report.types import Threshold, Times
 from ..report.verdict import scope
 from .differences import with_differences
@@ -33,7 +33,7 @@ _KINDS_THAT_COLLECT = ("troubleshoot", "smoke", "gather", "watch")
 class _AllResults:
     """The results of all roles as one."""
 
-    def __init__(self, results: Collection[CheckResults], edges: causes.Edges) -> None:
+    def __init__(self, results: Collection[CheckResults], rules: Rules) -> None:
         self._results = results
         self.findings: list[Finding] = []
         self.counts: dict[str, dict[str, int]] = {}
@@ -44,7 +44,8 @@ class _AllResults:
             self.counts.update(role_results.counts)
             self.asserts.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors
-        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts, edges)
+        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts, rules)
+        self._probing_checks = rules.details.having("probes_peer")
 
     def quiet_of(self, check: str) -> Iterator[Finding]:
         """The findings of a check that passed or were skipped, if they matter for the causes."""
@@ -56,7 +57,7 @@ class _AllResults:
         """The quiet findings of other hosts that tried to reach these."""
         if not hosts:
             return
-        for check in REACHABILITY:
+        for check in self._probing_checks:
             yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
 
     def counts_by_layer(self, rules: Rules) -> dict[tuple[str, str], Mapping[str, int]]:
@@ -67,7 +68,7 @@ class _AllResults:
 
 def gather_material(record: Record) -> Material:
     rules = Rules.of(record)
-    results = _AllResults(results_by_role(record, roles_of(record), rules).values(), rules.edges)
+    results = _AllResults(results_by_role(record, roles_of(record), rules).values(), rules)
     overview = HostOverview.of(record, rules)
     hosts = [_host_summary(name, host) for name, host in overview.known.items()]
     answered = {host.name: tuple(host.groups) for host in hosts if host.state in ANSWERED}
@@ -96,6 +97,7 @@ def gather_material(record: Record) -> Material:
         waived=roots.waived,
         unconfirmed=roots.unconfirmed,
         asserts=results.asserts,
+        details=rules.details,
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,

@@ -12,10 +12,11 @@ from typing import Any
 from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
+from ..report.check_details import CheckDetails
 from ..report.html import html
 from ..report.junit import junit
 from ..report.markdown import markdown
-from ..report.pictures import PICTURE_CHECKS, TUNNEL_CHECKS
+from ..report.pictures import checks_drawn
 from ..report.quotes import Quote
 from ..report.screen import screen
 from .facts import HostOverview
@@ -30,14 +31,14 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     results = results_by_role(record, roles_of(record), rules).values()
     hosts = HostOverview.of(record, rules)
     quote = _quotes_from(record)
+    to_draw = _findings_to_draw(results, rules.details)
+    working_tunnels = _working_tunnels(results, rules.details)
 
     renderers: dict[str, Callable[[], Iterable[str]]] = {
         "screen.txt": lambda: [screen(diagnosis, width, report="report.html")],
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
         "report.md": lambda: [markdown(diagnosis, quote)],
-        "report.html": lambda: [
-            html(diagnosis, quote, hosts.labels, _findings_to_draw(results), _working_tunnels(results), meanings(rules.checks))
-        ],
+        "report.html": lambda: [html(diagnosis, quote, hosts.labels, to_draw, working_tunnels, meanings(rules.checks))],
     }
     errors = []
     for name, render in renderers.items():
@@ -56,18 +57,18 @@ def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults
     return junit(diagnosis, findings, hosts.roles, quiet_counts)
 
 
-def _findings_to_draw(results: Iterable[CheckResults]) -> Iterator[Finding]:
+def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[Finding]:
     """The findings for the pictures, apart from the tunnels that work."""
     for role_results in results:
-        for check in PICTURE_CHECKS:
+        for check in checks_drawn(details):
             yield from role_results.not_quiet(check, with_evidence=())
-            if check not in TUNNEL_CHECKS:
+            if not details.get(check, "tunnel_map"):
                 yield from role_results.quiet_of(check)
 
 
-def _working_tunnels(results: Iterable[CheckResults]) -> Iterator[tuple[str, str, str]]:
+def _working_tunnels(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[tuple[str, str, str]]:
     for role_results in results:
-        for check in TUNNEL_CHECKS:
+        for check in details.having("tunnel_map"):
             yield from ((check, host, peer) for host, peer in role_results.passed_pairs(check))
 
 

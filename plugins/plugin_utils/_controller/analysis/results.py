@@ -14,8 +14,7 @@ from ..model import QUIET, Cause, Finding, Quiet, Subject, crash_text
 from ..record import findings as findings_file
 from ..record.findings import CheckResults, ResultsBuilder
 from ..record.record import Record, RecordError
-from ..report.diagnosis import REACHABILITY
-from ..report.pictures import PICTURE_CHECKS
+from ..report.pictures import checks_drawn
 from ..speed.counting import Wanted, evaluate_counting
 from ..speed.garbage import without_garbage_collection
 from .facts import LoadedFacts
@@ -39,13 +38,14 @@ def results_by_role(
     return {role: results[role] for role in roles}
 
 
-def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], edges: causes.Edges) -> set[str]:
+def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
     """The checks whose quiet subjects matter for naming causes, given the statuses of each check's findings."""
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
+    edges = rules.edges
     # One probe that gets through shows that a host is not cut off.
     probes = edges.traits.shows_partition if with_problems.intersection(edges.traits.shows_partition) else ()
-    return with_problems.union(REACHABILITY, probes, causes.checks_to_know(edges, undecided))
+    return with_problems.union(rules.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
 
 
 def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[str]:
@@ -85,10 +85,10 @@ def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: b
     checks_by_role = {role: rules.checks_of(role) for role in roles}
     try:
         outcomes = _evaluate_in_full(checks, facts, rules) if every else _count_passes(checks, facts, rules, host_roles)
-        results = _file_by_role(outcomes, checks_by_role, rules.edges, host_roles, facts.errors, every)
+        results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every)
     except Exception:  # whatever it is, find out which check caused it
         outcomes = _evaluate_one_by_one(checks, facts, rules)
-        results = _file_by_role(outcomes, checks_by_role, rules.edges, host_roles, facts.errors, every=True)
+        results = _file_by_role(outcomes, checks_by_role, rules, host_roles, facts.errors, every=True)
     facts.hosts.clear()
 
     with contextlib.suppress(RecordError):
@@ -99,9 +99,10 @@ def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: b
 
 def _count_passes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules, host_roles: Mapping[str, str]) -> Iterator[Finding | Quiet]:
     """The usual way: findings for what did not pass, and counts for the rest."""
+    drawn = checks_drawn(rules.details)
 
     def values_to_keep(check: str) -> frozenset[str]:
-        return causes.values_to_know(rules.edges, check).union(PICTURE_CHECKS.get(check, ()))
+        return causes.values_to_know(rules.edges, check).union(drawn.get(check, ()))
 
     wanted = Wanted(host_roles, values_to_keep)
     return evaluate_counting(checks, facts.of_hosts, fleet.lists(facts.hosts), rules.limits, rules.waivers, rules.today, wanted)
@@ -125,7 +126,7 @@ def _evaluate_one_by_one(checks: Sequence[Check], facts: LoadedFacts, rules: Rul
 def _file_by_role(
     outcomes: Iterable[Finding | Quiet],
     checks_by_role: Mapping[str, Sequence[Check]],
-    edges: causes.Edges,
+    rules: Rules,
     host_roles: Mapping[str, str],
     tool_errors: list[str],
     every: bool,
@@ -139,26 +140,27 @@ def _file_by_role(
         builder_of_check.update(dict.fromkeys(asserts, builders[role]))
     last_builder = list(builders.values())[-1]  # takes the findings without a check, such as expired waivers
 
-    always_kept = _checks_with_subjects_always_kept(edges)
+    always_kept = _checks_with_subjects_always_kept(rules)
     for outcome in outcomes:
         builder = builder_of_check.get(outcome.check, last_builder)
         if isinstance(outcome, Finding):
             builder.add(outcome)
-        elif outcome.check in always_kept or _causes_need_subjects(outcome.check, builder.results, edges):
+        elif outcome.check in always_kept or _causes_need_subjects(outcome.check, builder.results, rules):
             builder.add_quiet(outcome, outcome.tables)
         else:
             builder.add_quiet(outcome, ())
     return {role: builder.finish() for role, builder in builders.items()}
 
 
-def _checks_with_subjects_always_kept(edges: causes.Edges) -> Collection[str]:
+def _checks_with_subjects_always_kept(rules: Rules) -> Collection[str]:
     """The checks whose quiet subjects causes or pictures need, even if all of them passed."""
-    ruling_out = edges.traits.ruled_out_by.values()
-    return causes.checks_to_know(edges, ()).union(*ruling_out, edges.traits.shows_partition, PICTURE_CHECKS, REACHABILITY)
+    traits = rules.edges.traits
+    for_causes = causes.checks_to_know(rules.edges, ()).union(*traits.ruled_out_by.values(), traits.shows_partition)
+    return for_causes.union(checks_drawn(rules.details), rules.details.having("probes_peer"))
 
 
-def _causes_need_subjects(check: str, results: CheckResults, edges: causes.Edges) -> bool:
+def _causes_need_subjects(check: str, results: CheckResults, rules: Rules) -> bool:
     statuses = results.counts[check]
     if not statuses.keys() - QUIET:
         return False
-    return check in checks_needing_quiet_subjects({check: statuses}, edges)
+    return check in checks_needing_quiet_subjects({check: statuses}, rules)

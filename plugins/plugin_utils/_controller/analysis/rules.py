@@ -13,11 +13,13 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from .. import COLLECTION, causes, texts
+from .. import causes, texts
+from ..check_files import role_files
 from ..checks import Check, WaiverRule, load_checks, load_waivers
 from ..record.names import safe_name
 from ..record.record import Record
 from ..record.untrusted import as_dict, as_list
+from ..report.check_details import CheckDetails
 from ..speed import stamps
 from ..speed.garbage import without_garbage_collection
 
@@ -38,6 +40,7 @@ class Rules:
 
     checks: Sequence[Check]
     edges: causes.Edges
+    details: CheckDetails
     limits: Mapping[str, Any]
     waivers: Sequence[WaiverRule]
     today: datetime.date
@@ -64,6 +67,7 @@ class Rules:
         return cls(
             checks=_assigned_to_roles(checks, record),
             edges=edges,
+            details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
             limits=limits,
             waivers=load_waivers(as_list(manifest.get("waivers"))),
             today=today,
@@ -169,5 +173,4 @@ def _roles() -> tuple[str, ...]:
 
 @lru_cache(maxsize=1)
 def _check_files() -> list[Path]:
-    files = (COLLECTION / "roles").glob("*/checks.yml")
-    return sorted(files, key=lambda path: (path.parent.name == _REPORT_ROLE, path))
+    return sorted(role_files(), key=lambda path: (path.parent.name == _REPORT_ROLE, path))

@@ -10,13 +10,14 @@ from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
-from .outliers import Features, differences, features, peers, suspected
+from .outliers import Effect, Features, differences, features, peers, suspected
 from .root_causes import RootCauses, find, name
 
 __all__ = [
     "Edge",
     "EdgeError",
     "Edges",
+    "Effect",
     "Features",
     "RootCauses",
     "checks_to_know",

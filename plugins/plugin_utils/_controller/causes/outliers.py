@@ -64,20 +64,21 @@ _NETWORK = (
 )
 _MACHINE = (*_RESOURCES, *_NETWORK)
 _DATAPATH = ("datapath", "upcalls", "agent.log", "agent.settings")
-_AGENT = ("agent", *_DATAPATH)
-# What an effect depends on, by the start of its check's ID. The first match wins.
-_DEPENDS_ON = {
-    # An agent also exits when its network cards let it lose ZooKeeper.
-    "agent.process": (*_RESOURCES, *_AGENT, "kernel", "underlay.kernel", "link_settings", "bonds"),
-    "api.process": (*_RESOURCES, "api", "agent", "sockets"),
-    "cassandra.log": (*_RESOURCES, "cassandra", "agent", "sockets", "firewall"),
-    "cassandra.process": (*_RESOURCES, "cassandra", "agent", "sockets"),
-    "zookeeper.process": (*_RESOURCES, "zookeeper", "agent", "sockets"),
-    "overlay.datapath": (*_RESOURCES, *_DATAPATH, "link", "kernel", "underlay.ip_link", "underlay.kernel", "processes"),
-    "overlay.tunnel": (*_MACHINE, *_DATAPATH, "sockets"),
-    "underlay": _MACHINE,
-    "bgp": (*_MACHINE, "bgp", "agent.log"),
-}
+_PARTS = {"resources": _RESOURCES, "network": _NETWORK, "datapath": _DATAPATH}
+
+
+class Effect(NamedTuple):
+    """The traits of the check that failed.
+
+    depends_on  the parts of a host whose differences come first: names of _PARTS, or the starts of paths; all parts if empty
+    from_log    its finding quotes the log already
+    """
+
+    depends_on: Sequence[str] = ()
+    from_log: bool = False
+
+
+_ANY_EFFECT = Effect()
 
 
 class Place(NamedTuple):
@@ -145,13 +146,12 @@ def differences(
     others: Sequence[str],
     features_of: Callable[[str, Collection[str] | None], Features],
     earlier_features_of: Callable[[str], Features] = lambda _host: {},
-    effect: str = "",
+    effect: Effect = _ANY_EFFECT,
 ) -> tuple[Difference, ...]:
     """The main differences from other hosts and from the last healthy run, rarest first.
 
     features_of          a host's features: at least those of the given subsystems, or for None all, including those of its raw evidence
     earlier_features_of  a host's features in the last healthy run; empty if unknown
-    effect               the ID of the check that failed; the subsystems that it depends on come first
     """
     suspects = [_Suspect(host, features_of(host, None), earlier_features_of(host)) for host in hosts[:_MOST_SUSPECTS]]
     compared = [*alike, *others]
@@ -289,7 +289,7 @@ def _distance(value: float, peer_values: Sequence[float]) -> float:
     return 1 - math.exp(-beyond / (1 + 2 * spread))
 
 
-def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float, effect: str) -> list[_Outlier]:
+def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float, effect: Effect) -> list[_Outlier]:
     """The differences that score more than the threshold."""
     outliers = []
     for suspect in suspects:
@@ -307,13 +307,12 @@ def _outliers(suspects: Iterable[_Suspect], compared: _Peers, threshold: float, 
     return outliers
 
 
-def _is_related(place: Place, effect: str) -> bool:
-    related = next((paths for prefix, paths in _DEPENDS_ON.items() if effect.startswith(prefix)), None)
-    return related is None or place.path.startswith(related)
+def _is_related(place: Place, effect: Effect) -> bool:
+    return not effect.depends_on or any(place.path.startswith(_PARTS.get(part, part)) for part in effect.depends_on)
 
 
-def _is_quoted_already(place: Place, effect: str) -> bool:
-    return place.is_log and effect.endswith((".log.errors", ".datapath.messages"))
+def _is_quoted_already(place: Place, effect: Effect) -> bool:
+    return place.is_log and effect.from_log
 
 
 def _is_masked(place: Place, own: Features, compared: _Peers) -> bool:

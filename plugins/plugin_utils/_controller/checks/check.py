@@ -11,6 +11,7 @@ from functools import cached_property
 from itertools import product
 from typing import Any
 
+from ..check_files import Definition
 from ..model import Layer, Status
 from .expression import Expression
 from .template import Template
@@ -79,7 +80,7 @@ class Check:
     proof_fields: tuple[str, ...] = ()
     limits: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
-    definition: Mapping[str, Any] = field(default_factory=dict)
+    definition: Definition = field(default_factory=dict)
 
     @property
     def of_fleet(self) -> bool:

@@ -12,10 +12,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, cast
 
-import yaml
-
 from ....module_utils._host.facts import HostFacts
 from .. import COLLECTION
+from ..check_files import LocatedMapping, read_yaml, role_files, with_defaults
 from ..fleet import FleetFacts
 from ..model import EARLIER_GENERATIONS, Layer, Status
 from ..schema import Schema, did_you_mean, problem, schema_of
@@ -46,55 +45,6 @@ _TRUTH_WORDS = {"true": True, "yes": True, "false": False, "no": False}
 _KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number", str: "a text", list: "a list"}
 
 
-class _LoaderWithLines(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
-    """YAML that refuses a repeated key and remembers at which line a mapping begins (under the key None)."""
-
-
-def _construct_mapping(loader: _LoaderWithLines, node: yaml.MappingNode) -> dict[Any, Any]:
-    data: dict[Any, Any] = {}
-    for key_node, value_node in node.value:
-        key = _construct(loader, key_node)
-        if not isinstance(key, (str, int, float, bool)):
-            raise yaml.MarkedYAMLError(problem="keys must be strings", problem_mark=key_node.start_mark)
-        if key in data:
-            raise yaml.MarkedYAMLError(problem=f'"{key}" is given twice', problem_mark=key_node.start_mark)
-        data[key] = _construct(loader, value_node)
-    data[None] = node.start_mark.line + 1
-    return data
-
-
-def _construct(loader: _LoaderWithLines, node: yaml.Node) -> Any:
-    """Most nodes are strings, for which PyYAML's general method is slow."""
-    if isinstance(node, yaml.ScalarNode) and node.tag == yaml.resolver.BaseResolver.DEFAULT_SCALAR_TAG:
-        return node.value
-    return loader.construct_object(node, deep=True)
-
-
-_LoaderWithLines.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _construct_mapping)
-
-
-def read_yaml(path: Path) -> Any:
-    """The content of a YAML file; mappings carry their line under None. Raises CheckError with one line."""
-    try:
-        return yaml.load(path.read_text(encoding="utf-8"), Loader=_LoaderWithLines)  # a safe loader
-    except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark
-        line = f":{mark.line + 1}" if mark else ""
-        raise CheckError(f"{path}{line}: invalid YAML: {error.problem or error.context}") from None
-    except (OSError, UnicodeDecodeError, yaml.YAMLError, RecursionError) as error:
-        what = getattr(error, "strerror", None) or type(error).__name__
-        raise CheckError(f"{path}: cannot be read: {what}") from None
-
-
-def without_lines(value: Any) -> Any:
-    """The same data without the remembered lines."""
-    if isinstance(value, dict):
-        return {key: without_lines(inner) for key, inner in value.items() if key is not None}
-    if isinstance(value, list):
-        return [without_lines(inner) for inner in value]
-    return value
-
-
 @lru_cache(maxsize=1)
 def known_schemas() -> dict[str, Schema]:
     """The schemas of what a check can name: "facts" of one host, and those of the "fleet"."""
@@ -111,7 +61,7 @@ def load_limits(paths: Iterable[Path | str]) -> dict[str, Any]:
     schema = {"$ref": "#/$defs/limit"}
     limits: dict[str, Any] = {}
     for path in paths:
-        data = without_lines(read_yaml(Path(path))) or {}
+        data = read_yaml(Path(path), CheckError) or {}
         if not isinstance(data, dict):
             raise CheckError(f"{path}: is not a mapping of thresholds")
         for name, value in data.items():
@@ -198,8 +148,7 @@ def _default_limits(check_files: Iterable[Path]) -> dict[str, Any]:
 
 
 def _load_file(path: Path, shapes: Mapping[str, Shape], limits: dict[str, Any]) -> list[Check]:
-    marked = read_yaml(path)
-    data = without_lines(marked)
+    data = role_files().get(path) or read_yaml(path, CheckError)
     schema = _file_schema()
     if not isinstance(data, dict) or not isinstance(data.get("checks"), list):
         raise CheckError(f'{path}: has no list "checks"')
@@ -208,15 +157,14 @@ def _load_file(path: Path, shapes: Mapping[str, Shape], limits: dict[str, Any]) 
         raise CheckError(f"{path}: {violation}")
     limits.update(data.get("limits", {}))
     checks = []
-    for number, (raw, with_line) in enumerate(zip(data["checks"], marked["checks"], strict=True), 1):
-        line = with_line.get(None) if isinstance(with_line, dict) else None
-        place = f"{path}:{line}" if line else str(path)
+    for number, raw in enumerate(data["checks"], 1):
+        place = f"{path}:{raw.line}" if isinstance(raw, LocatedMapping) else str(path)
         violation = problem(raw, schema["$defs"]["check"], schema)
         if violation:
             has_id = isinstance(raw, dict) and "id" in raw
             name = raw["id"] if has_id else f"check {number}"
             raise CheckError(f"{place}: {name}: {violation}")
-        checks.append(_Compiler(raw, place, shapes, dict(limits)).check())
+        checks.append(_Compiler(with_defaults(raw, data), place, shapes, dict(limits)).check())
     return checks
 
 
@@ -261,7 +209,7 @@ class _Compiler:
             essential=raw.get("essential", False),
             log=raw.get("log", ""),
             escalation=self._escalation(),
-            proof_fields=tuple(re.findall(r"{(\w+)}", raw.get("proof", {}).get("run", ""))),
+            proof_fields=self._proof_fields(),
             limits=self.scope.limits,
             place=self.place,
             definition=raw,
@@ -302,6 +250,16 @@ class _Compiler:
         if "object" not in entry.types():
             raise self._error("subjects", f"{path} is neither a list of objects nor an object")
         return entry
+
+    def _proof_fields(self) -> tuple[str, ...]:
+        """The names in the proof's command. Raises CheckError if one of its patterns is invalid."""
+        proof = self.raw.get("proof", {})
+        for key in proof.keys() & {"line", "section"}:
+            try:
+                re.compile(re.sub(r"{[a-z_]+}", "(?:value)", proof[key]))
+            except (re.error, OverflowError, RecursionError) as error:
+                raise self._error(f"proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
+        return tuple(re.findall(r"{(\w+)}", proof.get("run", "")))
 
     def _optional_condition(self, key: str) -> Expression | None:
         return self._condition(key) if key in self.raw else None

@@ -14,10 +14,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ..check_files import read_yaml
 from ..model import Finding, Status, Subject, Waiver
 from ..schema import Schema, problem
 from .errors import CheckError
-from .load import read_yaml, without_lines
 
 T = TypeVar("T")
 
@@ -61,7 +61,7 @@ def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
     """The waivers of a file (a list, or a mapping with the list "waivers") or of a list. Raises CheckError, one line."""
     if isinstance(source, (str, Path)):
         place = str(source)
-        data = without_lines(read_yaml(Path(source)))
+        data = read_yaml(Path(source), CheckError)
         if isinstance(data, dict):
             data = data.get("waivers")
     else:

@@ -1,18 +1,19 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The label and the proof of each check, from the roles' checks.yml. PRIVATE to the collection: may change without notice.
+"""The keys of a check that say how it is reported. docs/add-a-check.md describes them. PRIVATE to the collection.
 
-docs/add-a-check.md describes both. Checks of an operator's own are shown by ID, with the proof of the role that their ID begins with.
+Those of an operator's own checks travel in the diagnosis, so that every report is still made from the diagnosis alone.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any, NamedTuple
 
-import yaml
+from ..check_files import Definition, role_files, with_defaults
 
-from .. import COLLECTION
+_KEYS = ("label", "proof", "rate", "merges_healthy", "volatile", "impact", "note", "probes_peer", "probes_outside", "tunnel_map", "picture")
 
 
 class Proof(NamedTuple):
@@ -29,39 +30,47 @@ class Proof(NamedTuple):
     line: str = ""  # pattern for the lines to mark
 
 
-def label_of(check_id: str) -> str:
-    """A short name for the check's failures, such as "full disks"."""
-    return str(_checks().get(check_id, {}).get("label", check_id))
+class CheckDetails:
+    """The details of the collection's checks and of an operator's own. A check that is in neither has the defaults.
+
+    own  by ID, the details of the operator's checks that have any
+    """
+
+    def __init__(self, own: Mapping[str, Definition] | None = None) -> None:
+        self.own = {check: dict(details) for check, details in (own or {}).items()}
+        self._by_id = {**_collection_checks(), **self.own}
+
+    @classmethod
+    def with_own(cls, definitions: Iterable[Definition]) -> CheckDetails:
+        own = {definition["id"]: {key: definition[key] for key in _KEYS if key in definition} for definition in definitions}
+        return cls({check: details for check, details in own.items() if details})
+
+    @classmethod
+    def of(cls, result: Mapping[str, Any]) -> CheckDetails:
+        """The details that apply to a diagnosis or a comparison."""
+        return cls(result.get("own_checks"))
+
+    def get(self, check: str, key: str, default: Any = None) -> Any:
+        return self._by_id.get(check, {}).get(key, default)
+
+    def having(self, key: str) -> dict[str, Any]:
+        """The checks that have this key, with its value."""
+        return {check: details[key] for check, details in self._by_id.items() if details.get(key)}
+
+    def label(self, check: str) -> str:
+        """A short name for the check's failures, such as "full disks"."""
+        return str(self.get(check, "label", check))
+
+    def proof(self, check: str) -> Proof:
+        return Proof(**self.get(check, "proof", {}))
 
 
-def assertion_of(check_id: str) -> str:
+def assertion_of(check: str) -> str:
     """The sentence that the check asserts; empty for an operator's own check."""
-    return str(_checks().get(check_id, {}).get("asserts", ""))
-
-
-def is_rate(check_id: str) -> bool:
-    """Whether the check measures a rate or a loss, so that one clean sample does not show that its fault is gone."""
-    return bool(_checks().get(check_id, {}).get("rate"))
-
-
-def merges_healthy(check_id: str) -> bool:
-    """Whether one finding stands for all healthy subjects of a host, so that a subject has none of its own once it is fixed."""
-    return bool(_checks().get(check_id, {}).get("merges_healthy"))
-
-
-def proof_of(check_id: str) -> Proof:
-    """The check's own proof, completed by that of its role."""
-    of_role = _role_files().get(check_id.partition(".")[0], {}).get("proof", {})
-    own = _checks().get(check_id, {}).get("proof", {})
-    return Proof(**{**of_role, **own})
+    return str(_collection_checks().get(check, {}).get("asserts", ""))
 
 
 @cache
-def _role_files() -> dict[str, dict[str, Any]]:
-    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    return {path.parent.name: yaml.load(path.read_bytes(), loader) for path in COLLECTION.glob("roles/*/checks.yml")}
-
-
-@cache
-def _checks() -> dict[str, dict[str, Any]]:
-    return {check["id"]: check for role_file in _role_files().values() for check in role_file["checks"]}
+def _collection_checks() -> dict[str, Definition]:
+    definitions = (with_defaults(check, file) for file in role_files().values() for check in file["checks"])
+    return {definition["id"]: definition for definition in definitions}

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import Finding, Subject
-from .check_details import merges_healthy
+from .check_details import CheckDetails
 from .diagnosis import finding_dict
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import natural
@@ -29,8 +29,6 @@ _PROBLEMS = ("fail", "warn")
 _EVALUATED = ("pass", "info", "warn", "fail")
 _MOST_HOSTS = 20  # named for a value that changed
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
-# Values that change during normal operation.
-_VOLATILE = {("underlay.neigh.peers", "state")}
 
 
 @dataclass(frozen=True)
@@ -62,7 +60,8 @@ class _Pair:
 
 def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict[str, Any]:
     """The changes from `before` to `after`. Only new problems affect the verdict."""
-    pairs = _pairs(before, after)
+    details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
+    pairs = _pairs(before, after, details)
     findings = _finding_changes(before, after, pairs)
     regressions = findings["appeared"] + findings["worse"]
     exceeded = any(change["after"] in _COUNTING[threshold] for change in regressions)
@@ -79,8 +78,9 @@ def comparison(before: Side, after: Side, threshold: Threshold = "fail") -> dict
         },
         "causes": _cause_changes(before, after, pairs),
         "findings": findings,
-        "values": _values(pairs.values()),
+        "values": _values(pairs.values(), details),
         "verdict": {"threshold": threshold, "exceeded": exceeded},
+        **({"own_checks": details.own} if details.own else {}),
     }
 
 
@@ -125,11 +125,11 @@ def _stable_values(finding: Finding) -> dict[str, Any]:
     return values
 
 
-def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
+def _pairs(before: Side, after: Side, details: CheckDetails) -> dict[FindingKey, _Pair]:
     """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
-    successors = _Successors(before.diagnosis)
+    successors = _Successors(before.diagnosis, details)
     for finding in after.findings():
         key = finding_key(finding)
         fingerprint = unmatched.pop(hash(key), None)
@@ -151,17 +151,18 @@ def _pairs(before: Side, after: Side) -> dict[FindingKey, _Pair]:
 class _Successors:
     """Finds the healthy finding that a fixed one has become. A fix can rename its subject, as when a port is bound to another interface."""
 
-    def __init__(self, earlier_diagnosis: Mapping[str, Any]) -> None:
+    def __init__(self, earlier_diagnosis: Mapping[str, Any], details: CheckDetails) -> None:
+        self._merging_healthy = details.having("merges_healthy")
         self._checks = {root["check"] for cause in earlier_diagnosis["causes"] for root in cause["findings"]}
         self._candidates: dict[tuple[str, str], list[Finding]] = {}
 
     def offer(self, later: Finding, is_new: bool) -> None:
-        if later.check in self._checks and _is_healthy(later) and (is_new or merges_healthy(later.check)):
+        if later.check in self._checks and _is_healthy(later) and (is_new or later.check in self._merging_healthy):
             self._candidates.setdefault((later.check, later.subject.host), []).append(later)
 
     def of(self, vanished: Finding) -> Finding | None:
         for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
-            if merges_healthy(vanished.check) or _is_same_thing(vanished.subject, candidate.subject):
+            if vanished.check in self._merging_healthy or _is_same_thing(vanished.subject, candidate.subject):
                 return candidate
         return None
 
@@ -297,7 +298,7 @@ def _states(side: Side) -> dict[str, tuple[str, str]]:
     return {host: states.get(host, ("complete", "")) for host in side.hosts}
 
 
-def _values(pairs: Iterable[_Pair]) -> list[dict[str, Any]]:
+def _values(pairs: Iterable[_Pair], details: CheckDetails) -> list[dict[str, Any]]:
     """Changed versions, states and settings of healthy subjects, grouped across hosts."""
     hosts_by_change: dict[tuple[str, str, str, str], dict[str, None]] = {}
     for pair in pairs:
@@ -308,7 +309,7 @@ def _values(pairs: Iterable[_Pair]) -> list[dict[str, Any]]:
         old = _stable_values(pair.before)
         new = _stable_values(pair.after)
         for path in {*old} & {*new}:
-            if old[path] != new[path] and (pair.after.check, path) not in _VOLATILE:
+            if old[path] != new[path] and path not in details.get(pair.after.check, "volatile", ()):
                 key = pair.after.check, path, json.dumps(old[path]), json.dumps(new[path])
                 hosts_by_change.setdefault(key, {})[pair.after.subject.host or pair.after.subject.name] = None
     return [

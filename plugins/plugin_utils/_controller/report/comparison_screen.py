@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..texts import count, t
+from .check_details import CheckDetails
 from .page import Page
 from .plain import hosts, label, listed, moment, plain, shorten, value_text
 
@@ -82,11 +83,12 @@ class _Comparison(Page):
 
     def _others(self, compared: Mapping[str, Any]) -> None:
         """Problems other than the causes, by check."""
+        details = CheckDetails.of(compared)
         self.blank()
         for kind, (lead, style) in _CHANGES.items():
             counts = Counter(change["check"] for change in compared["findings"][kind] if not change["cause"])
             checks = sorted(sorted(counts), key=counts.__getitem__, reverse=True)
-            names = [f"{label(check)} ({counts[check]:,})" for check in checks[:_OTHERS]]
+            names = [f"{label(check, details)} ({counts[check]:,})" for check in checks[:_OTHERS]]
             if len(checks) > _OTHERS:
                 names.append(count(len(checks) - _OTHERS, "other kind"))
             if names:

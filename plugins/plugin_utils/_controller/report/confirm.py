@@ -11,13 +11,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ....module_utils._host.facts.probes import PING_HEADERS
-from .check_details import Proof, proof_of
+from .check_details import CheckDetails, Proof
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
+_FIELD = re.compile(r"{(\w+)}")  # other braces belong to the command, as in awk
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -93,7 +94,9 @@ def _ad_hoc(module: str, hosts: Sequence[str], login: str) -> str:
     return f"ansible {','.join(hosts)} {login} -m {module}" if all(map(_HOST.fullmatch, hosts)) else ""
 
 
-def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]) -> list[str]:
+def prove(
+    cause: Mapping[str, Any], login: str, members: Mapping[str, str], generations: Mapping[str, str | None], details: CheckDetails
+) -> list[str]:
     """Read-only commands that show the fault, one for each of its first checks.
 
     members      one host of each group that answered
@@ -102,14 +105,15 @@ def prove(cause: Mapping[str, Any], login: str, members: Mapping[str, str], gene
     by_check: dict[str, list[Mapping[str, Any]]] = {}
     for finding in cause["findings"]:
         by_check.setdefault(finding["check"], []).append(finding)
-    commands = dict.fromkeys(_proof(findings, login, members, generations) for findings in by_check.values())
+    commands = dict.fromkeys(_proof(details.proof(check), findings, login, members, generations) for check, findings in by_check.items())
     return list(filter(None, commands))[:_MOST]
 
 
-def _proof(findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]) -> str:
+def _proof(
+    proof: Proof, findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]
+) -> str:
     """The proof of the first of one check's findings."""
     first = findings[0]
-    proof = proof_of(first["check"])
     hosts = _hosts_to_ask(proof, findings, members)
     command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
     if command:
@@ -137,10 +141,10 @@ def _for_generation(proof: Proof, generation: str | None) -> str:
     return f"{proof.run} || {proof.run_legacy}"
 
 
-def look_for(cause: Mapping[str, Any]) -> str:
+def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
     """What the first proof shows while the fault lasts; may be empty."""
     finding = cause["findings"][0]
-    return _filled_in(proof_of(finding["check"]).look_for, finding)
+    return _filled_in(details.proof(finding["check"]).look_for, finding)
 
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
@@ -148,8 +152,8 @@ def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
     values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
-    needed = {name: _plain_words(values.get(name)) for name in re.findall(r"{(\w+)}", command)}
-    return command.format_map(needed) if all(needed.values()) else ""
+    needed = {name: _plain_words(values.get(name)) for name in _FIELD.findall(command)}
+    return _FIELD.sub(lambda field: needed[field[1]], command) if all(needed.values()) else ""
 
 
 def _plain_words(value: object) -> str:

@@ -15,6 +15,7 @@ from itertools import chain
 from ..model import LAYERS, STATUSES, Cause, Finding, Status, Subject, Symptom, Vm
 from ..texts import t
 from . import verdict
+from .check_details import CheckDetails
 from .confirm import look_for, on_hosts, prove, rerun, trace
 from .impact import Cloud
 from .plain import hosts as host_list
@@ -45,11 +46,9 @@ FORMAT = 1
 THRESHOLDS: tuple[Threshold, ...] = ("fail", "warn", "never")
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
-# Checks that show whether a peer is alive.
-REACHABILITY = ("underlay.ping.peer",)
-
 _MOST_EVIDENCE = 20  # places named per finding
 _WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
+_NOTES_PER_CHECK = 3
 _EVALUATED = ("pass", "info", "warn", "fail")
 
 
@@ -76,6 +75,7 @@ class Material:
     findings     at least those of every check that did not pass everywhere
     counts       status counts by layer and check; computed from `findings` if empty
     asserts      the assertion of each evaluated check, by ID
+    details      how each check is reported
     vms          the VMs of the cloud
     waived       waived causes; their symptoms are waived too
     unconfirmed  failures that are not counted as causes
@@ -99,6 +99,7 @@ class Material:
     waived: Sequence[Cause] = ()
     unconfirmed: Sequence[Finding] = ()
     asserts: Mapping[str, str] = field(default_factory=dict)
+    details: CheckDetails = field(default_factory=CheckDetails)
     tool_errors: Sequence[str] = ()
     unread: Sequence[str] = ()
     essential: Collection[str] = ()
@@ -119,7 +120,7 @@ class Material:
 
 def diagnosis(material: Material) -> Diagnosis:
     """Build the diagnosis, with the most important results first."""
-    index = _index_findings(material.findings, material.counts)
+    index = _index_findings(material.findings, material.counts, material.details.having("probes_peer"))
     _adopt_warnings(material.causes, index)
     _drop_waived_symptoms(material, index)
     failed_causes, warned_causes = _causes(material, index)
@@ -149,12 +150,14 @@ def diagnosis(material: Material) -> Diagnosis:
         "waived": [finding_dict(finding) for finding in index.waived],
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
-        "notes": _notes(_in_order(index.of("info"))),
+        "notes": _notes(_in_order(index.of("info")), material.details),
         "broken": [finding_dict(finding) for finding in index.of("error")],
         "tool_errors": tool_errors,
         "verdict": _verdict(index, material, silent, bool(tool_errors)),
         "next": _next_steps(bool(tool_errors), bool(failed_causes), silent, material),
     }
+    if material.details.own:
+        result["own_checks"] = material.details.own
     return result
 
 
@@ -188,15 +191,17 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     }
 
 
-def _notes(infos: Sequence[Finding]) -> list[Note]:
-    """Notes on hosts without an agent, on the whole fleet, and on the first hosts that drop traffic."""
+def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
+    """Notes on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
     notes: list[Note] = []
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
     fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
-    drops = [info for info in infos if info.check == "overlay.flow.drops"]
-    notes += map(_note, fleet_wide + drops[:3])
+    notes += map(_note, fleet_wide)
+    for check in details.having("note"):
+        on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
+        notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
     return notes
 
 
@@ -230,7 +235,9 @@ class _FindingIndex:
             self.missed_by.setdefault(subject.peer, set()).add(subject.host)
 
 
-def _index_findings(findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]]) -> _FindingIndex:
+def _index_findings(
+    findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]], probing_checks: Collection[str]
+) -> _FindingIndex:
     index = _FindingIndex()
     for (layer, check), by_status in counts.items():
         index.by_layer.setdefault(layer, Counter()).update(by_status)
@@ -240,7 +247,7 @@ def _index_findings(findings: Iterable[Finding], counts: Mapping[tuple[str, str]
         if not counts:
             index.by_layer.setdefault(finding.layer, Counter())[status] += 1
             index.by_check.setdefault(finding.check, Counter())[status] += 1
-        if finding.check in REACHABILITY and finding.subject.peer:
+        if finding.check in probing_checks and finding.subject.peer:
             index.add_probe(finding)
         if finding.waiver:
             index.waived.append(finding)
@@ -382,7 +389,7 @@ def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCaus
 
 def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
     """Those that hurt the most VMs come first, but a doubtful cause never precedes a certain one."""
-    cloud = Cloud(material.vms, (host.name for host in material.hosts if "gateway" in host.groups))
+    cloud = Cloud(material.vms, (host.name for host in material.hosts if "gateway" in host.groups), material.details)
     with_impact = [(cause, cloud.impact(cause)) for cause in causes]
     with_impact.sort(key=lambda entry: (entry[0].unproven, entry[0].certainty == "possible", -entry[1]["vm_count"]))
     entries = [(_cause(cause), impact) for cause, impact in with_impact]
@@ -393,8 +400,8 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
         {
             "number": number,
             "impact": impact,
-            "prove": prove(cause, material.login, members, generations),
-            "look_for": look_for(cause),
+            "prove": prove(cause, material.login, members, generations, material.details),
+            "look_for": look_for(cause, material.details),
             "confirm": [recheck],
             **cause,
         }

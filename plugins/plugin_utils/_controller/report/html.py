@@ -11,6 +11,7 @@ import base64
 import hashlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
@@ -21,6 +22,7 @@ from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
+from .check_details import CheckDetails
 from .entries import entry_key, impact_of, symptoms_of
 from .path_screen import Notes, described, step_state
 from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
@@ -49,11 +51,12 @@ def html(
 
     quote   gives the evidence to show
     labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
-    probes  findings of pictures.PICTURE_CHECKS, including passes
+    probes  findings of pictures.checks_drawn(), including passes
     passed  (check, host, peer) of further tunnel checks that passed
     meanings  by check and field, what a finding's value means
     """
     labels = labels or {}
+    details = CheckDetails.of(diagnosis)
     causes = diagnosis["causes"][:_CAUSES]
     drawn = pictures.draw(diagnosis, probes, labels, passed)
     sections = _host_sections(diagnosis, drawn["states"], quote)
@@ -65,8 +68,9 @@ def html(
 
     return _render(
         "report",
+        details,
         d=diagnosis,
-        causes=[{**cause, "tree": pictures.tree(cause), "key_lines": quote and key_lines(cause, quote)} for cause in causes],
+        causes=[{**cause, "tree": pictures.tree(cause), "key_lines": quote and key_lines(cause, quote, details)} for cause in causes],
         checks=_checks(diagnosis),
         layers=_layers(diagnosis),
         meanings=meanings or {},
@@ -81,7 +85,7 @@ def html(
 
 def comparison_html(compared: Mapping[str, Any]) -> str:
     """What changed between two records as a complete HTML document."""
-    return _render("comparison", d=compared)
+    return _render("comparison", CheckDetails.of(compared), d=compared)
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
@@ -89,7 +93,8 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     simulation = path["simulation"]
     steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
     ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
-    return _render("path", ends=[(end["asked"], described(end)) for end in ends], path=path, ways=ways, causes=list(causes), notes=notes)
+    described_ends = [(end["asked"], described(end)) for end in ends]
+    return _render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
@@ -98,14 +103,15 @@ def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tup
     return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 
 
-def _render(name: str, **values: Any) -> str:
+def _render(name: str, details: CheckDetails, **values: Any) -> str:
     import jinja2  # noqa: PLC0415 (10 ms that only these reports take)
 
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
     )
     environment.optimized = False  # optimising takes longer than it saves on one page
-    environment.filters.update(plain=plain, why=why, perhaps_from=perhaps_from, label=label, words=value_text, moment=moment, url=_url)
+    environment.filters.update(plain=plain, why=why, words=value_text, moment=moment, url=_url)
+    environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
     environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=pictures.hosts_at_fault)
     environment.filters.update(impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
@@ -162,6 +168,7 @@ def _host_sections(diagnosis: Mapping[str, Any], states: Mapping[str, str], quot
     """Each host's findings and evidence, worst host first. Fleet-wide findings use the empty name."""
     sections: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
     per_host = min(_FINDINGS_PER_HOST, _LINES // len(sections))
+    details = CheckDetails.of(diagnosis)
     seen = set()
     quoted: Counter[tuple[int, str]] = Counter()  # by cause and check
     for finding, cause, follows in _findings(diagnosis):
@@ -176,7 +183,7 @@ def _host_sections(diagnosis: Mapping[str, Any], states: Mapping[str, str], quot
         quotes = []
         has_room = quoted.total() < _QUOTED_FINDINGS and quoted[cause, finding["check"]] < _QUOTED_PER_CHECK
         if quote and has_room:
-            quotes = quotes_of(finding, quote)
+            quotes = quotes_of(finding, quote, details)
             quoted[cause, finding["check"]] += 1
         linked_cause = cause if cause <= _CAUSES else 0
         section["findings"].append({"finding": finding, "cause": linked_cause, "follows": follows, "quotes": quotes})

@@ -8,20 +8,19 @@ from collections.abc import Iterable, Sequence
 from functools import cached_property
 
 from ..model import HURT_PORTS, Cause, Finding, Vm
+from .check_details import CheckDetails
 from .plain import natural
 from .types import Impact
 
 _MOST_LISTED = 1000
-# A fault of these servers hurts only the agents that it makes fail, even on a host that has VMs too.
-_SERVER_CHECKS = ("zookeeper.", "cassandra.", "api.", "meta.")
-_GATEWAY_CHECKS = ("bgp.", "topology.router.", "topology.port.admin")
 _OUTSIDE = object()
 
 
 class Cloud:
     """The running VMs, and the gateways."""
 
-    def __init__(self, vms: Sequence[Vm], gateways: Iterable[str]) -> None:
+    def __init__(self, vms: Sequence[Vm], gateways: Iterable[str], details: CheckDetails) -> None:
+        self._impact_of = details.having("impact")
         self._vms = vms
         self._gateways = frozenset(gateways)
 
@@ -38,8 +37,10 @@ class Cloud:
         """The far ends of probes are a sample, and their symptoms say nothing about who suffers."""
         symptoms = [symptom.finding for symptom in cause.symptoms]
         findings = [*cause.findings, *(finding for finding in symptoms if finding.status == "fail" and not finding.subject.peer)]
+        # A fault of a server hurts only the agents that it makes fail, even on a host that has VMs too.
+        findings = [finding for finding in findings if self._impact_of.get(finding.check) != "server"]
         # Each host or port counts once, however many findings name it.
-        by_place = {self._place(finding): finding for finding in findings if not finding.check.startswith(_SERVER_CHECKS)}
+        by_place = {self._place(finding): finding for finding in findings}
         hurt = {vm.port: vm for finding in by_place.values() for vm in self._behind(finding)}
         vms = sorted(hurt.values(), key=lambda vm: (natural(vm.host), natural(vm.name)))
         return {
@@ -61,7 +62,7 @@ class Cloud:
         for place in (subject.key, (subject.host, subject.name)):
             if subject.kind != "host" and place in self._by_place and place != subject.host:
                 return place
-        if finding.check.startswith(_GATEWAY_CHECKS):
+        if self._impact_of.get(finding.check) == "gateway":
             return _OUTSIDE
         return None if subject.kind == "port" and subject.key else subject.host
 

@@ -18,6 +18,7 @@ from typing import Any
 
 from ..model import LAYERS, Finding, Quiet, Subject
 from ..texts import t
+from .check_details import CheckDetails
 from .entries import FindingKey, entry_key, finding_key, symptoms_of
 from .plain import perhaps_from, plain
 
@@ -121,7 +122,7 @@ def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     for cause in diagnosis["causes"]:
         if cause["may_follow_from"]:
             roots = map(entry_key, cause["findings"])
-            doubts.update(dict.fromkeys(roots, perhaps_from(cause["may_follow_from"][0])))
+            doubts.update(dict.fromkeys(roots, perhaps_from(cause["may_follow_from"][0], CheckDetails.of(diagnosis))))
     return doubts
 
 

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..texts import count, t
+from .check_details import CheckDetails
 from .entries import impact_of
 from .pictures import hosts_at_fault
 from .plain import hosts, moment, plain, with_commands
@@ -39,7 +40,7 @@ def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
         yield f"\n{t('page.tool_failed')}: {_text(diagnosis['tool_errors'][0])}"
     for cause in causes[:_CAUSES]:
         yield f"\n### {cause['number']}. {_text(cause['title'])}\n"
-        yield from (f"- {line}" for line in _cause(cause, quote))
+        yield from (f"- {line}" for line in _cause(cause, quote, CheckDetails.of(diagnosis)))
     if len(causes) > _CAUSES:
         yield "\n" + t("ticket.more_causes", n=len(causes) - _CAUSES)
     if verdict["not_checked"]:
@@ -61,14 +62,14 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
     return " · ".join(map(_text, filter(None, parts)))
 
 
-def _cause(cause: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
+def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     yield from (t("ticket.prove", command=_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:
         yield t("ticket.look_for", what=_text(cause["look_for"]))
     if cause["remedy"]:
         yield _fix(cause["remedy"])
     yield from (t("ticket.confirm", command=_code(command)) for command in cause["confirm"])
-    evidence = key_lines(cause, quote) if quote else None
+    evidence = key_lines(cause, quote, details) if quote else None
     if evidence:
         host, lines = evidence
         yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))

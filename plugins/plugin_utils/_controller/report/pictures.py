@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from bisect import bisect
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain
@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
+from .check_details import CheckDetails
 from .entries import silent_hosts, symptoms_of
 from .plain import natural
 
@@ -21,27 +22,8 @@ HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
 TUNNEL_STATES = ("lost", "narrow", "slow", "pinged", "fine", "untested")
-# Only these checks see tunnel packets arrive. The others send pings, which pass where a firewall drops the tunnel's port.
-_OF_TUNNEL_PACKETS = ("overlay.tunnel.delivery", "overlay.tunnel.large")
-
-# The state of a tunnel when this check fails between its ends.
-TUNNEL_CHECKS = {
-    "underlay.ping.peer": "lost",
-    "overlay.tunnel.delivery": "lost",
-    "underlay.mtu.path": "narrow",
-    "overlay.tunnel.large": "narrow",
-    "underlay.ping.quality": "slow",
-}
-# The checks that are drawn even where they pass, and the values needed for that.
-PICTURE_CHECKS: dict[str, tuple[str, ...]] = {
-    **dict.fromkeys(TUNNEL_CHECKS, ()),
-    "bgp.session": ("state",),
-    "bgp.prefixes": ("prefixes_received",),
-    "zookeeper.mode": ("mode",),
-    "zookeeper.quorum": (),
-    "cassandra.ring": (),
-    "underlay.time.fleet": ("apart_s",),
-}
+# The values that each picture needs from the findings of its checks, including those that pass.
+_VALUES_DRAWN = {"bgp_sessions": ("state",), "bgp_prefixes": ("prefixes_received",), "voters": ("mode",), "clocks": ("apart_s",)}
 _MOST_ENDS = 30  # rows of the tunnel matrix
 _ROW = 80  # hosts per row
 _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
@@ -99,29 +81,37 @@ class Branch(NamedTuple):
     children: list[Branch]
 
 
+def checks_drawn(details: CheckDetails) -> dict[str, tuple[str, ...]]:
+    """The checks that are drawn even where they pass, and the values needed for that."""
+    in_pictures = {check: _VALUES_DRAWN.get(picture, ()) for check, picture in details.having("picture").items()}
+    return {**dict.fromkeys(details.having("tunnel_map"), ()), **in_pictures}
+
+
 def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels, passed: Passed = ()) -> dict[str, Any]:
-    """All pictures of the fleet by name. `findings` are those of PICTURE_CHECKS, including passes; they are read once."""
-    by_check: dict[str, list[Finding]] = {check: [] for check in PICTURE_CHECKS}
+    """All pictures of the fleet by name. `findings` are those of checks_drawn(), including passes; they are read once."""
+    details = CheckDetails.of(diagnosis)
+    tunnel_checks = details.having("tunnel_map")
+    by_picture: dict[str, list[Finding]] = defaultdict(list)
 
     def probes() -> Iterable[Finding]:
         for finding in findings:
-            if finding.check in TUNNEL_CHECKS:
+            if finding.check in tunnel_checks:
                 yield finding
             elif finding.status != "skipped":
-                by_check[finding.check].append(finding)
+                by_picture[details.get(finding.check, "picture")].append(finding)
 
-    measured = tunnels(probes(), passed)
+    measured = tunnels(probes(), details, passed)
     states = host_states(diagnosis)
-    quorum = (finding.status for finding in by_check["zookeeper.quorum"] if finding.status in ("pass", "warn", "fail"))
+    quorum = (finding.status for finding in by_picture["quorum"] if finding.status in ("pass", "warn", "fail"))
     return {
         "states": states,
         "rows": host_rows(labels, states),
         "tunnels": matrix(measured, labels),
-        "bgp": _bgp(by_check["bgp.session"], by_check["bgp.prefixes"], labels),
-        "zookeeper": _worst_first(_voter(finding) for finding in by_check["zookeeper.mode"]),
+        "bgp": _bgp(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
+        "zookeeper": _worst_first(_voter(finding) for finding in by_picture["voters"]),
         "quorum": next(quorum, ""),
-        "cassandra": _worst_first(_ring_node(finding) for finding in by_check["cassandra.ring"]),
-        "clocks": _clocks(by_check["underlay.time.fleet"]),
+        "cassandra": _worst_first(_ring_node(finding) for finding in by_picture["ring"]),
+        "clocks": _clocks(by_picture["clocks"]),
     }
 
 
@@ -196,8 +186,9 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
     return sorted(rows, key=badness)
 
 
-def tunnels(findings: Iterable[Finding], passed: Passed = ()) -> dict[tuple[str, str], str]:
+def tunnels(findings: Iterable[Finding], details: CheckDetails, passed: Passed = ()) -> dict[tuple[str, str], str]:
     """The state from one host to another: its worst failure, or else the best evidence that it works."""
+    states_of = details.having("tunnel_map")
     failures: dict[tuple[str, str], str] = {}
     further_passes = []
     for finding in findings:
@@ -205,11 +196,11 @@ def tunnels(findings: Iterable[Finding], passed: Passed = ()) -> dict[tuple[str,
         if finding.status == "pass":
             further_passes.append((finding.check, *ends))
         elif finding.status in ("fail", "warn"):
-            state = TUNNEL_CHECKS[finding.check] if finding.status == "fail" else "slow"
+            state = states_of[finding.check]["fail"] if finding.status == "fail" else "slow"
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
     working: dict[tuple[str, str], str] = {}
     for check, host, peer in chain(passed, further_passes):
-        if check in _OF_TUNNEL_PACKETS:
+        if states_of[check]["pass"] == "fine":
             working[host, peer] = "fine"
         else:
             working.setdefault((host, peer), "pinged")

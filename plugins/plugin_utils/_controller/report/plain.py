@@ -15,7 +15,7 @@ from typing import Any
 
 from ..commands import with_labels
 from ..texts import count, t, term
-from .check_details import assertion_of, label_of
+from .check_details import CheckDetails, assertion_of
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
@@ -204,9 +204,9 @@ def _follows(before: str, after: str) -> bool:
     return is_padded_alike and int(next_number) == int(number) + 1
 
 
-def label(check: str) -> str:
+def label(check: str, details: CheckDetails) -> str:
     """A short name for the failures of `check`."""
-    return plain(label_of(check))
+    return plain(details.label(check))
 
 
 def why(reason: str) -> str:
@@ -230,11 +230,11 @@ def _question(check: str) -> str:
     return t("gap.whether", assertion=f"{first_word if is_name else first_word.lower()}{space}{rest}")
 
 
-def perhaps_from(suspect: Mapping[str, Any]) -> str:
+def perhaps_from(suspect: Mapping[str, Any], details: CheckDetails) -> str:
     """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
     if not suspect["judged"]:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
-    return t("cause.unlinked", check=label(suspect["check"]), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
+    return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
 
 
 def with_commands(remedy: str) -> list[tuple[str, bool]]:

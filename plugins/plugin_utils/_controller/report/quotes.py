@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from itertools import islice
 from typing import Any
 
-from .check_details import Proof, proof_of
+from .check_details import CheckDetails, Proof
 from .plain import plain, shorten
 
 # (host, command) → (file in the record, output); both empty if there is no output
@@ -22,13 +22,13 @@ _LONGEST_LINE = 240
 _SEARCHED = 1000  # characters of each line
 
 
-def quotes_of(finding: Mapping[str, Any], quote: Quote) -> list[dict[str, Any]]:
+def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -> list[dict[str, Any]]:
     """The output that shows a finding, as its check's proof describes it: at most one {"host", "item", "file", "lines"}.
 
     Each line is {"text", "marked"}. No line is marked on a guess: without a pattern, the start of the output is quoted.
     """
     values = {**finding["values"], "name": finding["subject"]["name"], "key": finding["subject"]["key"]}
-    proof, sources = _where_to_look(finding)
+    proof, sources = _where_to_look(finding, details)
     line_pattern = _pattern(proof.line, values)
     section_pattern = _pattern(proof.section, values)
     unmarked = []
@@ -44,12 +44,12 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote) -> list[dict[str, Any]]:
     return unmarked[:1]
 
 
-def _where_to_look(finding: Mapping[str, Any]) -> tuple[Proof, list[tuple[str, str]]]:
+def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:
     """A finding's proof, and the outputs (host, command ID) that may show it, the most likely first."""
     sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
     if finding["values"].get("log"):  # the service's own log gave the reason
         return Proof(line="{log}"), [(host, command_id) for host, command_id in reversed(sources) if command_id.endswith("log")]
-    proof = proof_of(finding["check"])
+    proof = details.proof(finding["check"])
     if not proof.output:
         return proof, sources
     own = (finding["subject"]["host"], proof.output)
@@ -57,10 +57,10 @@ def _where_to_look(finding: Mapping[str, Any]) -> tuple[Proof, list[tuple[str, s
     return proof, [own, *(source for source in elsewhere if source != own)]
 
 
-def key_lines(cause: Mapping[str, Any], quote: Quote) -> tuple[str, list[str]] | None:
+def key_lines(cause: Mapping[str, Any], quote: Quote, details: CheckDetails) -> tuple[str, list[str]] | None:
     """(host, lines) that prove a cause; None if the fault is not visible in any line."""
     for finding in cause["findings"][:3]:
-        for quotation in quotes_of(finding, quote):
+        for quotation in quotes_of(finding, quote, details):
             marked = [line["text"].strip() for line in quotation["lines"] if line["marked"]]
             if marked:
                 return quotation["host"], marked[-_KEY_LINES:]

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from ..texts import t
-from .check_details import is_rate
+from .check_details import CheckDetails
 from .entries import symptoms_of
 from .plain import plain
 
@@ -37,10 +37,11 @@ def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 
 def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
     """Hosts with causes, symptoms or their evidence, plus hosts with missing essential checks."""
+    details = CheckDetails.of(diagnosis)
     hosts = set()
     for finding in failures(diagnosis):
         hosts.add(finding["subject"]["host"])
-        if is_rate(finding["check"]):  # the far end's counters may hold the reason
+        if details.get(finding["check"], "rate"):  # the far end's counters may hold the reason
             hosts.add(finding["subject"]["peer"])
         hosts.update(source["host"] for source in finding["evidence"])
     for gap in diagnosis["verdict"]["not_checked"]:
@@ -50,11 +51,12 @@ def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
 
 def seconds_to_watch(diagnosis: Mapping[str, Any]) -> int:
     """How long a recheck must watch before the absence of the causes means something; 0 if all of them are states."""
-    return max((_seconds_for(cause, diagnosis["timeline"]) for cause in diagnosis["causes"] if _is_rate(cause)), default=0)
+    details = CheckDetails.of(diagnosis)
+    return max((_seconds_for(cause, diagnosis["timeline"]) for cause in diagnosis["causes"] if _is_rate(cause, details)), default=0)
 
 
-def _is_rate(cause: Mapping[str, Any]) -> bool:
-    return any(is_rate(finding["check"]) for finding in cause["findings"])
+def _is_rate(cause: Mapping[str, Any], details: CheckDetails) -> bool:
+    return any(details.get(finding["check"], "rate") for finding in cause["findings"])
 
 
 def _seconds_for(cause: Mapping[str, Any], timeline: Iterable[Mapping[str, Any]]) -> int:
@@ -72,7 +74,7 @@ def changes(compared: Mapping[str, Any], watched_s: int) -> Changes:
 
     watched_s  how long all rechecked hosts were watched. A rate or loss is only ever "not seen" for that long, never "fixed".
     """
-    causes = _by_outcome(compared["causes"], watched_s)
+    causes = _by_outcome(compared["causes"], watched_s, CheckDetails.of(compared))
     cleared_with_cause = sum(change["cause"] != "" for change in compared["findings"]["cleared"])
     cleared_roots = sum(len(cause["findings"]) for cause in (*causes["fixed"], *causes["unseen"]))
     values = {"gone": max(cleared_with_cause - cleared_roots, 0), "seconds": watched_s}
@@ -82,29 +84,29 @@ def changes(compared: Mapping[str, Any], watched_s: int) -> Changes:
     return Changes(lines, "; ".join(parts) or t("recheck.same"), bool(causes["unsure"]))
 
 
-def _by_outcome(causes: Mapping[str, Any], watched_s: int) -> dict[str, list[Mapping[str, Any]]]:
+def _by_outcome(causes: Mapping[str, Any], watched_s: int, details: CheckDetails) -> dict[str, list[Mapping[str, Any]]]:
     """The compared causes by what became of them. A loss can come back under another check, such as the outages that the watch saw."""
     outcomes: dict[str, list[Mapping[str, Any]]] = {"fixed": [], "unseen": [], "still": list(causes["still"]), "new": [], "unsure": []}
     for cause in causes["new"]:
-        has_returned = any(_is_same_rate(earlier, cause) for earlier in causes["gone"])
+        has_returned = any(_is_same_rate(earlier, cause, details) for earlier in causes["gone"])
         outcomes["still" if has_returned else "new"].append(cause)
     for cause in causes["gone"]:
-        if not any(_is_same_rate(cause, later) for later in causes["new"]):
-            outcomes[_outcome_of_gone(cause, watched_s)].append(cause)
+        if not any(_is_same_rate(cause, later, details) for later in causes["new"]):
+            outcomes[_outcome_of_gone(cause, watched_s, details)].append(cause)
     return outcomes
 
 
-def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int) -> str:
-    if not _is_rate(cause):
+def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int, details: CheckDetails) -> str:
+    if not _is_rate(cause, details):
         return "fixed" if cause["judged"] else "unsure"
     # A counter that no longer moves may have no finding at all.
     was_measured = all(finding["after"] in (None, "pass", "info") for finding in cause["findings"])
     return "unseen" if watched_s and was_measured else "unsure"
 
 
-def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
+def _is_same_rate(earlier: Mapping[str, Any], later: Mapping[str, Any], details: CheckDetails) -> bool:
     """Whether the later cause is a rate or loss on a host that the earlier one was about."""
-    return _is_rate(later) and not _hosts_of(earlier).isdisjoint(_hosts_of(later))
+    return _is_rate(later, details) and not _hosts_of(earlier).isdisjoint(_hosts_of(later))
 
 
 def _hosts_of(cause: Mapping[str, Any]) -> set[str]:

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ..texts import t
+from .check_details import CheckDetails
 from .entries import impact_of, silent_hosts
 from .page import Page
 from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, width_of, wrap
@@ -42,7 +43,7 @@ def screen(diagnosis: Mapping[str, Any], width: int = 100, colour: bool = False,
 
     report  the path of the full report as the reader can open it; left out when empty
     """
-    return _Screen(width, colour).draw(diagnosis, report)
+    return _Screen(width, colour, CheckDetails.of(diagnosis)).draw(diagnosis, report)
 
 
 class _Fact(NamedTuple):
@@ -54,6 +55,10 @@ class _Fact(NamedTuple):
 
 
 class _Screen(Page):
+    def __init__(self, width: int, colour: bool, details: CheckDetails) -> None:
+        super().__init__(width, colour)
+        self._details = details
+
     def draw(self, diagnosis: Mapping[str, Any], report: str) -> str:
         self.columns([t("word.diagnosis"), *coverage(diagnosis)], "bold")
         causes = diagnosis["causes"]
@@ -97,7 +102,7 @@ class _Screen(Page):
         if len(facts) > most_facts:
             self.put("      ", t("screen.more_facts", n=len(facts) - most_facts), "dim")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
-            self.put("    ?   ", perhaps_from(suspect), "yellow", most=2)
+            self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", most=2)
         has_room = most_facts > _FEWEST_FACTS
         self._impact(cause)
         if cause["explains"]["findings"] and has_room:
@@ -112,7 +117,7 @@ class _Screen(Page):
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
         self._title(cause, _TITLE_LINES, keep_certainty=False)
         if cause["may_follow_from"]:
-            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0]), "yellow", most=1)
+            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", most=1)
         self._impact(cause)
         self._advice(cause)
 
@@ -198,7 +203,7 @@ class _Screen(Page):
         names = hosts(cause["explains"]["hosts"])
         groups = cause["symptoms"]
         if len(groups) == 1:
-            text += f": {label(groups[0]['check'])}"
+            text += f": {label(groups[0]['check'], self._details)}"
             if names:
                 text += f" ({names})"
             self.put("    ", text, most=2)
@@ -206,7 +211,7 @@ class _Screen(Page):
         if names and width_of(f"    {text}: {names}") <= self.width:
             text += f": {names}"
         self.put("    ", text, most=1)
-        kinds = [(label(group["check"]), group["count"]) for group in groups]
+        kinds = [(label(group["check"], self._details), group["count"]) for group in groups]
         self.put("      ", _enumerated(kinds, self.width - 6), "dim", most=1)
 
     def _marks(self, diagnosis: Mapping[str, Any]) -> None:

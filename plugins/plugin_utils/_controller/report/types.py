@@ -312,7 +312,13 @@ class NextStep(TypedDict):
     do: Annotated[str, "The command, or what to do."]
 
 
-class Diagnosis(TypedDict):
+class _WithOwnChecks(TypedDict, total=False):
+    own_checks: Annotated[
+        dict[str, dict[str, Any]], "The `label`, `proof` and other report keys of your own checks, by ID; absent if they have none."
+    ]
+
+
+class Diagnosis(_WithOwnChecks):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
     Everything but `times` is the same each time the same record is analysed.
@@ -429,7 +435,7 @@ class ComparisonVerdict(TypedDict):
     exceeded: Annotated[bool, "Whether a problem at or above the threshold appeared or got worse."]
 
 
-class Comparison(TypedDict):
+class Comparison(_WithOwnChecks):
     """The differences between two records."""
 
     format: Annotated[int, "Version of this format."]

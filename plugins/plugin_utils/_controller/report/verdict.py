@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from ..model import Finding
 from ..texts import count, t
+from .check_details import CheckDetails
 from .plain import hosts, listed, natural, not_checked, plain
 from .types import NotChecked, Outcome
 
@@ -20,8 +21,6 @@ INCOMPLETE: Final = "incomplete"
 HEALTHY: Final = "healthy"
 
 _ROOT = 0
-# Its info finding means that the uplinks carried too little traffic to show that they work.
-_OUTSIDE = "bgp.uplink.replies"
 
 
 def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked]) -> Outcome:
@@ -122,7 +121,8 @@ def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
         return "unknown", t("verdict.nothing")
     if result == INCOMPLETE:
         return "unknown", t("verdict.incomplete")
-    if diagnosis["counts"]["by_check"].get(_OUTSIDE, {}).get("info"):
+    # The info finding of such a check means that there was too little traffic to show that the uplinks work.
+    if any(diagnosis["counts"]["by_check"].get(check, {}).get("info") for check in CheckDetails.of(diagnosis).having("probes_outside")):
         return "pass", t("verdict.healthy_inside")
     return "pass", t("verdict.healthy")
 

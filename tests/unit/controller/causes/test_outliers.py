@@ -78,7 +78,8 @@ def _features(values: dict[outliers.Place, Any]) -> outliers.Features:
     return {**{outliers.Place(place.path): True for place in values}, **{place.parent: True for place in values}, **values}
 
 
-def _lines(odd: dict[outliers.Place, Any], usual: dict[outliers.Place, Any], peers: int = 6, effect: str = "") -> list[str]:
+def _lines(odd: dict[outliers.Place, Any], usual: dict[outliers.Place, Any], peers: int = 6, depends_on: tuple = ()) -> list[str]:
+    effect = outliers.Effect(depends_on)
     names = [f"peer{number}" for number in range(peers)]
     found = outliers.differences(["odd"], names, [], lambda host, _only: _features(odd if host == "odd" else usual), effect=effect)
     return [difference.text for difference in found]
@@ -87,8 +88,8 @@ def _lines(odd: dict[outliers.Place, Any], usual: dict[outliers.Place, Any], pee
 def test_the_subsystem_of_the_effect_comes_first() -> None:
     mtu, heap = outliers.Place("links", "eth1", "mtu"), outliers.Place("agent", "", "config.max_heap")
     odd, usual = {mtu: 1400, heap: "64M"}, {mtu: 1500, heap: "2G"}
-    assert "mtu" in _lines(odd, usual, effect="underlay.ping.peer")[0]
-    assert "heap" in _lines(odd, usual, effect="agent.process.midolman")[0]
+    assert "mtu" in _lines(odd, usual, depends_on=("resources", "network"))[0]
+    assert "heap" in _lines(odd, usual, depends_on=("resources", "agent"))[0]
 
 
 def test_what_proves_nothing_is_left_out() -> None:

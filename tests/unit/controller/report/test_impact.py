@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, Vm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.impact import Cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
@@ -18,7 +19,7 @@ CARRIER = "underlay.link.carrier"
 
 def hurt_by(found, effects=()) -> list[str]:
     cause = Cause("title", (found,), symptoms(list(effects), found.check) if effects else ())
-    return [vm["name"] for vm in Cloud(VMS, ["gateway1"]).impact(cause)["vms"]]
+    return [vm["name"] for vm in Cloud(VMS, ["gateway1"], CheckDetails()).impact(cause)["vms"]]
 
 
 def test_a_broken_host_hurts_its_vms() -> None:

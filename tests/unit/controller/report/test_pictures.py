@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.confirm import as_given, prove
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
@@ -24,6 +25,10 @@ RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} f
 
 def probe(host: str, peer: str, check: str = "underlay.ping.peer", status: str = "pass"):
     return finding(check, host, status, kind="pair", peer=peer, name="192.0.2.1")
+
+
+def proofs(cause: dict, members: dict, generations: dict) -> list[str]:
+    return prove(cause, "-i x", members, generations, CheckDetails())
 
 
 def entries(*found):
@@ -69,14 +74,14 @@ def test_few_hosts_are_drawn_one_by_one() -> None:
         probe("b", "a", status="warn"),
         probe("c", "a", status="unknown"),
     ]
-    drawn = matrix(tunnels(found), {})
+    drawn = matrix(tunnels(found, CheckDetails()), {})
     assert list(drawn.ends) == ["a", "b"]
     assert drawn.cells == {("a", "b"): ("narrow", "a", 1, 1), ("b", "a"): ("slow", "b", 1, 1)}
 
 
 def test_many_hosts_are_drawn_by_rack() -> None:
     found = [probe(f"compute{n}", f"compute{(n + 1) % 300}", status="fail" if n == 14 else "pass") for n in range(300)]
-    drawn = matrix(tunnels(found), RACKS)
+    drawn = matrix(tunnels(found, CheckDetails()), RACKS)
     assert drawn.by_rack
     assert len(drawn.ends) == 10
     assert drawn.cells["rack4", "rack5"] == ("lost", "compute14", 1, 30)
@@ -84,7 +89,7 @@ def test_many_hosts_are_drawn_by_rack() -> None:
 
 def test_without_racks_the_worst_hosts_are_drawn() -> None:
     found = [probe(f"compute{n}", f"compute{(n + 1) % 300}", status="fail" if n == 214 else "pass") for n in range(300)]
-    drawn = matrix(tunnels(found), {})
+    drawn = matrix(tunnels(found, CheckDetails()), {})
     assert {"compute214", "compute215"} < {*drawn.ends}
     assert list(drawn.ends)[30:] == ["270 others"]
     assert sum(cell.total for cell in drawn.cells.values()) == len(found)
@@ -146,12 +151,12 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
     ],
 )  # fmt: skip
 def test_a_command_proves_the_cause(found, commands) -> None:
-    assert prove(entries(*found), "-i x", {"zookeeper": "zk1", "api": "api1"}, {}) == commands
+    assert proofs(entries(*found), {"zookeeper": "zk1", "api": "api1"}, {}) == commands
 
 
 @pytest.mark.parametrize("check", ["agent.bindings.unique", "agent.bindings.agree", "topology.port.bound"])
 def test_a_binding_is_proved_by_the_lists_of_the_hosts(check: str) -> None:
-    (command,) = prove(entries(finding(check, "a", kind="port", name="tap1", key="p1")), "-i x", {"api": "api1"}, {})
+    (command,) = proofs(entries(finding(check, "a", kind="port", name="tap1", key="p1")), {"api": "api1"}, {})
     assert "list binding" in command
     assert "grep -e p1 -e tap1" in command
 
@@ -168,7 +173,7 @@ def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending:
     problem = {"kind": "not_made", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "cli_query": query}
     checks = [check for check in pipeline.collection_checks() if check.id == "topology.translation"]
     found = evaluate(checks, [], {"topology_problems": [problem], "about": {}})
-    (command,) = prove(entries(*found), "-i x", {"api": "api1"}, {})
+    (command,) = proofs(entries(*found), {"api": "api1"}, {})
     assert command.endswith(ending)
 
 
@@ -182,23 +187,23 @@ def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending:
 )
 def test_a_proof_is_for_the_generation_of_its_host(generation: str | None, command: str) -> None:
     found = entries(finding("overlay.datapath.lost", "a"))
-    assert prove(found, "-i x", {}, {"a": generation}) == [f"ansible a -i x -m raw -a '{command}'"]
+    assert proofs(found, {}, {"a": generation}) == [f"ansible a -i x -m raw -a '{command}'"]
 
 
 def test_a_duplicate_is_proved_on_both_of_its_hosts() -> None:
     found = entries(*(finding("underlay.addr.unique", host, name="192.0.2.1") for host in "ab"))
-    assert prove(found, "-i x", {}, {}) == ["ansible a,b -i x -m raw -a 'ip -o addr show to 192.0.2.1'"]
+    assert proofs(found, {}, {}) == ["ansible a,b -i x -m raw -a 'ip -o addr show to 192.0.2.1'"]
 
 
 def test_lost_tunnel_packets_are_proved_at_both_ends() -> None:
     addresses = {"from_address": "192.0.2.1", "to_address": "192.0.2.2"}
-    (command,) = prove(entries(finding("overlay.tunnel.delivery", "a", kind="pair", peer="b", values=addresses)), "-i x", {}, {})
+    (command,) = proofs(entries(finding("overlay.tunnel.delivery", "a", kind="pair", peer="b", values=addresses)), {}, {})
     assert command.startswith("ansible a,b -i x -m raw ")
 
 
 def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
     found = [finding("overlay.zone.member", host) for host in "abcd"]
-    (command,) = prove(entries(*found), "-i x", {"api": "api1"}, {})
+    (command,) = proofs(entries(*found), {"api": "api1"}, {})
     assert command.startswith("ansible api1 -i x -m raw -a ")
     assert "list member" in command
 
@@ -215,4 +220,4 @@ def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:
 
 def test_a_ping_is_not_a_tested_tunnel():
     passed = [("overlay.tunnel.delivery", "a", "b"), ("underlay.ping.peer", "a", "b"), ("underlay.ping.peer", "b", "a")]
-    assert tunnels([], passed) == {("a", "b"): "fine", ("b", "a"): "pinged"}
+    assert tunnels([], CheckDetails(), passed) == {("a", "b"): "fine", ("b", "a"): "pinged"}

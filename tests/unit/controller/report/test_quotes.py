@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import proof_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.quotes import quotes_of
 from report_cases import finding
@@ -35,14 +35,15 @@ OUTPUT = {
     ],
 )
 def test_marked_lines(check: str, more: dict, marked: list[str]) -> None:
-    (quoted,) = quotes_of(finding_dict(finding(check, "a", items=OUTPUT, **more)), lambda _host, item: ("file", OUTPUT[item]))
+    found = finding_dict(finding(check, "a", items=OUTPUT, **more))
+    (quoted,) = quotes_of(found, lambda _host, item: ("file", OUTPUT[item]), CheckDetails())
     assert [line["text"] for line in quoted["lines"] if line["marked"]] == marked
 
 
 def test_proofs_name_commands_and_modules_that_exist() -> None:
     commands = "".join(path.read_text() for path in COLLECTION.glob("roles/*/commands.yml"))
     for check in pipeline.collection_checks():
-        proof = proof_of(check.id)
+        proof = CheckDetails().proof(check.id)
         assert not proof.output or f"id: {proof.output}\n" in commands, check.id
         assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id
-        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _item: ("", "")) == []
+        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _item: ("", ""), CheckDetails()) == []

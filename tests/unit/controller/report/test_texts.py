@@ -9,13 +9,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.expression import Frame, Scope
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import label_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 
 
 def test_every_check_has_a_label_of_its_own() -> None:
-    labels = {check.id: label_of(check.id) for check in pipeline.collection_checks()}
+    labels = {check.id: CheckDetails().label(check.id) for check in pipeline.collection_checks()}
     assert [check_id for check_id, label in labels.items() if label == check_id] == []
     assert len({*labels.values()}) == len(labels)
 
