@@ -106,6 +106,7 @@ importer: .venv/.lint ## check the tarball with Galaxy's importer
 
 generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_commands.py --check
+	.venv/bin/python tools/generate_log_signatures.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
 	.venv/bin/python tools/generate_guide.py --check
 	.venv/bin/python tools/generate_layer_plays.py --check
@@ -114,6 +115,7 @@ generated: .venv/.run ## check that generated files are up to date
 
 generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled collector and the *_info modules
 	.venv/bin/python tools/generate_commands.py
+	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py
 	.venv/bin/python tools/generate_guide.py
 	.venv/bin/python tools/generate_layer_plays.py

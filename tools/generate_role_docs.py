@@ -169,6 +169,7 @@ def readme(role: Role) -> str:
         parts += [
             "## What it checks",
             _table(("check", "passes when"), [(f"`{one['id']}`", " ".join(one["asserts"].split())) for one in role.checks]),
+            "[checks.yml](checks.yml) has each check's conditions, its remedy, and the failures that it explains.",
         ]
     if role.thresholds:
         parts += [

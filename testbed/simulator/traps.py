@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Harmless anomalies that look like faults. The seed chooses their hosts, and no diagnosis may report them.
 
-A trap is a function of the fleet and a source of chance; TRAPS names them all, with the place in the list of the domain
-catalogue (section f).
+A trap is a function of the fleet and a source of chance; TRAPS names them all.
 """
 
 from __future__ import annotations

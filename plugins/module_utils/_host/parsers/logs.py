@@ -111,21 +111,32 @@ class _Catalogue(NamedTuple):
     """The known messages of one program."""
 
     signatures: Tuple[_signatures.Signature, ...]
-    benign: Tuple[str, ...] = ()
+    benign: Tuple[str, ...]
+
+    def find(self, text: str) -> Optional[str]:
+        """The ID of the first signature whose phrases all occur in the text."""
+        for signature, phrases in self.signatures:
+            if phrases[0] in text and all(phrase in text for phrase in phrases):
+                return signature
+        return None
+
+
+def _of_role(role: str) -> _Catalogue:
+    return _Catalogue(_signatures.SIGNATURES[role], _signatures.HARMLESS[role])
 
 
 # By a word in the log's path. The first match wins.
 _CATALOGUES = {
-    "zookeeper": _Catalogue(_signatures.ZOOKEEPER, _signatures.BENIGN_ZOOKEEPER),
-    "cassandra": _Catalogue(_signatures.CASSANDRA, _signatures.BENIGN_CASSANDRA),
-    "bgpd": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
-    "quagga": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
-    "frr": _Catalogue(_signatures.BGPD, _signatures.BENIGN_BGPD),
-    "midolman": _Catalogue(_signatures.SIGNATURES, _signatures.BENIGN),
+    "zookeeper": _of_role("zookeeper"),
+    "cassandra": _of_role("cassandra"),
+    "bgpd": _of_role("bgp"),
+    "quagga": _of_role("bgp"),
+    "frr": _of_role("bgp"),
+    "midolman": _of_role("agent"),
 }
 _DEFAULT_CATALOGUE = _Catalogue(
-    (*_signatures.SIGNATURES, *_signatures.API, *_signatures.ZOOKEEPER, *_signatures.CASSANDRA),
-    (*_signatures.BENIGN, *_signatures.BENIGN_API, *_signatures.BENIGN_ZOOKEEPER),
+    sum((_signatures.SIGNATURES[role] for role in ("agent", "api", "zookeeper", "cassandra")), ()),
+    sum((_signatures.HARMLESS[role] for role in ("agent", "api", "zookeeper")), ()),
 )
 
 
@@ -300,7 +311,7 @@ def _meaning(file: str, message: str, *stack: str) -> Tuple[Optional[str], bool]
     """
     catalogue = _catalogue(file)
     full_text = "\n".join([message, *stack])
-    signature = _signatures.find(message, catalogue.signatures) or _signatures.find(full_text, catalogue.signatures)
+    signature = catalogue.find(message) or catalogue.find(full_text)
     return signature, any(phrase in full_text for phrase in catalogue.benign)
 
 

@@ -16,6 +16,7 @@ from typing import Any
 from .. import causes, texts
 from ..check_files import role_files
 from ..checks import Check, WaiverRule, load_checks, load_waivers
+from ..fleet.log_meanings import known_messages, logged_faults
 from ..record.names import safe_name
 from ..record.record import Record
 from ..record.untrusted import as_dict, as_list
@@ -26,8 +27,6 @@ from ..speed.garbage import without_garbage_collection
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
 _HOST_ANSWERED = "meta.host.answered"
-# These log messages name a fault that no other check finds.
-_LOGGED_FAULTS = ("nat_ports_exhausted", "metadata_rejected", "bgp_too_many_routes", "vtep_error", "neutron_sync_failed")
 
 
 @dataclass(frozen=True)
@@ -57,6 +56,7 @@ class Rules:
         inputs = (
             stamp_of_facts,
             [path.read_text("utf-8") for path in _check_files()],
+            known_messages(),
             str(texts.catalogue()),
             manifest.get("checks"),
             manifest.get("waivers"),
@@ -111,7 +111,7 @@ def collection_checks() -> tuple[Check, ...]:
 @without_garbage_collection()
 def collection_edges() -> causes.Edges:
     """The edges and traits of the collection's own checks."""
-    return causes.read_edges(collection_checks(), _LOGGED_FAULTS)
+    return causes.read_edges(collection_checks(), logged_faults())
 
 
 def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edges]:
@@ -119,7 +119,7 @@ def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edge
     if not files:
         return collection_checks(), collection_edges()
     checks = load_checks(files, loaded=collection_checks())
-    return checks, causes.read_edges(checks, _LOGGED_FAULTS)
+    return checks, causes.read_edges(checks, logged_faults())
 
 
 def parts_of(checks: Iterable[Check]) -> frozenset[str]:

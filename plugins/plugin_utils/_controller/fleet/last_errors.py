@@ -14,7 +14,7 @@ from ....module_utils._host.facts.agent import Agent
 from .entry import Lists, about
 from .hosts import Host
 from .index import Fleet
-from .log_meanings import MEANINGS, Meaning, remedy_for
+from .log_meanings import meaning_of, remedy_for
 
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 
@@ -140,7 +140,7 @@ def _is_error(record: Message) -> bool:
         return False
     if record["level"] in _ERROR_LEVELS:
         return True
-    if MEANINGS.get(record["signature"] or "", Meaning()).tolerable:
+    if meaning_of(record["signature"]).tolerable:
         return False
     # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
     return (record["age_s"] or 0) <= _MOMENT_S and bool(innermost_exception(record["stack"]))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What the services and the kernel's datapath have logged lately, and whether they keep logging it.
 
-Every warning and error counts, known or not. parsers/_signatures.py lists the harmless ones; log_meanings.py explains the known ones.
+Every warning and error counts, known or not. The roles' log_messages.yml list the harmless ones and explain the known ones.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from .entry import Facts, HostEntry, Lists, about
 from .hosts import Host
 from .index import Fleet
 from .last_errors import PROGRAMS, Service
-from .log_meanings import MEANINGS, UNREPORTED, Meaning, remedy_for
+from .log_meanings import Meaning, meaning_of, remedy_for
 
 
 class LogMessage(HostEntry):
@@ -151,7 +151,7 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
     if group["age_s"] is None:
         return {**_blank(host, service), "name": group["name"], "reason": "the log has no usable timestamps"}
     signature = group["signature"]
-    meaning = MEANINGS.get(signature, Meaning()) if signature else _meaning_of_unlisted(service, group)
+    meaning = meaning_of(signature) if signature else _meaning_of_unlisted(service, group)
     is_error = group["level"] in ("error", "fatal")
     repeats = is_repeating(group)
     is_frequent = is_error or not meaning.routine or group["count"] >= _REPEATS_OF_A_WARNING
@@ -203,7 +203,7 @@ def _account(writer: str, group: MessageGroup, meaning: Meaning, repeats: bool) 
 
 
 def _is_reported(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> bool:
-    if group["signature"] in UNREPORTED or _is_resolved(fleet, host, group):
+    if meaning_of(group["signature"]).ignored or _is_resolved(fleet, host, group):
         return False
     uptime_s = host.process_age_s(*PROGRAMS.get(cast(Service, service), ()))
     is_from_earlier_process = uptime_s is not None and uptime_s < (group["age_s"] or 0)

@@ -1,0 +1,10 @@
+---
+# Known messages of the kernel's datapath. Their patterns are in parsers/kernel_log.py, which also extracts the interface.
+# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+messages:
+  - id: datapath_over_mtu
+    meaning: the datapath drops large packets
+    remedy: Raise the MTU of that interface, or lower the MTU of the VMs that send to it
+  - id: checksum_failure
+    meaning: a network card computes wrong checksums
+    remedy: Turn off its receive offload (ethtool -K NAME rx off), and update its driver
