@@ -1,0 +1,56 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What is known about a check or a log message stands in its role, not in Python."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import _signatures, kernel_log
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
+
+ROOT = Path(__file__).parents[4]
+CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
+# A trace is no check. It reads the findings of particular checks, and knows which can explain a loss at each place.
+OF_TRACES = ("trace/", "actions/path.py")
+
+
+def test_python_names_only_the_checks_of_the_run_itself() -> None:
+    commands = set(re.findall(r"- id: (\S+)", "".join(path.read_text() for path in ROOT.glob("roles/*/commands.yml"))))
+    ids = [check.id for check in pipeline.collection_checks() if check.role != "report"]
+
+    def names_checks(text: str) -> bool:
+        """Whether it is an ID or the start of some. Commands and facts have names of the same form."""
+        return any(f"{check}.".startswith(f"{text.rstrip('.')}.") for check in ids) and not any(one.startswith(text) for one in commands)
+
+    named = set()
+    for path in CONTROLLER.rglob("*.py"):
+        place = str(path.relative_to(CONTROLLER))
+        if not place.startswith(OF_TRACES):
+            named.update((place, text) for text in re.findall(r'"([a-z]+\.[a-z_.]+)"', path.read_text()) if names_checks(text))
+    assert named == set()
+
+
+def test_the_guides_explain_every_key_of_a_check() -> None:
+    schema = json.loads((CONTROLLER / "checks" / "check-file.schema.json").read_text())
+    guides = (ROOT / "docs" / "add-a-check.md").read_text() + (ROOT / "docs" / "add-an-edge.md").read_text()
+    assert [key for key in schema["$defs"]["check"]["properties"] if not re.search(f"`{key}[`:]", guides)] == []
+
+
+def test_every_known_message_can_be_recognised() -> None:
+    assert _signatures.SIGNATURES.keys() == {"agent", "api", "bgp", "cassandra", "zookeeper"}  # the logs that are read
+    kernel_parser = Path(kernel_log.__file__).read_text()
+    without_pattern = [row["id"] for row in known_messages() if "id" in row and "pattern" not in row]
+    assert [signature for signature in without_pattern if f'("{signature}", r"' not in kernel_parser] == []
+
+
+def test_edges_and_traits_name_only_known_messages() -> None:
+    edges = pipeline.collection_edges()
+    tests = [test for edge in edges for test in (*edge.on_cause, *edge.on_effect) if getattr(test, "name", "") == "signature"]
+    named = {signature for test in tests for signature in test.operand}
+    named.update(*(values.get("signature", ()) for values in edges.traits.shows_partition.values()))
+    assert named
+    assert named - {row.get("id") for row in known_messages()} == set()
