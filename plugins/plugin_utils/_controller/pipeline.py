@@ -115,7 +115,7 @@ def evaluate(record: Record, role: str, prepared: Path | None = None) -> CheckRe
     """Evaluate the checks of `role` for the whole fleet, and keep the findings in the record.
 
     prepared  where the run's workers left facts (speed/prepared.py)
-    Raises CheckError when a file of checks, thresholds or waivers is wrong.
+    Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
     rules = Rules.of(record, same_run=True)
     return results_by_role(record, [role], rules, prepared=prepared)[role]
@@ -171,7 +171,7 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
 def compare(before: Record, after: Record, threshold: Threshold = "fail") -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
-    Raises RecordError and CheckError as diagnose() does.
+    Raises RecordError and FileError as diagnose() does.
     """
     changes = comparison(_comparison_side(before), _comparison_side(after), threshold)
     result: dict[str, Any] = json.loads(json.dumps(changes))
