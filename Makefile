@@ -167,7 +167,7 @@ accuracy-page: .venv/.lint ## write docs/accuracy.md from generated fleets of 14
 bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
 	.venv/bin/python benchmarks/versus.py 00e316b $(ARGS)
 
-bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reducer compared with simple readers (BIG_DUMP=..., FLOWS=..., ROUNDS=..., OVS_FLOWS=...)
+bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reducer compared with simple readers (BIG_DUMP=..., FLOWS=..., ROUNDS=...)
 	BENCH_PYTHON=.venv-bench/bin/python .venv/bin/python benchmarks/parse.py
 
 bench-linear: .venv/.lint ## check that every parser takes linear time and memory (PARSERS="nft mn_conf" selects some)

@@ -15,10 +15,6 @@ mawk, the same sums   the same sums, without the largest flows, the lines not un
 mawk, counts only     flows by each key; packets and bytes of the whole dump only
 TextFSM               of every flow what is summed, by a template (see templates.py)
 ours, flows in full   every flow as a typed dictionary, one after the other; none is kept
-ODPFlow               every flow as the objects of Open vSwitch's own library, one after the other; none is kept
-
-Open vSwitch's library reads the text of its own tools only. So the flows are printed in its format too, with the same keys, masks and
-actions, and there are several ratios: both on the same text, and each on the text that it was made for, per flow.
 
 mawk that counts only has an easier time with 5.x than with the older layouts, because there it may pass over nine tenths of a flow; ours
 looks at every byte, and hands each line that it does not understand to the patient reader. So the goal is held to the same sums.
@@ -28,8 +24,7 @@ BIG_DUMP     dumps to measure (paths, several between colons; plain, .gz or .xz)
 FLOWS        how many flows (1340149)
 ROUNDS       how many turns (3)
 SLICE        how many flows the slow ones get (100000); their times are scaled
-OVS_FLOWS    how many flows Open vSwitch's library gets (20000)
-BENCH_PYTHON   a Python that has requirements/bench.txt, to measure ODPFlow and TextFSM (make gives it one)
+BENCH_PYTHON   a Python that has requirements/bench.txt, to measure TextFSM (make gives it one)
 """
 
 from __future__ import annotations
@@ -83,35 +78,6 @@ with open(sys.argv[1], "rb") as stream:
             sys.exit(3)
 """.format(build=str(ROOT / ".build"))
 
-TYPED_OVS = """
-import sys
-sys.path.insert(0, {build!r})
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import ovs
-with open(sys.argv[1], "rb") as stream:
-    print(sum(1 for line in stream if ovs.flow(line)["actions"]))
-{peak}
-""".format(build=str(ROOT / ".build"), peak=PEAK)
-
-AS_OVS = """
-import itertools, sys
-sys.path[:0] = [{build!r}, {benchmarks!r}]
-import ovs_text
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, fast_reader
-source, *targets = sys.argv[1:]
-for path, count in zip(targets[::2], targets[1::2]):
-    with open(source, "rb") as stream, open(path, "w") as target:
-        pieces = (data[start:end] for kind, data, start, end in chunks.Regions(stream, 1 << 16))
-        flows = (flow for piece in pieces for flow in fast_reader.flows(piece) if flow["keys"])
-        target.writelines(ovs_text.line(flow, at) for at, flow in enumerate(itertools.islice(flows, int(count))))
-""".format(build=str(ROOT / ".build"), benchmarks=str(ROOT / "benchmarks"))
-
-ODP = f"""
-import sys
-from ovs.flow.odp import ODPFlow
-with open(sys.argv[1]) as stream:
-    print(sum(1 for line in stream if ODPFlow(line).actions))
-{PEAK}
-"""
 
 # Flows by input port, output port, peer and EtherType; packets and bytes of all.
 MAWK = {
@@ -289,38 +255,6 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
     ratio(f"memory of the rare address / at {COMMON:,} flows", query[1] / few["query"][1], "<= 2, then 1.1")
 
 
-def compare_ovs(sources: list[Path], scratch: Path, count: int, part: int, rounds: int) -> None:
-    """Compare our reader with Open vSwitch's library, which gets the first dump with masks in its own format."""
-    texts = {source: scratch / f"in-full-{at}.txt" for at, source in enumerate(sources)}
-    for source, text in texts.items():
-        write(source, {str(text): part})
-    masked = next((source for source, text in texts.items() if b"\n        mask: " in text.read_bytes()[: 1 << 16]), None)
-    if masked is None:
-        print("\nNo dump of the layout of 2015 was given, whose flows Open vSwitch could print: its library is not measured")
-        return
-    few, many = scratch / "ovs-few.txt", scratch / "ovs.txt"
-    subprocess.run([sys.executable, "-c", AS_OVS, str(texts[masked]), str(few), str(count), str(many), str(part)], check=True)
-    python = sys.executable
-    contenders = {
-        "ODPFlow": [os.environ["BENCH_PYTHON"], "-c", ODP, str(few)],
-        "ours, flows in full": [python, "-c", TYPED_OVS, str(many)],
-        "ours, summary": [python, "-c", OURS, str(many)],
-    }
-    mine = {source: f"ours, in full, {source.parent.name}/{source.name}"[:40] for source in sources}
-    contenders.update((name, [python, "-c", TYPED, str(texts[source])]) for source, name in mine.items())
-    times = turns(contenders, rounds)
-    print(f"\nThe flows of {masked.name} as ovs-dpctl dump-flows -m prints them ({count:,} for ODPFlow, {part:,} for ours)")
-    print(f"{'':40} {'CPU s':>8} {'us/flow':>8} {'MB':>6}")
-    per_flow = {name: cpu / (count if name == "ODPFlow" else part) for name, (cpu, _memory) in times.items()}
-    for name, (cpu, memory) in times.items():
-        print(f"{name:40} {cpu:8.2f} {per_flow[name] * 1e6:8.2f} {memory or float('nan'):6.1f}")
-    ratios = {"ODPFlow / flows in full, both on its text": ("ours, flows in full", ">= 13, then 25")}
-    ratios.update((f"ODPFlow on its text / {name}", (name, ">= 13, then 25")) for name in mine.values())
-    ratios["ODPFlow / summary, both on its text"] = ("ours, summary", "none")
-    for what, (name, goal) in ratios.items():
-        print(f"  {what:70} {per_flow['ODPFlow'] / per_flow[name]:6.2f}   goal {goal}")
-
-
 def main() -> None:
     """Measure."""
     count, rounds, part = (int(os.environ.get(*one)) for one in (("FLOWS", "1340149"), ("ROUNDS", "3"), ("SLICE", "100000")))
@@ -329,8 +263,6 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="bench-parse-") as scratch:
         for source in sources:
             compare(source, Path(scratch), count, min(part, count), rounds)
-        if os.environ.get("BENCH_PYTHON"):
-            compare_ovs(sources, Path(scratch), int(os.environ.get("OVS_FLOWS", "20000")), min(part, count), rounds)
 
 
 if __name__ == "__main__":

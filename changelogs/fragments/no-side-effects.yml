@@ -1,6 +1,6 @@
 ---
 breaking_changes:
-  - flows_info - the ``tool`` option is gone, and only ``mm-dpctl`` is run. Saved dumps of Open vSwitch can still be read with ``path``.
+  - flows_info - the ``tool`` option is gone, and only ``mm-dpctl`` is run.
   - datapath_info, midonet_facts - ``open_vswitch.datapaths`` is no longer returned.
 minor_changes:
   - >-

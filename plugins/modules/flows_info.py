@@ -32,7 +32,7 @@ options:
   path:
     description:
       - Read the dump from this file on the host (plain or gzip) instead of running C(mm-dpctl).
-      - A saved dump in the format of Open vSwitch is read too.
+      - It must be the output of C(mm-dpctl). A dump in the format of Open vSwitch is an error.
     type: path
   timeout:
     description: Seconds after which the tool is killed. What was read until then is returned, with RV(dump.complete=false).
@@ -174,7 +174,7 @@ dump:
       sample: mm-dpctl --timeout 60 datapath --dump midonet
     layout:
       description:
-        - The dump format. One of V(2014.11), V(2015.01-2015.06), V(5.x), V(ovs); null when there is no flow.
+        - The dump format. One of V(2014.11), V(2015.01-2015.06), V(5.x); null when there is no flow.
       type: str
       sample: 5.x
     announced:
@@ -186,7 +186,7 @@ dump:
       type: int
       sample: 200
     complete:
-      description: Whether all flows were read; null if unknown.
+      description: Whether all flows were read.
       type: bool
       sample: true
     note:
@@ -485,8 +485,6 @@ def from_command(params, find_program, matching):
         if not result["flows"]:
             raise source.SourceError(reason)
         _mark_incomplete(result, reason)
-    elif result["complete"] is None:
-        result["complete"] = True
     return result
 
 

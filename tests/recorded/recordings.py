@@ -6,13 +6,11 @@ A text has the command that printed it in `.meta` beside it, or else in its own 
 
 from __future__ import annotations
 
-import io
 import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers import (
     apparmor,
     arping,
@@ -77,16 +75,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers 
     zookeeper,
     zookeeper_cons,
 )
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import EMPTY, OK, PARTIAL, Parsed, Unread
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsers._parsed import Parsed
 
 Parse = Callable[[str], Parsed[Any]]
-
-
-def parse_flows(text: str) -> Parsed[Any]:
-    """The flow reducer, wrapped as a parser."""
-    found = summary.reduce(io.BytesIO(text.encode("utf-8", "surrogateescape")))
-    state = EMPTY if not text.strip() else PARTIAL if found["unknown_lines"] or found["complete"] is False else OK
-    return Parsed(state, found, [Unread(1, 1, line) for line in found["unknown"]])
 
 
 class Kind(NamedTuple):
@@ -208,7 +199,6 @@ KINDS = tuple(
         (r"(?:echo )?conf\b", _ANY, zookeeper.parse_conf),
         (r"(?:echo )?cons\b", _ANY, zookeeper_cons.parse),
         (r"ovs-vsctl show", _ANY, ovs_vsctl.parse),
-        (r"ovs-(?:appctl .*dpctl/|dpctl )dump-flows", _ANY, parse_flows),
         # The recorder's own words.
         (r"echo rc=", r"rc=[0-9]+$", None),
         # What nothing here reads.

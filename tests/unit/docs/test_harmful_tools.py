@@ -20,8 +20,6 @@ WARNING = re.compile(r"\bnever runs?\b", re.IGNORECASE)
 EXEMPT = (
     "tests/",  # saved output, and the control experiment in a throwaway kernel
     "findings/",  # experiments in a throwaway kernel or on saved output
-    "benchmarks/ovs_text.py",  # imitates the dump format
-    "benchmarks/parse.py",  # names that format in its results
     "testbed/lab/host/standin/openvswitch.py",  # queries the lab's userspace switch, which has no kernel datapath
 )
 

@@ -159,6 +159,13 @@ def test_a_kept_dump_plain_compressed_and_damaged(tmp_path):
             flows_info.from_file(params(path=str(path)), None)
 
 
+def test_a_dump_of_open_vswitch_is_refused(tmp_path):
+    dump = tmp_path / "dump.txt"
+    dump.write_text("in_port(2),eth_type(0x0800),ipv4(dst=10.0.0.2,frag=no), packets:1, bytes:98, used:1.2s, actions:3\n")
+    with pytest.raises(ValueError, match="format of Open vSwitch, which is not supported; use mm-dpctl"):
+        flows_info.from_file(params(path=str(dump)), None)
+
+
 def test_documentation_is_about_these_options_and_results():
     documented = yaml.safe_load(flows_info.DOCUMENTATION)["options"]
     assert {*documented, "query"} == set(flows_info.arguments())  # which a documentation fragment describes

@@ -16,7 +16,7 @@ __metaclass__ = type
 OLD = "2014.11"  # keys without masks
 MASKED = "2015.01-2015.06"  # a mask under each key
 NEW = "5.x"
-OVS = "ovs"  # a saved dump in the format of Open vSwitch
+OVS = "ovs"  # the format of Open vSwitch, which is only recognised so that it can be refused
 
 # The line before which a dump can be cut without cutting a flow.
 FLOW_LINES = {OLD: b"\n  Flow:\n", MASKED: b"\n  Flow:\n", NEW: b"\n  Flow\n"}

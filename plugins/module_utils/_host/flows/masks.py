@@ -27,7 +27,7 @@ class Mask:
         self._flow = flow
         self._keys = _by_name(flow["keys"] or ())
         self._masks = _by_name(flow["mask"] or flow["masks_per_key"] or ())
-        # MidoNet prints a mask for every key that has one, Open vSwitch only for keys that are not exact.
+        # The mask of 5.x leaves out the keys that it ignores. Older dumps have a mask under each key, or none at all.
         self._unmasked_keys_are_exact = flow["mask"] is None
 
     @property

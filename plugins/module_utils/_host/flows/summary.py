@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Summarise a datapath's flow dump, which may hold a million flows.
 
-Reads mm-dpctl's dumps of all releases and saved dumps of Open vSwitch. Memory does not grow with the number of flows.
+Reads mm-dpctl's dumps of all releases. Memory does not grow with the number of flows.
 Runs on managed hosts, on Python 2.7 and 3.6 and newer.
 """
 
@@ -10,7 +10,7 @@ from __future__ import absolute_import, division, print_function
 
 from collections import defaultdict
 
-from . import chunks, fast_reader, layouts, ovs
+from . import chunks, fast_reader, layouts
 from .flow_fields import View
 from .flow_fields import row as typed_row
 from .line_reader import Reader, Unknown
@@ -37,12 +37,12 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     keep   how many entries of each table to return
     size   how many bytes to read at once; None leaves it to what is done with them
 
-    Returns a dictionary of plain data:
+    Raises ValueError for a dump in the format of Open vSwitch. Returns a dictionary of plain data:
 
-    layout            "2014.11", "2015.01-2015.06", "5.x", "ovs"; None when no flow was seen
-    announced         how many flows the dump's first line announces; None where the layout has no such line
+    layout            "2014.11", "2015.01-2015.06", "5.x"; None when no flow was seen
+    announced         how many flows the dump's first line announces; None if that line is missing
     flows             how many whole flows there are
-    complete          whether all announced flows were read; None if unknown
+    complete          whether all announced flows were read
     note              why not, in words; empty when complete
     packets, bytes    sums over the flows; numbers since each was made
     never_used        flows that never saw a packet
@@ -62,6 +62,8 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
     run = _Run(top, match)
     source = chunks.Regions(stream, size or (SEARCHED if match else CHUNK))
     for kind, data, start, end in source:
+        if source.layout == layouts.OVS:
+            raise ValueError("this dump is in the format of Open vSwitch, which is not supported; use mm-dpctl to dump the flows")
         run.layout = source.layout
         run.read_region(kind, data, start, end)
     return run.result(keep)
@@ -92,7 +94,6 @@ class _Run:
         self.top = Top(0 if match else top)
         self.unknown = Unknown()
         self.reader = Reader(self._add_flow, self.unknown)
-        self.ovs = ovs.Reader(self._add_flow, self.unknown)
         self.fast_flows = 0  # flows that did not pass through a reader of lines
         self.matches = []  # flows that show the wanted values
         self.wildcard_matches = []  # flows whose mask only lets them through
@@ -124,15 +125,9 @@ class _Run:
         after_last_newline = data.rfind(b"\n", start, end) + 1 or start
         self._read_lines(data[start:after_last_newline])
         unfinished_line = data[after_last_newline:end]
-        if self.layout == layouts.OVS:
-            self.ends_between_flows = self.ovs.end(unfinished_line)
-        else:
-            self.ends_between_flows = self.reader.end(unfinished_line, self.fast_flows)
+        self.ends_between_flows = self.reader.end(unfinished_line, self.fast_flows)
 
     def _read_lines(self, data):
-        if self.layout == layouts.OVS:
-            self.ovs.read(data, self.match)
-            return
         start, end = 0, data.find(b"\n") + 1
         while end:
             self.reader.read(data[start:end])
@@ -147,7 +142,7 @@ class _Run:
             self._add_matching(text)
 
     def _add_matching(self, text):
-        for flow in self._parse(text):
+        for flow in fast_reader.flows(text):
             view = View(flow)
             if self.match.accepts(view):
                 self.tally.add(typed_row(flow, view))
@@ -156,9 +151,6 @@ class _Run:
                 kept = self.matches if is_shown else self.wildcard_matches
                 if len(kept) < self.limit:
                     kept.append(flow)
-
-    def _parse(self, text):
-        return ovs.flows(text) if self.layout == layouts.OVS else fast_reader.flows(text)
 
     def _count(self, data, start, end):
         """Sum the flows in a region."""
@@ -271,12 +263,11 @@ class _Run:
     def result(self, keep):
         """The result of reduce()."""
         self._flush()
-        reader = self.ovs if self.layout == layouts.OVS else self.reader
-        seen = self.fast_flows + reader.flows
+        seen = self.fast_flows + self.reader.flows
         announced = self.reader.announced
-        layout = layouts.MASKED if self.masked else self.layout or reader.layout
-        complete, note = _completeness(announced, seen, self.ends_between_flows, self.layout)
-        if self.match and complete is False and self.ends_between_flows:
+        layout = layouts.MASKED if self.masked else self.layout or self.reader.layout
+        complete, note = _completeness(announced, seen, self.ends_between_flows)
+        if self.match and not complete and self.ends_between_flows:
             # There a flow is counted by its first two lines.
             note = note.replace("ends early", "ends early or is damaged")
         result = self.tally.result(keep)
@@ -286,7 +277,7 @@ class _Run:
             flows=seen,
             complete=complete,
             note=note,
-            top=[flow for text in self.top.records() if text for flow in list(self._parse(text))[:1]],
+            top=[flow for text in self.top.records() if text for flow in list(fast_reader.flows(text))[:1]],
             matched=self.tally.flows if self.match else None,
             matched_by_wildcard=self.by_wildcard if self.match else None,
             matches=(self.matches + self.wildcard_matches)[: self.limit],
@@ -302,14 +293,14 @@ def _ethertype(digits):
     return (int(digits or b"800", 16) & 0xFFFF) or None
 
 
-def _completeness(announced, seen, ends_between_flows, layout):
+def _completeness(announced, seen, ends_between_flows):
     """Return whether the dump is complete, and an explanatory note."""
     if not ends_between_flows and announced is not None and seen >= announced:
         return False, "something follows the last flow: %d flows, %d were announced" % (seen, announced)
     if not ends_between_flows:
         return False, "the dump ends inside a flow: %d whole flows%s" % (seen, " of %d" % announced if announced is not None else "")
     if announced is None:
-        return (None, "") if layout == layouts.OVS else (False, "the dump does not begin with the number of flows")
+        return False, "the dump does not begin with the number of flows"
     if seen < announced:
         return False, "the dump ends early: %d of %d flows" % (seen, announced)
     if seen > announced:

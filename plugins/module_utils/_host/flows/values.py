@@ -99,15 +99,6 @@ def ipv4(text):
     return text
 
 
-def quick_ipv4(text):
-    """The same, but twice as fast for a valid address."""
-    try:
-        socket.inet_pton(socket.AF_INET, text)
-    except (socket.error, ValueError, UnicodeError):
-        return ipv4(text)
-    return text
-
-
 def ipv6(text):
     """An uncompressed address, as eight groups of four digits."""
     if not _IPV6.match(text):

@@ -1,13 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Random flows, printed as mm-dpctl and Open vSwitch (odp-util) print them. Shares no code with the readers.
+"""Random flows, printed as mm-dpctl prints them. Shares no code with the readers.
 
 `flow()` makes one, and `shown()` lists the values that a layout prints of it.
 """
 
 from __future__ import annotations
 
-import ipaddress
 import random
 import re
 from collections.abc import Iterator
@@ -15,8 +14,8 @@ from typing import Any
 
 from formats import mm_dpctl
 
-OLD, MASKED, NEW, OVS = "2014.11", "2015.01-2015.06", "5.x", "ovs"
-LAYOUTS = (OLD, MASKED, NEW, OVS)
+OLD, MASKED, NEW = "2014.11", "2015.01-2015.06", "5.x"
+LAYOUTS = (OLD, MASKED, NEW)
 
 FRAGMENTS = ("None", "First", "Later")
 PORTS = {6: "TCP", 17: "UDP", 132: "SCTP"}
@@ -215,110 +214,11 @@ def midonet(made: dict[str, Any], layout: str) -> str:
     return mm_dpctl.flow_a({"keys": keys, "masks_per_key": masks, **rest})
 
 
-# --- Open vSwitch ----------------------------------------------------------------------------------------------------------------
-
-
-def short_ipv6(address: str) -> str:
-    return str(ipaddress.ip_address(address))
-
-
-def ovs_tunnel(one: dict[str, Any], flags: str) -> str:
-    return f"tunnel(tun_id=0x{one['key']:x},src={one['src']},dst={one['dst']},tos=0x{one['tos']:x},ttl={one['ttl']},flags({flags}))"
-
-
-def ovs_network(made: dict[str, Any], more: bool) -> list[str]:
-    kind, protocol, exact = made["ethertype"], made["protocol"], bool(made["wild"] & 1)
-    some = [f"eth_type(0x{kind:04x})"]
-    fragment = ("no", "first", "later")[made["fragment"]]
-    if kind == 0x0806:
-        some.append(f"arp(sip={made['src']},tip={made['dst']},op={made['arp']},sha={made['src_mac']},tha=00:00:00:00:00:00)")
-    elif kind == 0x0800:
-        end = "" if exact else "/255.255.255.0"
-        rest = f",tos=0x{made['tos']:x}/0x3,ttl={made['ttl']}" if exact else f",tos=0x{made['tos']:x}/0,ttl={made['ttl']}/0" if more else ""
-        some.append(f"ipv4(src={made['src']},dst={made['dst']}{end},proto={protocol}{rest},frag={fragment})")
-    elif kind == 0x86DD:
-        end = "" if exact else "/ffff:ffff:ffff:ffff::"
-        rest = f",tclass=0x{made['tos']:x}/0,hlimit={made['ttl']}/0" if more else ""
-        label = f",label=0x{made['label']:x}/0" if more else ""
-        some.append(f"ipv6(src={short_ipv6(made['src'])},dst={short_ipv6(made['dst'])}{end}{label},proto={protocol}{rest},frag={fragment})")
-    if kind not in (0x0800, 0x86DD):
-        return some
-    if protocol in PORTS:
-        end = "" if exact else "/0xff00" if made["wild"] & 2 else "/0"
-        some.append(f"{PORTS[protocol].lower()}(src={made['src_port']}{end},dst={made['dst_port']})")
-        if protocol == 6 and more:
-            some.append("tcp_flags(0/0)")
-    elif protocol in (1, 58):
-        some.append(f"{'icmp' if protocol == 1 else 'icmpv6'}(type={made['icmp_type']},code={made['icmp_code']}{'/0' if more else ''})")
-    return some
-
-
-def ovs_action(one: tuple) -> str:
-    kind, values = one[0], one[1:]
-    if kind == "output":
-        return str(values[0])
-    if kind == "user":
-        return f"userspace(pid={values[0]},slow_path(controller))"
-    if kind == "pop_vlan":
-        return "pop_vlan"
-    if kind == "push_vlan":
-        return f"push_vlan(vid={values[0]},pcp={values[1]})"
-    if kind == "set_tunnel":
-        return f"set({ovs_tunnel(values[0], 'df|key')})"
-    if kind == "set_mac":
-        return f"set(eth(src={values[0]},dst={values[1]}))"
-    if kind == "set_ipv4":
-        return f"set(ipv4(src={values[0]},dst={values[1]},ttl={values[3]}))"
-    return f"set({values[0].lower()}(src={values[1]},dst={values[2]}))"
-
-
-def open_vswitch(made: dict[str, Any], now: int = 1 << 40) -> str:
-    """The flow as ovs-dpctl dump-flows prints it, or with -m, which names it and prints what is not looked at too."""
-    more = bool(made["wild"] & 4)
-    keys = ["recirc_id(0)"]
-    if more:
-        keys = [
-            "skb_priority(0/0)",
-            "skb_mark(0/0)",
-            "ct_state(0/0)",
-            "ct_zone(0/0)",
-            "ct_mark(0/0)",
-            "ct_label(0/0)",
-            *keys,
-            "dp_hash(0/0)",
-        ]
-    if made["tunnel"]:
-        keys.append(ovs_tunnel(made["tunnel"], "-df-csum+key"))
-    keys.append(f"in_port({made['in_port']})")
-    keys += ["packet_type(ns=0,id=0)"] if more and made["wild"] & 8 else []
-    keys.append(f"eth(src={made['src_mac']},dst={made['dst_mac']})")
-    network = ovs_network(made, more)
-    if made["vlan"] is None:
-        keys += network
-    else:
-        keys += ["eth_type(0x8100)", f"vlan(vid={made['vlan']},pcp={made['pcp']})", f"encap({','.join(network)})"]
-    flags = "".join(letter for bit, letter in enumerate("FSRP.UECN") if made["flags"] >> bit & 1) if made["protocol"] == 6 else ""
-    number = f"{made['wild']:08x}-0f9d-4d43-8b3a-{made['in_port']:012x}"
-    used = f"{(now - made['used']) / 1000:.3f}s" if made["used"] else "never"
-    return (
-        (f"ufid:{number}, " if more else "")
-        + ",".join(keys)
-        + f", packets:{made['packets']}, bytes:{made['bytes']}, used:{used}, "
-        + (f"flags:{flags}, " if flags and made["packets"] else "")
-        + ("dp:ovs, " if more and made["wild"] & 16 else "")
-        + "actions:"
-        + (",".join(map(ovs_action, made["actions"])) or "drop")
-        + "\n"
-    )
-
-
 # --- dumps -----------------------------------------------------------------------------------------------------------------------
 
 
 def dump(flows: list[dict[str, Any]], layout: str, announced: int | None = None) -> bytes:
     """A whole dump."""
-    if layout == OVS:
-        return "".join(map(open_vswitch, flows)).encode()
     number = len(flows) if announced is None else announced
     word = "flow" if layout == NEW and number == 1 else "flows"
     return (f"{number} {word}\n" + "".join(midonet(one, layout) for one in flows)).encode()
@@ -361,7 +261,7 @@ def sums(flows: list[dict[str, Any]], layout: str) -> dict[str, Any]:
 
     for made in flows:
         add("in_ports", made["in_port"], made)
-        any_ethertype = layout not in (OLD, OVS) and not made["wild"] & 1
+        any_ethertype = layout != OLD and not made["wild"] & 1
         add("ethertypes", None if any_ethertype else f"0x{made['ethertype']:04x}", made)
         for port in {one[1] for one in made["actions"] if one[0] == "output"}:
             add("out_ports", port, made)

@@ -240,8 +240,7 @@ def test_the_fast_reader_of_flows_in_full_is_the_plain_one(data, damage):
 @given(st.lists(st.one_of(st.sampled_from(LINES), st.binary(max_size=30)), max_size=60), st.sampled_from([64, 1 << 18]))
 def test_lines_in_any_order_are_read_as_the_reference_reads_them(pieces, size):
     data = b"".join(pieces)
-    if layouts.layout_of(data) != layouts.OVS:
-        assert reduced(data, size) == reference.summary(data)
+    assert reduced(data, size) == reference.summary(data)
 
 
 def test_quotes_are_few_and_short():

@@ -56,8 +56,8 @@ def test_the_sums_are_those_of_the_flows(layout: str, seed: int, number: int, si
     assert (result["unknown"], result["unknown_lines"], result["unknown_flows"], result["others"]) == ([], 0, 0, {})
     assert summed(result) == printer.sums(flows, layout)
     assert result["layout"] == (layout if flows else None)
-    assert result["announced"] == (None if layout == printer.OVS else number)
-    assert result["complete"] is (None if layout == printer.OVS and flows else bool(flows or layout != printer.OVS))
+    assert result["announced"] == number
+    assert result["complete"] is True
     largest = sorted((made["bytes"] for made in flows if made["bytes"]), reverse=True)[:10]
     assert [flow["bytes"] for flow in result["top"]] == largest
 
@@ -95,12 +95,11 @@ def test_a_dump_that_is_cut_keeps_every_whole_flow(layout: str, seed: int, numbe
     result = read(data, size=size)
     assert result["flows"] in ((whole - 1, whole) if layout == printer.OLD else (whole,))
     assert summed(result) == printer.sums(flows[: result["flows"]], layout)
-    at_a_line = not data or data.endswith(b"\n")
-    assert result["complete"] is (None if layout == printer.OVS and data and at_a_line and whole else False)
-    assert bool(result["note"]) is not (result["complete"] is None)
+    assert result["complete"] is False
+    assert result["note"]
 
 
-@pytest.mark.parametrize("layout", printer.LAYOUTS[:3])
+@pytest.mark.parametrize("layout", printer.LAYOUTS)
 @pytest.mark.parametrize(("announced", "complete"), [(0, True), (19, True), (20, True), (21, False), (10**9, False)])
 def test_more_or_fewer_flows_than_announced(layout: str, announced: int, complete: bool) -> None:
     result = read(printer.dump(made_up(7, 20), layout, announced))
@@ -108,7 +107,7 @@ def test_more_or_fewer_flows_than_announced(layout: str, announced: int, complet
     assert ("grew" in result["note"], "early" in result["note"]) == (announced < 20, announced > 20)
 
 
-@pytest.mark.parametrize("layout", printer.LAYOUTS[:3])
+@pytest.mark.parametrize("layout", printer.LAYOUTS)
 def test_what_follows_the_last_flow_is_told(layout: str) -> None:
     data = printer.dump(made_up(7, 20), layout)
     result = read(data + b"Aborting")
@@ -126,13 +125,13 @@ def test_flows_in_full_have_the_values_of_the_flows(layout: str, seed: int) -> N
         made.update(packets=3, bytes=300, used=5)
         (found,) = read(printer.dump([made], layout))["top"]
         assert (found["packets"], found["bytes"], found["unknown"]) == (3, 300, [])
-        assert found["last_used_ms"] == (None if layout == printer.OVS else 5)
+        assert found["last_used_ms"] == 5
         assert len(found["actions"]) == len(made["actions"])
         check = in_match if layout == printer.NEW else in_keys
-        check(made, found, layout)
+        check(made, found)
 
 
-def in_match(made: dict[str, Any], found: dict[str, Any], _layout: str) -> None:
+def in_match(made: dict[str, Any], found: dict[str, Any]) -> None:
     match = found["match"]
     assert match["InputPortNumber"] == made["in_port"]
     assert (match["EthSrc"], match["EthDst"], match["EtherType"]) == (made["src_mac"], made["dst_mac"], made["ethertype"])
@@ -144,7 +143,7 @@ def in_match(made: dict[str, Any], found: dict[str, Any], _layout: str) -> None:
         assert (match["TunnelKey"], match["TunnelDst"]) == (made["tunnel"]["key"], made["tunnel"]["dst"])
 
 
-def in_keys(made: dict[str, Any], found: dict[str, Any], layout: str) -> None:
+def in_keys(made: dict[str, Any], found: dict[str, Any]) -> None:
     keys = {key["key"]: key for key in found["keys"]}
     if made["vlan"] is not None:
         assert keys["VLAN"]["tci"] == made["vlan"] | made["pcp"] << 13
@@ -159,7 +158,6 @@ def in_keys(made: dict[str, Any], found: dict[str, Any], layout: str) -> None:
         assert (network["src"], network["dst"], network["proto"], network["frag"]) == (
             made["src"], made["dst"], made["protocol"], made["fragment"],
         )  # fmt: skip
-        if layout != printer.OVS:
-            assert {made["ttl"], made["tos"]} <= set(network.values())
+        assert {made["ttl"], made["tos"]} <= set(network.values())
     if made["ethertype"] == 0x0806:
         assert (keys["ARP"]["sip"], keys["ARP"]["tip"], keys["ARP"]["op"]) == (made["src"], made["dst"], made["arp"])

@@ -53,9 +53,3 @@ def test_the_masks_of_2015_are_read_too() -> None:
         totals = {total["ethertype"]: total["flows"] for total in summary.reduce(io.BytesIO(dump))["ethertypes"]}
         assert totals[None] == dump.count(b"mask: EtherType{0x0}")
         assert matching(dump, address="192.0.2.77")["matched_by_wildcard"] >= totals[None]
-
-
-@pytest.mark.parametrize(("address", "matched"), [("10.0.0.200", 1), ("10.0.1.200", 0)])
-def test_a_prefix_in_a_saved_dump_of_open_vswitch(address: str, matched: int) -> None:
-    flow = b"in_port(2),eth_type(0x0800),ipv4(dst=10.0.0.2/255.255.255.0,frag=no), packets:1, bytes:98, used:1.2s, actions:3\n"
-    assert matching(flow, dst=address)["matched"] == matched
